@@ -21,7 +21,7 @@ mod trials;
 use std::process::ExitCode;
 
 use arguments::Arguments;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 
 /// Exit code for invalid input.
 const EXIT_INVALID: u8 = 2;
@@ -44,10 +44,10 @@ pub fn main() -> ExitCode {
     }
 }
 
-fn exit_code(outcome: Holds) -> u8 {
+fn exit_code(outcome: CheckOutcome) -> u8 {
     match outcome {
-        Holds::Yes => 0,
-        Holds::No => 1,
-        Holds::Undecided => EXIT_INCONCLUSIVE,
+        CheckOutcome::Yes => 0,
+        CheckOutcome::No => 1,
+        CheckOutcome::Undecided => EXIT_INCONCLUSIVE,
     }
 }

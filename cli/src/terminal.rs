@@ -1,7 +1,7 @@
 //! Prose for the standard output. On a terminal it is wrapped, and coloured unless `NO_COLOR` is set.
 
 use console::{Style, Term};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use textwrap::{Options, WordSeparator, WordSplitter};
 
 use crate::embedded;
@@ -21,11 +21,11 @@ pub(crate) enum Tone {
 }
 
 impl Tone {
-    pub(crate) fn of(holds: Holds) -> Self {
+    pub(crate) fn of(holds: CheckOutcome) -> Self {
         match holds {
-            Holds::Yes => Self::Good,
-            Holds::No => Self::Bad,
-            Holds::Undecided => Self::Warning,
+            CheckOutcome::Yes => Self::Good,
+            CheckOutcome::No => Self::Bad,
+            CheckOutcome::Undecided => Self::Warning,
         }
     }
 

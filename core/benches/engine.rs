@@ -14,20 +14,20 @@ use divan::Bencher;
 use divan::counter::ItemsCount;
 use kernel::Kernel;
 use netsplit_core::consensus::ClientCommand;
-use netsplit_core::consensus::Stamp;
+use netsplit_core::consensus::CommandId;
 use netsplit_core::consensus::key_value::{Command, KeyValue};
 use netsplit_core::consensus::raft::Parameters;
 use netsplit_core::experiment::{self, catalogue};
-use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::plan::Plan;
 use netsplit_core::presets;
+use netsplit_core::random::Seed;
 use netsplit_core::recording::{Budget, Level, Recording};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Instant;
-use netsplit_core::verdicts::judge::{self, Question};
+use netsplit_core::verdicts::checker::{self, CheckOptions};
 use netsplit_core::verdicts::linearizability::{self, Options};
 use raft::Group;
 
@@ -159,7 +159,7 @@ fn check_history(bencher: Bencher<'_, '_>) {
     bencher.bench(|| {
         let history = netsplit_core::history::read(black_box(&text)).expect("written by `text`");
         let finding = linearizability::check(&history, &Options::default()).expect("a register");
-        assert_eq!(finding.holds, Holds::Yes);
+        assert_eq!(finding.holds, CheckOutcome::Yes);
     });
 }
 
@@ -190,8 +190,8 @@ fn sampled(bencher: Bencher<'_, '_>, scenario: &str) {
 fn check_transactions(bencher: Bencher<'_, '_>) {
     let text = history::appends::text(100_000, 10);
     bencher.bench(|| {
-        let judged = judge::judge(black_box(&text), &Question::default(), |_| {});
-        assert_eq!(judged.expect("written by `text`").holds(), Holds::Yes);
+        let judged = checker::parse_and_check(black_box(&text), &CheckOptions::default(), |_| {});
+        assert_eq!(judged.expect("written by `text`").holds(), CheckOutcome::Yes);
     });
 }
 
@@ -200,7 +200,7 @@ fn check_transactions(bencher: Bencher<'_, '_>) {
 fn raft_machine(bencher: Bencher<'_, '_>, in_flight: u64) {
     const WRITES: u64 = 10_000;
     let write = |request: u64| ClientCommand::Execute {
-        stamp: Some(Stamp { session: request, sequence: 0, unanswered: 0 }),
+        stamp: Some(CommandId { session: request, sequence: 0, unanswered: 0 }),
         command: Command::Write { key: request as u32 % 1000, value: request as u32 },
     };
     bencher
@@ -224,7 +224,7 @@ fn raft_simulated(bencher: Bencher<'_, '_>, users: u64) {
 #[divan::bench(args = IN_FLIGHT, sample_count = 20)]
 fn raft_judged(bencher: Bencher<'_, '_>, users: u64) {
     raft(bencher, users, |plan| {
-        drop(black_box(experiment::judge(plan, &record(plan))));
+        drop(black_box(experiment::evaluate_recording(plan, &record(plan))));
     });
 }
 
@@ -264,7 +264,7 @@ fn read_and_plan(bencher: Bencher<'_, '_>, lab: &str) {
 fn judge_run(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);
     let recording = record(&plan);
-    bencher.bench(|| experiment::judge(&plan, black_box(&recording)));
+    bencher.bench(|| experiment::evaluate_recording(&plan, black_box(&recording)));
 }
 
 /// Builds the keyframes that a replay needs before its first frame.

@@ -8,8 +8,8 @@
 //! | Build a scenario in Rust | [`scenario::Scenario`] | [`node_kinds`], [`stores`], [`policies`], [`params`], [`unit`](mod@unit) |
 //! | Step through a run | [`plan`], [`simulation::Simulation`] | [`evaluation`], [`vocabulary`], [`frame`], [`panel`], [`topology`] |
 //! | Run experiments | [`experiment::seeds`], [`experiment::sweep`], [`experiment::optimize`], [`experiment::search`] | [`guidance`], [`views`], [`validation`] |
-//! | Check histories | [`verdicts::judge::check`] | [`history`], [`verdicts`] |
-//! | Use the state machines | [`consensus`], [`replication`], [`transactions`], [`resilience`], [`traffic`], [`events`], [`detection`] | [`machine`], [`time`], [`luck`] |
+//! | Check histories | [`verdicts::checker::check`] | [`history`], [`verdicts`] |
+//! | Use the state machines | [`consensus`], [`replication`], [`transactions`], [`resilience`], [`traffic`], [`events`], [`detection`] | [`machine`], [`time`], [`random`] |
 //! | Import and export | [`system_import`], [`config_import`], [`config_export`], [`latency_import`], [`run_export`] | [`products`], [`input`] |
 //!
 //! # Example
@@ -48,7 +48,7 @@ pub mod verdicts;
 #[doc(inline)]
 pub use netsplit_analysis::{experiment, guidance, validation, views};
 #[doc(inline)]
-pub use netsplit_base::{frame, luck, machine, panel, params, summary, time, topology, unit};
+pub use netsplit_base::{frame, machine, panel, params, random, summary, time, topology, unit};
 #[doc(inline)]
 pub use netsplit_checker::history;
 #[doc(inline)]
@@ -74,7 +74,7 @@ pub mod internal;
 #[doc(hidden)]
 pub use netsplit_base::sort;
 #[doc(hidden)]
-pub use netsplit_engine::{driver, gate, kernel, letters, observer, packet, payload};
+pub use netsplit_engine::{driver, gate, kernel, observer, packet, payload, payload_store};
 #[doc(hidden)]
 pub use netsplit_interop::block;
 #[doc(hidden)]
@@ -96,3 +96,6 @@ pub use netsplit_interop::{
 };
 #[doc(hidden)]
 pub use netsplit_model::{evaluation as observers, node_kinds as kinds};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;

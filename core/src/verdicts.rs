@@ -1,11 +1,11 @@
 //! History checkers: linearizability, weaker consistency models, transaction isolation and Jepsen workloads.
 //!
-//! [`judge::check`] parses a history file and selects the checker for it.
+//! [`checker::check`] parses a history file and selects the checker for it.
 
 pub use netsplit_checker::verdicts::*;
 
 use netsplit_base::summary::Verdict;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
@@ -29,5 +29,5 @@ pub const IDS: [&str; 11] = [
 #[doc(hidden)]
 #[deprecated = "use `evaluation::check`"]
 pub fn verdicts(plan: &Plan, recording: &Recording) -> Vec<Verdict> {
-    netsplit_model::evaluation::check(&Facts::new(plan, recording))
+    netsplit_model::evaluation::check(&EvaluationContext::new(plan, recording))
 }

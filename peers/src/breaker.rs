@@ -10,7 +10,7 @@ use std::time::Duration;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use failsafe::{Config, backoff, failure_policy};
-use netsplit_core::resilience::{BreakerSettings, CircuitBreaker, Permit, State, Trip};
+use netsplit_core::resilience::{BreakerSettings, CircuitBreaker, Permit, State, TripCondition};
 use netsplit_core::time::{Instant, Span};
 use parking_lot::Mutex;
 
@@ -55,7 +55,7 @@ impl Callee {
 
 fn closed_breaker(now: Instant) -> CircuitBreaker {
     let settings = BreakerSettings {
-        trip: Trip::consecutive(FAILURES),
+        trip: TripCondition::consecutive(FAILURES),
         open_for: Span::from_millis(OPEN_MILLIS),
         ..BreakerSettings::default()
     };

@@ -1,6 +1,8 @@
 //! Deprecated aliases for public items that have been renamed. `docs/upgrading.md` lists the replacements.
 
-use crate::lettering::Face;
+pub(crate) mod renamed;
+
+use crate::typography::Face;
 
 #[deprecated = "use `state_timelines`"]
 pub mod bands {

@@ -7,13 +7,13 @@
 //!
 //! Numbered arrows show a dependency cycle between transactions.
 
-use netsplit_analysis::views::{Bar, Because, Excerpt, Lane};
+use netsplit_analysis::views::{Bar, DependencyEdge, Excerpt, Lane};
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, shown};
 use crate::number::print;
 use crate::operations::{evidence_marker, failure_marker, outline, tone_class};
 use crate::scene::{Anchor, Element, Group, Scene};
+use crate::typography::{Face, display_text};
 
 /// Height of a line of text.
 const LINE_HEIGHT: f64 = 16.0;
@@ -108,7 +108,7 @@ fn label_width(bar: &Bar, excerpt: &Excerpt) -> f64 {
 }
 
 fn label_lines(bar: &Bar) -> impl Iterator<Item = String> + '_ {
-    bar.label.lines().map(|line| shown(line, MAX_LINE_CHARS))
+    bar.label.lines().map(|line| display_text(line, MAX_LINE_CHARS))
 }
 
 fn lane_height(lane: &Lane) -> f64 {
@@ -191,7 +191,7 @@ impl Painter<'_> {
             }
         }
         let element = Element::group(self.bar_class(bar, is_evidence), Group::of(children));
-        element.titled(shown(&bar.says, 240))
+        element.titled(display_text(&bar.says, 240))
     }
 
     fn bar_class(&self, bar: &Bar, is_evidence: bool) -> String {
@@ -217,7 +217,12 @@ impl Painter<'_> {
 
     /// A numbered dependency arrow. Downward arrows attach on the left and upward arrows on the right, so that opposite arrows do not
     /// overlap.
-    fn draw_dependency(&self, dependency: &Because, number: u32, tops: &[f64]) -> Vec<Element> {
+    fn draw_dependency(
+        &self,
+        dependency: &DependencyEdge,
+        number: u32,
+        tops: &[f64],
+    ) -> Vec<Element> {
         let endpoints = (
             self.locate_operation(dependency.from, tops),
             self.locate_operation(dependency.to, tops),
@@ -288,14 +293,15 @@ mod tests {
     use super::*;
     use crate::svg::to_text;
     use netsplit_analysis::views::excerpt;
-    use netsplit_core::verdicts::judge::{Question, judge};
+    use netsplit_core::verdicts::checker::{CheckOptions, parse_and_check};
 
     fn draw_history(events: &[(u32, &str, &str, &str)], width: f64) -> Scene {
         let lines = events.iter().map(|(process, kind, function, value)| {
             format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
         });
         let text: String = lines.collect();
-        let check_result = judge(text.as_bytes(), &Question::default(), |_| {}).unwrap();
+        let check_result =
+            parse_and_check(text.as_bytes(), &CheckOptions::default(), |_| {}).unwrap();
         draw(&excerpt(&check_result), width)
     }
 

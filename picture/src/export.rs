@@ -14,8 +14,8 @@ use crate::diagram::{Diagram, Marks};
 use crate::figure;
 use crate::geometry::Point;
 use crate::layout::Sheet;
-use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
+use crate::typography::Face;
 
 /// The default size of a figure or chart, in pixels.
 const DEFAULT_SIZE: (f64, f64) = (840.0, 380.0);

@@ -40,21 +40,21 @@ pub mod figure;
 pub mod geometry;
 #[doc(hidden)]
 pub mod internal;
+pub mod latency_breakdown;
 pub mod layout;
-pub mod lettering;
 pub mod number;
 pub mod operations;
 pub mod scene;
 pub mod space_time;
 pub mod sparkline;
 pub mod state_timelines;
-pub mod stretch;
 pub mod svg;
 pub mod theme;
 pub mod time_axis;
+pub mod time_range;
 pub mod timeline;
+pub mod typography;
 mod waterfall;
-pub mod why;
 
 mod curve;
 mod poster;
@@ -66,6 +66,9 @@ mod deprecated;
 #[doc(hidden)]
 #[expect(deprecated, reason = "a released path")]
 pub use deprecated::bands;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;
 
 /// The style sheet of every scene: the variables of both themes, and the classes of the shapes.
 pub const STYLE: &str = include_str!("style.css");

@@ -7,11 +7,11 @@ use netsplit_analysis::views::{Bar, Lane, Operations};
 use netsplit_base::panel::Tone;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name, shown};
 use crate::number::{plural, print};
 use crate::scene::{Anchor, Element, Group, Scene};
-use crate::stretch::{FOOTER_HEIGHT, HEADER_HEIGHT, StretchOptions};
 use crate::time_axis::TimeAxis;
+use crate::time_range::{FOOTER_HEIGHT, HEADER_HEIGHT, TimeRangeOptions};
+use crate::typography::{Face, display_text, name};
 
 #[doc(hidden)]
 pub use crate::deprecated::operations::*;
@@ -36,7 +36,7 @@ pub struct Highlight<'a> {
 pub fn draw(
     operations: &Operations,
     highlight: Highlight<'_>,
-    options: &StretchOptions<'_>,
+    options: &TimeRangeOptions<'_>,
 ) -> Scene {
     let lanes = &operations.lanes;
     let lanes_height = lanes.len().max(1) as f64 * LANE_HEIGHT;
@@ -123,7 +123,7 @@ struct Painter<'a> {
 }
 
 impl Painter<'_> {
-    fn draw_lane(&self, lane: &Lane, top: f64, options: &StretchOptions<'_>) -> Vec<Element> {
+    fn draw_lane(&self, lane: &Lane, top: f64, options: &TimeRangeOptions<'_>) -> Vec<Element> {
         let is_visible =
             |bar: &&Bar| options.is_range_visible(bar.from, bar.to.unwrap_or(f64::INFINITY));
         let bars: Vec<&Bar> = lane.bars.iter().filter(is_visible).collect();
@@ -160,7 +160,7 @@ impl Painter<'_> {
             children,
         };
         let element = Element::group(self.bar_class(bar, is_evidence, is_selected), group);
-        element.keyed(format!("{}-{}", bar.request, bar.from)).titled(shown(&bar.says, 240))
+        element.keyed(format!("{}-{}", bar.request, bar.from)).titled(display_text(&bar.says, 240))
     }
 
     fn tabindex(&self, request: u32) -> i32 {
@@ -222,7 +222,7 @@ pub(crate) fn evidence_marker(at: Point) -> Element {
 
 /// Draws a bar's label inside the bar or, if it does not fit, to the right of the bar. Returns `None` if it would extend past `max_x`.
 fn bar_label(bar: &Bar, rect: Rect, marker_width: f64, max_x: f64) -> Option<Element> {
-    let text = shown(&bar.label, 40);
+    let text = display_text(&bar.label, 40);
     let width = Face::Small.width(&text);
     let baseline = rect.center().y + 3.9;
     let cross_width = if bar.tone == Tone::Bad { 6.0 } else { 0.0 };

@@ -11,15 +11,15 @@ use netsplit_model::link::Link;
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::{Document, Scenario, Try, change, changed};
 use netsplit_session::internal::{
-    Brief, Clip, Finder, Finding, differing_metric, step_comparison, worst_run,
+    Clip, Finder, Finding, FindingOptions, differing_metric, step_comparison, worst_run,
 };
-use netsplit_session::session::{Opened, Outline};
+use netsplit_session::session::{OpenedLink, Outline};
 
 use crate::export::{Renderer, scale_to_fit};
 use crate::geometry::Point;
-use crate::lettering::Face;
 use crate::scene::{Anchor, Element, Scene};
 use crate::svg;
+use crate::typography::Face;
 
 /// The number of frames in a poster: six seconds of animation.
 const FRAME_COUNT: usize = 48;
@@ -78,7 +78,7 @@ impl Poster {
         if runs.is_empty() {
             runs.push(("", runner::run(&document, link.seed)?, document.clone()));
         }
-        let design = Opened::of(&Link::to(document))?.first.0;
+        let design = OpenedLink::of(&Link::to(document))?.first.0;
         let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
         let brief = requested_brief(link, &design.outline, index, &summaries);
         let (_, run, worst_design) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
@@ -162,8 +162,8 @@ fn requested_brief(
     outline: &Outline,
     step: Option<u32>,
     summaries: &[&Summary],
-) -> Brief {
-    let mut brief = Brief { step, ..Brief::of(link) };
+) -> FindingOptions {
+    let mut brief = FindingOptions { step, ..FindingOptions::of(link) };
     let diagram = link.shown("view").filter(|view| *view == DIAGRAM).map(str::to_owned);
     let step_figure = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
     brief.figure = step_figure.or(brief.figure).or(diagram);

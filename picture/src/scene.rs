@@ -7,8 +7,8 @@
 use std::borrow::Cow;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::Face;
 use crate::number::print;
+use crate::typography::Face;
 
 /// The prefix of a class that overrides a text's font size in pixels, as in `f-size-17`. It must be the element's last class.
 pub(crate) const SIZE_CLASS_PREFIX: &str = "f-size-";

@@ -6,9 +6,9 @@ use netsplit_base::sort;
 use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, shown};
 use crate::scene::{Anchor, Element, Group};
 use crate::time_axis::TimeAxis;
+use crate::typography::{Face, display_text};
 
 /// The minimum width of a span, which keeps short faults visible.
 const MIN_WIDTH: f64 = 1.5;
@@ -66,7 +66,7 @@ fn active_faults(faults: &[FaultSpan]) -> impl Iterator<Item = &FaultSpan> {
 
 /// The description of a fault.
 pub(crate) fn describe_fault(fault: &FaultSpan) -> String {
-    let label = shown(&fault.label, 80);
+    let label = display_text(&fault.label, 80);
     format!("{label}, from {:.2} s to {:.2} s", fault.from, fault.to)
 }
 
@@ -117,14 +117,14 @@ pub(crate) fn labels_inside(axis: &TimeAxis, faults: &[FaultSpan], baseline: f64
     let mut labels = LabelPlacer::new(&[baseline], axis.left, axis.right);
     let fits = |fault: &&FaultSpan| {
         let (from, to) = x_range(axis, fault);
-        Face::Notice.width(&shown(&fault.label, 40)) + 8.0 <= to - from
+        Face::Notice.width(&display_text(&fault.label, 40)) + 8.0 <= to - from
             && !is_permanent(axis, fault)
     };
     active_faults(faults)
         .filter(fits)
         .filter_map(|fault| {
             let x = x_range(axis, fault).0 + 4.0;
-            labels.try_place("p-bad", x, &shown(&fault.label, 40))
+            labels.try_place("p-bad", x, &display_text(&fault.label, 40))
         })
         .collect()
 }
@@ -139,7 +139,7 @@ pub(crate) fn labels_above(
     active_faults(faults)
         .filter_map(|fault| {
             let text = Face::Notice
-                .fit(&shown(&fault.label, 40), ((axis.right - axis.left) / 3.0).max(180.0))
+                .fit(&display_text(&fault.label, 40), ((axis.right - axis.left) / 3.0).max(180.0))
                 .into_owned();
             // A permanent fault has no start to mark, so its label goes on the right, away from the crowded start of the run.
             let x = if is_permanent(axis, fault) {

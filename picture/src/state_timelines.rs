@@ -4,10 +4,10 @@ use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, T
 use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name, shown};
 use crate::scene::{Anchor, Element, Scene};
 use crate::spans;
 use crate::time_axis::{LEFT, TimeAxis};
+use crate::typography::{Face, display_text, name};
 
 /// Height of a row.
 const ROW_HEIGHT: f64 = 20.0;
@@ -29,7 +29,7 @@ pub fn draw(
     let axis = TimeAxis::between(width, label_column_width(state_timelines, width), 0.0, duration);
     let bottom = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
     let mut scene = Scene::new("p-states", width, bottom + AXIS_HEIGHT);
-    scene.label = format!("{} over time", shown(&state_timelines.title, 80));
+    scene.label = format!("{} over time", display_text(&state_timelines.title, 80));
     scene.elements.extend(spans::draw_fault_shading("p-span", &axis, faults, 0.0, bottom));
     for (index, row) in state_timelines.rows.iter().enumerate() {
         let top = index as f64 * ROW_HEIGHT;
@@ -69,7 +69,7 @@ fn span_rect(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
 }
 
 fn state_bar(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
-    let description = shown(&span.says, 80);
+    let description = display_text(&span.says, 80);
     let title = format!("{description}, from {:.2} s to {:.2} s", span.from, span.to);
     Element::rect(tone_class(span.tone), span_rect(span, axis, top), 2.0).titled(title)
 }
@@ -77,7 +77,7 @@ fn state_bar(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {
 /// The state's label, if it fits in the span.
 fn state_label(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Option<Element> {
     let span_rect = span_rect(span, axis, top);
-    let text = shown(&span.says, 60);
+    let text = display_text(&span.says, 60);
     let fits = Face::Small.width(&text) + 8.0 <= span_rect.width;
     let at = Point::new(span_rect.x + 4.0, span_rect.center().y + 3.9);
     fits.then(|| Element::words("p-live", Face::Small, at, Anchor::Start, text))

@@ -154,8 +154,8 @@ fn write_escaped(out: &mut String, text: &str) {
 mod tests {
     use super::*;
     use crate::geometry::Point;
-    use crate::lettering::Face;
     use crate::scene::Anchor;
+    use crate::typography::Face;
 
     fn scene_with_markup() -> Scene {
         let mut scene = Scene::new("p-test", 100.0, 50.0);

@@ -3,9 +3,9 @@
 use netsplit_base::unit::Unit;
 
 use crate::geometry::Point;
-use crate::lettering::Face;
 use crate::number::trimmed;
 use crate::scene::{Anchor, Element};
+use crate::typography::Face;
 
 /// The left margin of a picture with a time axis, in pixels. It holds a chart's y-axis labels.
 pub const LEFT: f64 = 50.0;

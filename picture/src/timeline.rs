@@ -3,11 +3,11 @@
 use netsplit_base::summary::FaultSpan;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::shown;
 use crate::number::{plural, print};
 use crate::scene::{Element, Group, Scene};
 use crate::spans::{self, LabelPlacer};
 use crate::time_axis::{RIGHT, TimeAxis};
+use crate::typography::display_text;
 
 /// Height of the bar.
 const BAR_HEIGHT: f64 = 8.0;
@@ -127,7 +127,7 @@ fn event_markers(axis: &TimeAxis, bar: Rect, options: &TimelineOptions<'_>) -> V
     let is_within_run = |at: &f64| (0.0..=axis.duration).contains(at);
     let cues = options.cues.iter().filter(|cue| is_within_run(&cue.0));
     let cues = cues.map(|(at, caption)| {
-        let title = format!("{}, at {at:.2} s", shown(caption, 80));
+        let title = format!("{}, at {at:.2} s", display_text(caption, 80));
         cue_marker(Point::new(axis.x(*at), middle)).titled(title)
     });
     let evidence_times = options.evidence.iter().filter(|at| is_within_run(at));

@@ -1,12 +1,12 @@
 //! The rows of a waterfall, for the latency breakdown.
 
 use netsplit_base::panel::Tone;
-use netsplit_model::figures::request::{Lane, Spent};
+use netsplit_model::figures::request::{Lane, LatencyCategory};
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, shown};
 use crate::scene::{Anchor, Element};
 use crate::time_axis::{RIGHT, TimeAxis};
+use crate::typography::{Face, display_text};
 
 /// The minimum height of a row.
 pub(crate) const MIN_ROW_HEIGHT: f64 = 14.0;
@@ -31,7 +31,7 @@ fn indent(lane: &Lane) -> f64 {
 
 /// The width that the label of a row needs.
 pub(crate) fn label_width(lane: &Lane) -> f64 {
-    indent(lane) + Face::Small.width(&shown(&lane.label, TEXT_LIMIT)) + TEXT_GAP + 1.0
+    indent(lane) + Face::Small.width(&display_text(&lane.label, TEXT_LIMIT)) + TEXT_GAP + 1.0
 }
 
 /// The end of a row or of its last segment, in seconds.
@@ -46,7 +46,7 @@ impl RowPainter {
 
     /// The x coordinate and anchor of a row's text beside its bar; `None` if it fits on neither side.
     fn text_position(&self, lane: &Lane) -> Option<(f64, Anchor)> {
-        let width = Face::Small.width(&shown(&lane.text, TEXT_LIMIT));
+        let width = Face::Small.width(&display_text(&lane.text, TEXT_LIMIT));
         let (before, after) =
             (self.axis.x(lane.from) - TEXT_GAP, self.axis.x(end_time(lane)) + TEXT_GAP);
         if after + width <= self.right() {
@@ -58,7 +58,7 @@ impl RowPainter {
 
     pub(crate) fn draw(&self, lane: &Lane, top: f64, height: f64) -> Vec<Element> {
         let middle = top + height / 2.0;
-        let text = shown(&lane.text, TEXT_LIMIT);
+        let text = display_text(&lane.text, TEXT_LIMIT);
         let thickness = if lane.calls.is_empty() { 10.0 } else { height };
         let min_text_x = self.axis.left.min(self.left + label_width(lane));
         let fitted_text = Face::Small.fit(&text, self.right() - min_text_x);
@@ -81,7 +81,7 @@ impl RowPainter {
         elements.push(Element::words(class, Face::Small, at, anchor, fitted_text));
         if !lane.label.is_empty() {
             let at = Point::new(self.left + indent(lane), middle + 4.0);
-            let label = shown(&lane.label, TEXT_LIMIT);
+            let label = display_text(&lane.label, TEXT_LIMIT);
             let label = Face::Small.fit(&label, self.axis.left - at.x - TEXT_GAP);
             elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, label));
         }
@@ -94,7 +94,7 @@ impl RowPainter {
             Rect::new(x, top, (self.axis.x(to) - x).max(MIN_BAR_WIDTH), height)
         };
         let full_bar = rect(lane.from, lane.to, top, height);
-        let title = format!("{}: from {:.6} s", shown(&lane.text, TEXT_LIMIT), lane.from);
+        let title = format!("{}: from {:.6} s", display_text(&lane.text, TEXT_LIMIT), lane.from);
         if self.is_point(lane) {
             let class = match lane.tone {
                 Tone::Plain => "f-solid f-plain",
@@ -133,22 +133,22 @@ impl RowPainter {
         self.axis.x(end_time(lane)) - self.axis.x(lane.from) < 3.0
     }
 
-    pub(crate) fn is_visible(&self, &(from, to, _): &(f64, f64, Spent)) -> bool {
+    pub(crate) fn is_visible(&self, &(from, to, _): &(f64, f64, LatencyCategory)) -> bool {
         self.axis.x(to) - self.axis.x(from) >= 0.5
     }
 }
 
 /// The CSS class of a latency component.
-pub(crate) fn component_class(spent: Spent) -> &'static str {
+pub(crate) fn component_class(spent: LatencyCategory) -> &'static str {
     match spent {
-        Spent::Queue => "p-fill-2",
-        Spent::Work => "p-fill-1",
-        Spent::Inside => "p-fill-4",
-        Spent::Travel => "p-fill-5",
-        Spent::Gate => "p-fill-6",
-        Spent::Backoff => "p-traffic",
-        Spent::InVain => "p-failure",
-        Spent::Standstill => "p-out-paused",
-        Spent::Rest => "f-solid f-5",
+        LatencyCategory::Queue => "p-fill-2",
+        LatencyCategory::Work => "p-fill-1",
+        LatencyCategory::Inside => "p-fill-4",
+        LatencyCategory::Travel => "p-fill-5",
+        LatencyCategory::Gate => "p-fill-6",
+        LatencyCategory::Backoff => "p-traffic",
+        LatencyCategory::InVain => "p-failure",
+        LatencyCategory::Standstill => "p-out-paused",
+        LatencyCategory::Rest => "f-solid f-5",
     }
 }

@@ -5,9 +5,9 @@ use std::sync::Arc;
 use netsplit_core::experiment;
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
-use netsplit_core::internal::{Brief, Clip, Finding, opening_figure, question};
+use netsplit_core::internal::{Clip, Finding, FindingOptions, opening_figure, question};
 use netsplit_core::link::DEFAULT_SEED;
-use netsplit_core::presets::{Listed, Preset};
+use netsplit_core::presets::{GalleryEntry, Preset};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Scenario, controls};
 use netsplit_core::time::Instant;
@@ -27,7 +27,7 @@ pub(crate) const NARROW_SIZE: (f64, f64) = (340.0, 280.0);
 /// A simulated lab, ready to be rendered.
 pub(crate) struct Lab {
     /// The lab's entry in the gallery index.
-    pub(crate) gallery_entry: Listed,
+    pub(crate) gallery_entry: GalleryEntry,
     /// The scenario as JSON.
     pub(crate) scenario_json: &'static str,
     pub(crate) question: String,
@@ -43,7 +43,7 @@ pub(crate) struct Lab {
 
 /// The parts of a [`Lab`] that require running a simulation.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Snapshot(Listed, Topology, Frame, Option<Figure>, Option<(String, Figure)>);
+pub(crate) struct Snapshot(GalleryEntry, Topology, Frame, Option<Figure>, Option<(String, Figure)>);
 
 impl Snapshot {
     /// Runs a preset.
@@ -55,7 +55,8 @@ impl Snapshot {
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
         let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
-        let clip = Finding::of(&document, &run, &Brief::default()).map_err(describe_error)?.clip;
+        let clip =
+            Finding::of(&document, &run, &FindingOptions::default()).map_err(describe_error)?.clip;
         let at = Instant::from_secs(clip.still);
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
         let figure_id = opening_figure(&document);
@@ -78,7 +79,7 @@ impl Snapshot {
             );
         }
         let measured_metrics = run.summary.metrics.iter().filter(|metric| metric.value.is_some());
-        let gallery_entry = Listed {
+        let gallery_entry = GalleryEntry {
             id: preset.id.to_owned(),
             family: preset.family.to_owned(),
             title: scenario.title.clone(),

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use netsplit_core::experiment;
-use netsplit_core::luck::Seed;
 use netsplit_core::nodes::{Progress, Simulation};
+use netsplit_core::random::Seed;
 use netsplit_core::scenario::Document;
 
 /// 1000 requests a second to two servers with queues.

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
-use netsplit_core::input::Refusal;
+use netsplit_core::input::InputError;
 use netsplit_core::internal::WholeCall;
 use netsplit_core::params::Issues;
 
@@ -18,7 +18,10 @@ fn generate(choices: &mut Choices<'_>) -> String {
 }
 
 /// Imports a text. Whenever the importer asks for an option, retries with the first value offered.
-fn import_with_first_options(text: &str, format: Option<ImportFormat>) -> Result<Import, Refusal> {
+fn import_with_first_options(
+    text: &str,
+    format: Option<ImportFormat>,
+) -> Result<Import, InputError> {
     let mut options = ImportOptions::default();
     options.format = format;
     loop {

@@ -1,7 +1,7 @@
 //! Fuzzes history files: each is checked within a step limit, or refused with a line number.
 
 use netsplit_core::history::{self, History, Keys, ReadOptions};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::verdicts::linearizability::{self as checker, FailedCas, Model, Nil, Options};
 use netsplit_tests::sentence;
 
@@ -123,7 +123,7 @@ fn check_history(history: &History) {
             Err(issue) => sentence::check(&issue),
             Ok(finding) => {
                 let violation = finding.violation.as_ref();
-                assert_eq!(finding.holds == Holds::No, violation.is_some());
+                assert_eq!(finding.holds == CheckOutcome::No, violation.is_some());
                 assert!(
                     violation.is_none_or(|evidence| evidence.operations.contains(&evidence.last))
                 );

@@ -2,9 +2,9 @@
 
 use std::sync::LazyLock;
 
-use netsplit_core::input::Refusal;
-use netsplit_core::latency_import::{LatencyOptions, Reading, read};
-use netsplit_core::luck::Distribution;
+use netsplit_core::input::InputError;
+use netsplit_core::latency_import::{LatencyImport, LatencyOptions, read};
+use netsplit_core::random::Distribution;
 
 use crate::choices::Choices;
 use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};
@@ -17,7 +17,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
 }
 
 /// Reads a text. Whenever the reader asks for an option, retries with the first value offered, or with 1 ms as the unit.
-fn read_with_first_options(text: &str) -> Result<Reading, Refusal> {
+fn read_with_first_options(text: &str) -> Result<LatencyImport, InputError> {
     let mut options = LatencyOptions::default();
     loop {
         let refusal = match read(text.as_bytes(), &options) {

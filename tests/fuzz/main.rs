@@ -21,7 +21,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use choices::Choices;
-use netsplit_core::input::Refusal;
+use netsplit_core::input::InputError;
 
 /// How long `cargo xtask test` fuzzes each target. `cargo xtask fuzz` overrides it through bolero's environment variable.
 const DEFAULT_DURATION: Duration = Duration::from_secs(1);
@@ -56,7 +56,7 @@ fn read_corpus(folder: &str) -> Vec<String> {
 }
 
 /// Checks that a refusal gives a reason that is short enough to read.
-fn check_refusal(refusal: &Refusal) {
+fn check_refusal(refusal: &InputError) {
     let length = refusal.problem.trim().chars().count();
     assert!((1..1000).contains(&length), "{refusal:?}");
 }

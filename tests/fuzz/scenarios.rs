@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use netsplit_core::experiment;
 use netsplit_core::input::{self, decode};
-use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
+use netsplit_core::random::Seed;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Scenario, controls};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Instant;
 use netsplit_tests::sentence;
 use serde_json::Value;
@@ -106,13 +106,13 @@ fn run_and_check(scenario: &Scenario, plan: Plan) {
     let plan = Arc::new(plan);
     let simulation = Simulation::new(Arc::clone(&plan), Seed(1));
     let recording = Arc::new(simulation.with_budget(MAX_EVENTS).run());
-    let summary = experiment::judge(&plan, &recording);
+    let summary = experiment::evaluate_recording(&plan, &recording);
     for verdict in &summary.verdicts {
         let is_invariant = ["conservation", "littles-law"].contains(&verdict.id.as_str());
         // These verdicts are inconclusive only in a run that is truncated or has no requests.
         let is_uncheckable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_uncheckable { Holds::Undecided } else { Holds::Yes };
+        let expected = if is_uncheckable { CheckOutcome::Undecided } else { CheckOutcome::Yes };
         assert!(!is_invariant || verdict.holds == expected, "{}", verdict.says);
     }
     for metric in &summary.metrics {

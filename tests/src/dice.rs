@@ -1,18 +1,18 @@
 //! A seeded random number generator for tests, which gives the same values natively and in the browser.
 
-use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_core::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 /// A deterministic random number generator.
 #[derive(Clone, Debug)]
 pub struct Dice {
-    randomness: Luck,
+    randomness: Rng,
     draw_count: u64,
 }
 
 impl Dice {
     /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
-        Self { randomness: Luck::new(Seed(seed)), draw_count: 0 }
+        Self { randomness: Rng::new(Seed(seed)), draw_count: 0 }
     }
 
     fn draw(&mut self) -> Draw {

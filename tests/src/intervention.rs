@@ -1,7 +1,7 @@
 //! Every kind of fault and live setting that a user can inject in the playground.
 
 use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Document, Editor, Scenario, apply, parameters};
+use netsplit_core::scenario::{ControlState, Document, Scenario, Widget, apply, parameters};
 use serde_json::{Value, json};
 
 /// A fault or setting change injected during a run.
@@ -87,14 +87,14 @@ pub fn set(document: &Document, parameter: &ControlState, at: f64) -> Option<Int
 /// A value that a parameter's editor offers and that differs from the current value.
 pub fn another(parameter: &ControlState) -> Option<String> {
     let candidates = match &parameter.editor {
-        Editor::Slider { kind, min, max, .. } => {
+        Widget::Slider { kind, min, max, .. } => {
             [0.3, 0.6].map(|position| slider(*kind, *min, *max, position)).to_vec()
         }
-        Editor::Choice { options } | Editor::Several { options } => options.clone(),
-        Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
-        Editor::Text => vec!["exp(20ms)".to_owned(), "3ms".to_owned()],
-        Editor::Part if parameter.optional => vec!["none".to_owned(), "default".to_owned()],
-        Editor::Part => Vec::new(),
+        Widget::Choice { options } | Widget::Several { options } => options.clone(),
+        Widget::Flag => vec!["true".to_owned(), "false".to_owned()],
+        Widget::Text => vec!["exp(20ms)".to_owned(), "3ms".to_owned()],
+        Widget::Part if parameter.optional => vec!["none".to_owned(), "default".to_owned()],
+        Widget::Part => Vec::new(),
     };
     candidates.into_iter().find(|text| *text != parameter.text)
 }

@@ -3,13 +3,13 @@
 use std::sync::Arc;
 
 use netsplit_core::experiment::{self, Run};
-use netsplit_core::luck::Seed;
 use netsplit_core::nodes::Simulation;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
+use netsplit_core::random::Seed;
 use netsplit_core::recording::Recording;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use serde_json::Value;
 
 /// The plan of a document.
@@ -68,6 +68,6 @@ pub fn figures(summary: &Summary) -> Vec<(String, String)> {
 /// The SLOs that a run does not pass, each with its result message.
 pub fn broken(run: &Run) -> Vec<(String, String)> {
     let objectives = run.summary.objectives.iter();
-    let unmet_slos = objectives.filter(|objective| objective.holds != Holds::Yes);
+    let unmet_slos = objectives.filter(|objective| objective.holds != CheckOutcome::Yes);
     unmet_slos.map(|objective| (objective.want.clone(), objective.says.clone())).collect()
 }

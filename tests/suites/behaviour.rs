@@ -11,7 +11,7 @@ use std::fs;
 use netsplit_core::experiment;
 use netsplit_core::internal::Profiler;
 use netsplit_core::internal::cause::Harm;
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -65,7 +65,9 @@ fn find_mismatch(case: &Value) -> Option<String> {
             failures.retain(|(want, _)| {
                 optional_slos.into_iter().flatten().all(|slo| slo["want"] != *want)
             });
-            for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
+            for (key, holds) in
+                [("fails", CheckOutcome::No), ("inconclusive", CheckOutcome::Undecided)]
+            {
                 for id in case[key].as_array().into_iter().flatten() {
                     let mut verdicts = run.summary.verdicts.iter();
                     let mut slos = run.summary.objectives.iter();

@@ -8,7 +8,7 @@ use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
 use netsplit_core::presets::{self, LEARNING_PATHS};
 use netsplit_core::scenario::{self, Document, Locks};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 fn grade_solution(challenge: &Document, solution: &Document) -> Result<Grade, Issues> {
@@ -253,7 +253,7 @@ fn an_inconclusive_slo_or_a_fault_without_a_target_does_not_pass() {
         with_value(&custom_challenge, "objectives", json!([{ "want": "no-event-lost" }]));
     let grade = grade_solution(&without_events, &without_events)
         .expect("the challenge and its solution are valid");
-    assert_eq!((grade.passed, grade.requirements[0].runs[0].0), (false, Holds::Undecided));
+    assert_eq!((grade.passed, grade.requirements[0].runs[0].0), (false, CheckOutcome::Undecided));
     let missing_target = with_value(&example_challenge(), "faults.0.target", json!("app/2"));
     assert!(grade_solution(&missing_target, &missing_target).is_err());
     let raft = presets::named("challenge-majority")
@@ -302,7 +302,7 @@ fn invalid_rules_are_reported() {
 #[test]
 fn fields_offer_only_the_values_that_the_rules_allow() {
     let slider_range = |field: &scenario::ControlState| match field.editor {
-        scenario::Editor::Slider { min, max, .. } => (min, max),
+        scenario::Widget::Slider { min, max, .. } => (min, max),
         _ => panic!("{} is no slider", field.name),
     };
     let outage = presets::challenge("challenge-region-outage").unwrap().document();
@@ -316,7 +316,7 @@ fn fields_offer_only_the_values_that_the_rules_allow() {
     for challenge in presets::challenges() {
         let original = challenge.document();
         for control in scenario::controls(&original, &original) {
-            if let scenario::Editor::Slider { kind, min, max, .. } = control.editor {
+            if let scenario::Widget::Slider { kind, min, max, .. } = control.editor {
                 for bound in [min, max] {
                     let mut solution = original.clone();
                     scenario::apply(&mut solution, &control.name, &kind.print(bound)).unwrap();

@@ -6,7 +6,7 @@
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
 use netsplit_core::presets::{self, Preset};
 use netsplit_core::scenario::Claim;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use rayon::prelude::*;
 
 /// The number of seeds per claim, unless `NETSPLIT_SEEDS` overrides it.
@@ -42,8 +42,8 @@ fn run_claim_group(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -
     let early_seeds = group.seeds().filter(|seed| *seed <= screening_seeds);
     let mut runs: Vec<_> = early_seeds.flat_map(|seed| group.run(seed)).collect();
     let matches_claim = |run: &ClaimRun| match claims[run.claim].violates {
-        Some(_) => run.holds == Holds::No,
-        None => run.holds == Holds::Yes,
+        Some(_) => run.holds == CheckOutcome::No,
+        None => run.holds == CheckOutcome::Yes,
     };
     if !runs.iter().all(matches_claim) {
         let remaining_seeds = group.seeds().filter(|seed| *seed > screening_seeds);

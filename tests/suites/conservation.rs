@@ -10,7 +10,7 @@ use netsplit_core::plan::Plan;
 use netsplit_core::recording::Recording;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::Observed;
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
@@ -46,7 +46,7 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
         let recording = record_in_slices(&document, u32::MAX);
-        let verdicts = experiment::judge(&plan, &recording).verdicts;
+        let verdicts = experiment::evaluate_recording(&plan, &recording).verdicts;
         // Three-phase commit assumes that a silent process has crashed, which these faults violate.
         let may_violate_atomicity = document.text().contains("\"three-phase\"");
         // Check only the verdicts that hold for every system. Linearizability, for example, depends on the stores and the network.
@@ -57,7 +57,7 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
         {
             let is_undecidable =
                 recording.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-            let expected = if is_undecidable { Holds::Undecided } else { Holds::Yes };
+            let expected = if is_undecidable { CheckOutcome::Undecided } else { CheckOutcome::Yes };
             assert_eq!(verdict.holds, expected, "architecture {seed}: {}", verdict.says);
         }
         check_calls_in_flight(seed, &document, &plan, &recording);

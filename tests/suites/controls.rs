@@ -3,7 +3,7 @@
 use netsplit_core::kinds;
 use netsplit_core::link::Link;
 use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::{ControlState, Document, Editor, apply, controls, parameters};
+use netsplit_core::scenario::{ControlState, Document, Widget, apply, controls, parameters};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::intervention::{places, slider};
 use netsplit_tests::labs;
@@ -13,13 +13,13 @@ use crate::sample::{Sample, property_test};
 /// Returns values to test for a control. For a slider, these are both ends and the midpoint.
 fn test_values(control: &ControlState) -> Vec<String> {
     match &control.editor {
-        Editor::Slider { kind, min, max, .. } => {
+        Widget::Slider { kind, min, max, .. } => {
             [0.0, 0.5, 1.0].map(|position| slider(*kind, *min, *max, position)).to_vec()
         }
-        Editor::Choice { options } | Editor::Several { options } => options.clone(),
-        Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
-        Editor::Text => vec!["1ms".to_owned(), "exp(30ms)".to_owned()],
-        Editor::Part => vec!["default".to_owned()],
+        Widget::Choice { options } | Widget::Several { options } => options.clone(),
+        Widget::Flag => vec!["true".to_owned(), "false".to_owned()],
+        Widget::Text => vec!["1ms".to_owned(), "exp(30ms)".to_owned()],
+        Widget::Part => vec!["default".to_owned()],
     }
 }
 
@@ -120,12 +120,12 @@ fn check_unchanged(preset: &Preset, document: &Document, state: &ControlState) {
 /// A random value that the control offers.
 fn random_setting(control: &ControlState, rng: &mut Dice) -> String {
     match &control.editor {
-        Editor::Slider { kind, min, max, .. } => slider(*kind, *min, *max, rng.uniform()),
-        Editor::Choice { .. }
-        | Editor::Several { .. }
-        | Editor::Flag
-        | Editor::Text
-        | Editor::Part => rng.pick(&test_values(control)),
+        Widget::Slider { kind, min, max, .. } => slider(*kind, *min, *max, rng.uniform()),
+        Widget::Choice { .. }
+        | Widget::Several { .. }
+        | Widget::Flag
+        | Widget::Text
+        | Widget::Part => rng.pick(&test_values(control)),
     }
 }
 
@@ -169,7 +169,7 @@ fn every_optional_group_can_be_added_and_removed() {
         for path in places(&scenario) {
             let states = parameters(&document, &document, &path).into_iter();
             let unset_groups =
-                states.filter(|state| state.editor == Editor::Part && state.text == "none");
+                states.filter(|state| state.editor == Widget::Part && state.text == "none");
             for part in unset_groups.map(|part| part.name) {
                 let with_group = with_setting(&document, &part, "default");
                 // A group that conflicts with a sibling setting is refused at their parent's path.
@@ -192,7 +192,7 @@ fn a_choice_shows_the_option_that_was_chosen() {
     for preset in presets::all() {
         let document = preset.document();
         for (index, control) in controls(&document, &document).iter().enumerate() {
-            let Editor::Choice { options } = &control.editor else {
+            let Widget::Choice { options } = &control.editor else {
                 continue;
             };
             for option in options {

@@ -6,7 +6,7 @@ use netsplit_core::experiment::{self, Run};
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::{Answer, Diagnosis};
 use netsplit_core::scenario::{Document, change};
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::architecture::light::LightDesign;
 use netsplit_tests::labs;
@@ -72,8 +72,8 @@ fn a_fault_or_node_that_changes_no_metric_is_never_blamed(sample: Sample) {
 property_test!(a_fault_or_node_that_changes_no_metric_is_never_blamed);
 
 fn failed_checks(summary: &Summary) -> Vec<&str> {
-    let slos = summary.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
-    let verdicts = summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
+    let slos = summary.objectives.iter().filter(|slo| slo.holds != CheckOutcome::Yes);
+    let verdicts = summary.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No);
     slos.map(|slo| slo.want.as_str()).chain(verdicts.map(|verdict| verdict.id.as_str())).collect()
 }
 

@@ -3,8 +3,8 @@
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
 use netsplit_core::internal::{CaveatCode, default_caveats, evaluate};
-use netsplit_core::observer::Facts;
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::observer::EvaluationContext;
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -52,9 +52,10 @@ fn confidence_bounds_match_the_binomial_distribution() {
     assert!(is_close(confidence::upper_bound(100, 5), 0.10225));
     // The Poisson limit: 10 events exclude a mean of 16.962.
     assert!(is_close(confidence::upper_bound(1_000_000, 10), 16.962e-6));
-    let needed_requests = confidence::needed(611, 0, 1e-4).expect("a run can be long enough");
+    let needed_requests =
+        confidence::required_sample_size(611, 0, 1e-4).expect("a run can be long enough");
     assert!(is_close(needed_requests, libm::log(0.05) / libm::log(1.0 - 1e-4)));
-    assert_eq!(confidence::needed(1000, 10, 0.01), None);
+    assert_eq!(confidence::required_sample_size(1000, 10, 0.01), None);
 }
 
 #[test]
@@ -62,7 +63,7 @@ fn a_design_that_just_misses_its_slo_rarely_passes_without_a_warning() {
     let scenario = service_scenario(&json!([{ "fail": { "500": "1.1%" } }]), "availability >= 99%");
     let runs: Vec<_> =
         (1..=100_u32).into_par_iter().map(|seed| run_summary(&scenario, seed)).collect();
-    let passing_runs = runs.iter().filter(|run| run.objectives[0].holds == Holds::Yes);
+    let passing_runs = runs.iter().filter(|run| run.objectives[0].holds == CheckOutcome::Yes);
     assert!(passing_runs.clone().count() >= 25);
     assert!(passing_runs.filter(|run| warnings(run).is_empty()).count() <= 5);
 }
@@ -126,7 +127,7 @@ fn healthy_design(seed: u32) -> Value {
 fn at_most_two_percent_of_healthy_designs_get_a_warning(sample: Sample) {
     let warning_for_seed = |seed| {
         let run = run_summary(&healthy_design(seed), seed);
-        let passes = run.objectives.iter().all(|slo| slo.holds == Holds::Yes);
+        let passes = run.objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes);
         let warnings = warnings(&run);
         (!passes || !warnings.is_empty())
             .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
@@ -162,7 +163,7 @@ fn a_sampled_run_counts_every_request() {
     }
     let availability = &sampled.objectives[0];
     let verdict = &sampled.objectives[1];
-    assert_eq!((availability.holds, verdict.holds), (Holds::No, Holds::Undecided));
+    assert_eq!((availability.holds, verdict.holds), (CheckOutcome::No, CheckOutcome::Undecided));
     assert!(verdict.says.contains("sampling"), "{}", verdict.says);
 }
 
@@ -274,7 +275,7 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
     let caveat_for_seed = |seed| {
         let run = experiment::run(&labs::document(design_with_defaults(seed)), seed)
             .expect("a valid scenario");
-        let mut caveats = evaluate(&Facts::new(&run.plan, &run.recording))
+        let mut caveats = evaluate(&EvaluationContext::new(&run.plan, &run.recording))
             .1
             .into_iter()
             .chain(default_caveats(&run, seed));

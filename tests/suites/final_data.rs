@@ -11,7 +11,7 @@ mod stores;
 
 use std::collections::BTreeMap;
 
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 
@@ -60,27 +60,27 @@ fn applicable_verdict_ids(design: &Design) -> impl Iterator<Item = &'static str>
     .filter_map(|(id, applies)| applies.then_some(id))
 }
 
-fn find_verdict<'a>(summary: &'a Summary, id: &str) -> (Holds, &'a str) {
+fn find_verdict<'a>(summary: &'a Summary, id: &str) -> (CheckOutcome, &'a str) {
     let verdict = summary.verdicts.iter().find(|verdict| verdict.id == id);
     let verdict = verdict.unwrap_or_else(|| panic!("the verdict {id} is missing"));
     (verdict.holds, &verdict.says)
 }
 
-fn compare_with_audit(id: &str, holds: Holds, findings: &AuditFindings) -> Agreement {
+fn compare_with_audit(id: &str, holds: CheckOutcome, findings: &AuditFindings) -> Agreement {
     let is_blocked = findings.violations.contains_key("nobody-in-doubt");
     match (holds, findings.violations.contains_key(id)) {
-        (Holds::Undecided, _) => Agreement::Inconclusive,
+        (CheckOutcome::Undecided, _) => Agreement::Inconclusive,
         _ if findings.is_unsettled => Agreement::Unverified,
-        (Holds::Yes, false) => Agreement::TruePass,
-        (Holds::No, true) => Agreement::TrueAlarm,
+        (CheckOutcome::Yes, false) => Agreement::TruePass,
+        (CheckOutcome::No, true) => Agreement::TrueAlarm,
         // A prepared branch can still commit, and its lock hides the row until then.
-        (Holds::Yes, true) if id == "atomic" && is_blocked => Agreement::Unverified,
+        (CheckOutcome::Yes, true) if id == "atomic" && is_blocked => Agreement::Unverified,
         // The invariant check also covers commits that a failover later discards, which the final data cannot show.
-        (Holds::No, false) if id == "rules-hold" && findings.has_lost_commits => {
+        (CheckOutcome::No, false) if id == "rules-hold" && findings.has_lost_commits => {
             Agreement::Unverified
         }
-        (Holds::Yes, true) => Agreement::FalsePass,
-        (Holds::No, false) => Agreement::FalseAlarm,
+        (CheckOutcome::Yes, true) => Agreement::FalsePass,
+        (CheckOutcome::No, false) => Agreement::FalseAlarm,
     }
 }
 
@@ -93,7 +93,7 @@ fn mid_run_false_alarms(design: &Design, seed: u32) -> Vec<String> {
     let is_guaranteed = |id| GUARANTEED_VERDICTS.contains(&id) || design.is_saga && id == "adds-up";
     let verdicts = run.summary.verdicts.iter();
     let alarms =
-        verdicts.filter(|verdict| verdict.holds == Holds::No && is_guaranteed(&verdict.id));
+        verdicts.filter(|verdict| verdict.holds == CheckOutcome::No && is_guaranteed(&verdict.id));
     alarms
         .map(|verdict| {
             format!("false alarm of {} with a duration of 3s: {}", verdict.id, verdict.says)

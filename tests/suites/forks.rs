@@ -3,9 +3,9 @@
 //! For every preset, the tests intervene at several times (cursors) in the run. The recording before the cursor must be bit-identical with and without
 //! the intervention.
 
-use netsplit_core::luck::Seed;
 use netsplit_core::presets::{self, Preset};
-use netsplit_core::recording::{Entry, Recording, What};
+use netsplit_core::random::Seed;
+use netsplit_core::recording::{Entry, Recording, TraceEvent};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;
@@ -81,7 +81,7 @@ impl Baseline {
         let destination_node =
             |link: u32| topology.processes[topology.links[link as usize].to as usize].node;
         self.entries_soon_after(at).any(|entry| match entry.what {
-            What::Received { link, .. } => {
+            TraceEvent::Received { link, .. } => {
                 topology.nodes[destination_node(link) as usize].name == node
             }
             _ => false,
@@ -96,7 +96,7 @@ impl Baseline {
             topology.nodes[node_index as usize].name == node
         };
         self.entries_soon_after(at).any(|entry| match entry.what {
-            What::Sent { link, .. } => {
+            TraceEvent::Sent { link, .. } => {
                 let link = &topology.links[link as usize];
                 belongs_to_node(link.from) && !belongs_to_node(link.to)
             }
@@ -142,7 +142,8 @@ impl Baseline {
 /// Returns the trace entries other than faults and process status changes.
 fn non_fault_entries(recording: &Recording) -> impl Iterator<Item = &Entry> {
     let entries = recording.entries.iter();
-    entries.filter(|entry| !matches!(entry.what, What::Fault { .. } | What::Status { .. }))
+    entries
+        .filter(|entry| !matches!(entry.what, TraceEvent::Fault { .. } | TraceEvent::Status { .. }))
 }
 
 /// A subset of the candidates that rotates with the cursor.

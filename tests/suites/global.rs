@@ -3,7 +3,7 @@
 use netsplit_core::experiment;
 use netsplit_core::link::Link;
 use netsplit_core::presets;
-use netsplit_core::scenario::{Document, Editor, apply, standard_controls};
+use netsplit_core::scenario::{Document, Widget, apply, standard_controls};
 use netsplit_core::summary::Summary;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -191,7 +191,7 @@ fn a_standard_slider_with_its_own_range_keeps_its_name() {
         assert_eq!(sliders.len(), 4);
         assert_eq!(sliders[0].name, "global.latency");
         assert!(
-            matches!(sliders[0].editor, Editor::Slider { max, .. } if (max - expected_max).abs() < 1e-9)
+            matches!(sliders[0].editor, Widget::Slider { max, .. } if (max - expected_max).abs() < 1e-9)
         );
     }
 }
@@ -202,7 +202,7 @@ fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
     for preset in crate::claims::selected_labs() {
         let document = preset.document();
         let slider = standard_controls(&document, &document).remove(0);
-        let Editor::Slider { kind, max, .. } = slider.editor else {
+        let Widget::Slider { kind, max, .. } = slider.editor else {
             panic!("{}: {} is not a slider", preset.id, slider.name);
         };
         let max_latency_summary =

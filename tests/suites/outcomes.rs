@@ -2,13 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::experiment::judge;
+use netsplit_core::experiment::evaluate_recording;
 use netsplit_core::experiment::seeds::{self, Design, Estimate};
-use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::experiment::sweep::Threshold;
 use netsplit_core::formats::Format;
 use netsplit_core::scenario::{self, Document, RunLimits, changed};
-use netsplit_core::summary::{Holds, Summary};
-use netsplit_core::verdicts::judge::{self as checker, Question};
+use netsplit_core::summary::{CheckOutcome, Summary};
+use netsplit_core::verdicts::checker::{self, CheckOptions};
 use netsplit_core::{observers, presets};
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
@@ -37,7 +37,7 @@ fn empty_run_summary(document: &Document) -> Summary {
     let plan = labs::plan(document).expect("a lab");
     let mut recording = labs::record(&with_event_limit(document, 0), 1);
     recording.truncated = None;
-    judge(&plan, &recording)
+    evaluate_recording(&plan, &recording)
 }
 
 /// Returns the verdicts that pass on a complete run, and any wrong results they give on an empty, truncated or unfinished run.
@@ -45,16 +45,20 @@ fn audit_verdicts(name: &str, document: &Document) -> (Vec<String>, Vec<String>)
     let document = with_all_verdicts(document.clone());
     let complete_run = run_summary(&document);
     let passed_verdicts =
-        complete_run.verdicts.iter().filter(|verdict| verdict.holds == Holds::Yes);
+        complete_run.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::Yes);
     let passed_ids: Vec<_> = passed_verdicts.map(|verdict| verdict.id.clone()).collect();
     let mut without_cool_down = document.clone();
     without_cool_down.set("cool_down", json!("0s")).expect("a path");
     let truncated = run_summary(&with_event_limit(&document, complete_run.events / 2));
     let mut wrong_results = Vec::new();
     for (input, result, allowed) in [
-        ("empty", empty_run_summary(&document), &[Holds::Undecided][..]),
-        ("truncated", truncated, &[Holds::Undecided]),
-        ("unfinished", run_summary(&without_cool_down), &[Holds::Undecided, Holds::Yes]),
+        ("empty", empty_run_summary(&document), &[CheckOutcome::Undecided][..]),
+        ("truncated", truncated, &[CheckOutcome::Undecided]),
+        (
+            "unfinished",
+            run_summary(&without_cool_down),
+            &[CheckOutcome::Undecided, CheckOutcome::Yes],
+        ),
     ] {
         let verdicts = result.verdicts.iter().filter(|verdict| passed_ids.contains(&verdict.id));
         let verdicts = verdicts.filter(|verdict| !allowed.contains(&verdict.holds));
@@ -108,7 +112,7 @@ fn overloaded_lab(lab: &str) -> Document {
     document
 }
 
-fn run_verdict(document: &Document, id: &str) -> (Holds, String) {
+fn run_verdict(document: &Document, id: &str) -> (CheckOutcome, String) {
     let summary = run_summary(&with_all_verdicts(document.clone()));
     let verdict = summary.verdict(id).expect("it applies");
     (verdict.holds, verdict.says.clone())
@@ -130,10 +134,10 @@ fn a_backlog_is_no_violation() {
         let correct_design =
             changed(&document, &claim.expect("a correct design").set).expect("a claim");
         let (holds, message) = run_verdict(&correct_design, id);
-        assert_ne!(holds, Holds::No, "{lab}: {message}");
+        assert_ne!(holds, CheckOutcome::No, "{lab}: {message}");
     }
     let (holds, message) = run_verdict(&overloaded_lab("event-sourcing"), "replay-equals-state");
-    assert_eq!(holds, Holds::Undecided, "{message}");
+    assert_eq!(holds, CheckOutcome::Undecided, "{message}");
 }
 
 /// Users call a service of two replicas for 20 s.
@@ -160,12 +164,12 @@ fn recovery_passes_only_if_observed() {
         json!([fault])
     };
     for (faults, expected) in [
-        (crash("api", Some("3s")), Holds::Yes),
-        (crash("api/1", None), Holds::Yes),
-        (crash("api", None), Holds::No),
-        (crash("api", Some("120s")), Holds::Undecided),
-        (crash("api", Some("14.5s")), Holds::Undecided),
-        (json!([]), Holds::Undecided),
+        (crash("api", Some("3s")), CheckOutcome::Yes),
+        (crash("api/1", None), CheckOutcome::Yes),
+        (crash("api", None), CheckOutcome::No),
+        (crash("api", Some("120s")), CheckOutcome::Undecided),
+        (crash("api", Some("14.5s")), CheckOutcome::Undecided),
+        (json!([]), CheckOutcome::Undecided),
     ] {
         let (holds, message) = run_verdict(&labs::document(service_scenario(&faults)), "recovers");
         assert_eq!(holds, expected, "{faults}: {message}");
@@ -181,7 +185,7 @@ fn users_blocked_forever_have_not_recovered() {
     scenario_json["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 5, "think": "10ms" });
     let (holds, message) = run_verdict(&labs::document(scenario_json), "recovers");
-    assert_eq!(holds, Holds::No, "{message}");
+    assert_eq!(holds, CheckOutcome::No, "{message}");
 }
 
 /// Builds a scenario whose worker takes `work` per event. The broker redelivers an event that is unacknowledged after 1 s.
@@ -203,14 +207,20 @@ fn consumer_scenario(work: &str, acknowledge: &str) -> Document {
 
 #[test]
 fn a_subscriber_that_publishes_nothing_must_handle_each_event_once() {
-    assert_eq!(run_verdict(&consumer_scenario("10ms", "after"), "exactly-once").0, Holds::Yes);
-    assert_eq!(run_verdict(&consumer_scenario("1500ms", "after"), "exactly-once").0, Holds::No);
+    assert_eq!(
+        run_verdict(&consumer_scenario("10ms", "after"), "exactly-once").0,
+        CheckOutcome::Yes
+    );
+    assert_eq!(
+        run_verdict(&consumer_scenario("1500ms", "after"), "exactly-once").0,
+        CheckOutcome::No
+    );
 }
 
 #[test]
 fn an_event_that_is_being_handled_at_the_end_is_not_lost() {
     let (holds, message) = run_verdict(&consumer_scenario("5s", "before"), "no-event-lost");
-    assert_eq!(holds, Holds::Yes, "{message}");
+    assert_eq!(holds, CheckOutcome::Yes, "{message}");
 }
 
 #[test]
@@ -221,13 +231,13 @@ fn session_guarantees_need_reads_that_return_values() {
     let result = run_summary(&with_all_verdicts(labs::document(scenario_json)));
     for id in ["read-your-writes", "monotonic-reads", "causal-reads", "sequential"] {
         let verdict = result.verdict(id).expect("it is wanted");
-        assert_eq!(verdict.holds, Holds::Undecided, "{verdict:?}");
+        assert_eq!(verdict.holds, CheckOutcome::Undecided, "{verdict:?}");
     }
 }
 
 #[test]
 fn a_zero_count_is_inconclusive_if_no_request_succeeded() {
-    for (at, expected) in [("0s", Holds::Undecided), ("10s", Holds::Yes)] {
+    for (at, expected) in [("0s", CheckOutcome::Undecided), ("10s", CheckOutcome::Yes)] {
         let mut scenario_json =
             service_scenario(&json!([{ "fault": "crash", "at": at, "target": "api" }]));
         scenario_json["objectives"] = json!([{ "want": "duplicates <= 0" }]);
@@ -245,11 +255,14 @@ fn studies_take_no_number_from_a_truncated_run() {
     let complete = run_once(&document);
     let truncated = run_once(&with_event_limit(&document, 500));
     let count = |answers: &[_], outcome| seeds::count(answers, "availability >= 99%", outcome);
-    assert_eq!((count(&complete, Holds::No), count(&truncated, Holds::Undecided)), (1, 1));
+    assert_eq!(
+        (count(&complete, CheckOutcome::No), count(&truncated, CheckOutcome::Undecided)),
+        (1, 1)
+    );
     assert_eq!(seeds::compare(&complete, &truncated), []);
     let means = [&complete, &truncated].map(|answers| Estimate::of_metric("availability", answers));
     let message =
-        Limit::on("availability", &complete[0])[0].says(&["a", "b"].map(String::from), &means);
+        Threshold::on("availability", &complete[0])[0].says(&["a", "b"].map(String::from), &means);
     assert_eq!(
         message,
         "On average, availability >= 99% passes at none of the measured values. The SLO is inconclusive at b."
@@ -257,13 +270,14 @@ fn studies_take_no_number_from_a_truncated_run() {
 }
 
 /// Returns the linearizability verdict of a run, and the checker's verdict on the run's exported history.
-fn run_and_export_verdicts(document: &Document) -> Option<[Holds; 2]> {
+fn run_and_export_verdicts(document: &Document) -> Option<[CheckOutcome; 2]> {
     let run = labs::run(document, 1);
     let simulated = run.summary.verdict("linearizable")?.holds;
     let Ok(history) = Format::Edn.write(&run) else {
-        return Some([simulated, Holds::Undecided]);
+        return Some([simulated, CheckOutcome::Undecided]);
     };
-    let checker_result = checker::judge(history.as_bytes(), &Question::default(), |_| {});
+    let checker_result =
+        checker::parse_and_check(history.as_bytes(), &CheckOptions::default(), |_| {});
     Some([simulated, checker_result.expect("a readable history").holds()])
 }
 
@@ -299,7 +313,7 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
     let mismatches: Vec<_> =
         verdicts.iter().filter(|(_, [simulated, checked])| simulated != checked).collect();
     assert!(mismatches.is_empty(), "{mismatches:?}");
-    for outcome in [Holds::Yes, Holds::No] {
+    for outcome in [CheckOutcome::Yes, CheckOutcome::No] {
         assert!(verdicts.iter().any(|(_, pair)| *pair == [outcome; 2]), "{outcome:?}");
     }
 }

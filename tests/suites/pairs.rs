@@ -1,7 +1,7 @@
 //! Cross-shard transactions stay atomic during resharding and faults. `NETSPLIT_SEEDS=100` tries more seeds.
 
 use netsplit_core::experiment::{self, Run};
-use netsplit_core::summary::{Holds, Verdict};
+use netsplit_core::summary::{CheckOutcome, Verdict};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -55,7 +55,7 @@ fn assert_consistent(scenario: &Value, fault: &Value) {
         let run = run_with_fault(scenario.clone(), fault, seed);
         for id in ["both-or-neither", "linearizable", "one-shard-a-key"] {
             let result = verdict(&run, id);
-            assert_eq!(result.holds, Holds::Yes, "{fault}, seed {seed}: {result:?}");
+            assert_eq!(result.holds, CheckOutcome::Yes, "{fault}, seed {seed}: {result:?}");
         }
         let requests = run.recording.operations.iter();
         let mut late_requests =
@@ -101,7 +101,7 @@ fn a_non_durable_shard_breaks_atomicity() {
     let mut scenario = resharding_scenario(&json!({ "mode": "single", "durability": "memory" }));
     scenario["nodes"]["a"]["fsync"] = json!("300ms");
     let run = run_with_fault(scenario, &crash_fault("a"), 1);
-    assert_eq!(verdict(&run, "both-or-neither").holds, Holds::No);
+    assert_eq!(verdict(&run, "both-or-neither").holds, CheckOutcome::No);
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn a_late_migration_copy_does_not_overwrite_newer_data() {
     for seed in 1..=40 {
         let run = labs::run(&labs::document(scenario.clone()), seed);
         let atomicity = verdict(&run, "both-or-neither");
-        assert_eq!(atomicity.holds, Holds::Yes, "seed {seed}: {atomicity:?}");
+        assert_eq!(atomicity.holds, CheckOutcome::Yes, "seed {seed}: {atomicity:?}");
     }
 }
 
@@ -183,5 +183,5 @@ fn a_transaction_may_be_repeated_through_a_service() {
     scenario["workload"]["users"]["mix"]["requests"] = json!(["look", "gift"]);
     let run = labs::run(&labs::document(scenario), 1);
     let linearizability = verdict(&run, "linearizable");
-    assert_eq!(linearizability.holds, Holds::Yes, "{linearizability:?}");
+    assert_eq!(linearizability.holds, CheckOutcome::Yes, "{linearizability:?}");
 }

@@ -5,10 +5,10 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::observer::Facts;
+use netsplit_core::observer::EvaluationContext;
 use netsplit_core::recording::Recording;
 use netsplit_core::scenario::{self, Document};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::{Observed, Verb};
 use netsplit_core::{evaluation, presets};
 use netsplit_tests::labs;
@@ -99,9 +99,9 @@ fn lab_with_slo(lab: &str, verdict: &str) -> Document {
     document
 }
 
-fn check_verdict(document: &Document, recording: &Recording, verdict: &str) -> Holds {
+fn check_verdict(document: &Document, recording: &Recording, verdict: &str) -> CheckOutcome {
     let plan = labs::plan(document).expect("a lab");
-    evaluation::check_only(&Facts::new(&plan, recording), &|id| id == verdict)[0].holds
+    evaluation::check_only(&EvaluationContext::new(&plan, recording), &|id| id == verdict)[0].holds
 }
 
 #[test]
@@ -117,14 +117,15 @@ fn a_planted_bug_fails_its_verdict() {
         let before = check_verdict(&document, &recording, verdict);
         plant(&mut recording);
         let outcomes = [before, check_verdict(&document, &recording, verdict)];
-        undetected_bugs
-            .extend((outcomes != [Holds::Yes, Holds::No]).then_some((verdict, outcomes)));
+        undetected_bugs.extend(
+            (outcomes != [CheckOutcome::Yes, CheckOutcome::No]).then_some((verdict, outcomes)),
+        );
     }
     assert!(undetected_bugs.is_empty(), "{undetected_bugs:?}");
     for (verdict, lab) in UNCLAIMED_FAILURES {
         let document = lab_with_slo(lab, verdict);
         let recording = labs::record(&document, 1);
-        assert_eq!(check_verdict(&document, &recording, verdict), Holds::No, "{verdict}");
+        assert_eq!(check_verdict(&document, &recording, verdict), CheckOutcome::No, "{verdict}");
     }
 }
 

@@ -7,7 +7,7 @@ use netsplit_core::experiment::Run;
 use netsplit_core::history;
 use netsplit_core::run_export::Format;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::{Holds, Verdict};
+use netsplit_core::summary::{CheckOutcome, Verdict};
 use netsplit_core::verdicts::linearizability::{self, Options};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -305,7 +305,7 @@ fn verdict_of(run: &Run, id: &str) -> Verdict {
 fn check_linearizability(mode: StoreMode, faults: FaultKind, seed: u32) -> Verdict {
     let run = run_mode(mode, faults, seed);
     let verdict = verdict_of(&run, "linearizable");
-    if verdict.holds != Holds::Undecided {
+    if verdict.holds != CheckOutcome::Undecided {
         return verdict;
     }
     let text = Format::Edn.write(&run).expect("a store has a history");
@@ -324,17 +324,17 @@ fn cell_problem(mode: StoreMode, faults: FaultKind, guarantee: Guarantee) -> Opt
         Keeps(ids) => (1..=netsplit_tests::seeds(SEED_COUNT))
             .map(|seed| run_mode(mode, faults, seed))
             .flat_map(|run| ids.iter().map(move |id| verdict_of(&run, id)))
-            .find(|verdict| verdict.holds != Holds::Yes)
+            .find(|verdict| verdict.holds != CheckOutcome::Yes)
             .map(|verdict| format!("{name} under {faults:?}: {}", verdict.says)),
         Linearizable => verdicts(netsplit_tests::seeds(SEED_COUNT))
             .zip(1..)
-            .find(|(verdict, _)| verdict.holds != Holds::Yes)
+            .find(|(verdict, _)| verdict.holds != CheckOutcome::Yes)
             .map(|(verdict, seed)| {
                 format!("{name} under {faults:?}, seed {seed}: {}", verdict.says)
             }),
         Unspecified => None,
         Broken => verdicts(VIOLATION_SEEDS)
-            .all(|verdict| verdict.holds != Holds::No)
+            .all(|verdict| verdict.holds != CheckOutcome::No)
             .then(|| format!("{name} under {faults:?}: nothing shows that it promises nothing")),
     }
 }
@@ -366,7 +366,8 @@ fn session_modes_violate_stronger_guarantees() {
         for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
             for id in ids {
                 let is_violated = |seed| {
-                    verdict_of(&run_mode(mode, FaultKind::Partition, seed), id).holds == Holds::No
+                    verdict_of(&run_mode(mode, FaultKind::Partition, seed), id).holds
+                        == CheckOutcome::No
                 };
                 assert!((1..=VIOLATION_SEEDS).any(is_violated), "{}: {id}", mode.0);
             }
@@ -381,6 +382,6 @@ fn no_causal_read_shows_a_write_that_a_failover_drops() {
     let run = run_mode(mode.expect("it is in the table"), FaultKind::Pause, 69);
     for id in ["monotonic-reads", "sequential"] {
         let verdict = verdict_of(&run, id);
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
 }

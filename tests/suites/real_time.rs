@@ -1,23 +1,23 @@
 //! Serializable histories that do or do not satisfy strict serializability.
 
-use netsplit_core::history::workload::{self, End, Step};
+use netsplit_core::history::workload::{self, End, WorkloadOperation};
 use netsplit_core::verdicts::isolation::Level;
 use netsplit_core::verdicts::linearizability::Options;
 use netsplit_core::verdicts::workloads::Workload::{self, ListAppend, RwRegister};
 use netsplit_core::verdicts::workloads::check;
 
 /// Builds successful transactions from `(start, end, operations)` tuples, and gives them line numbers from 1.
-fn transaction_steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
+fn transaction_steps(transactions: &[(u32, u32, &str)]) -> Vec<WorkloadOperation> {
     let step = |(line, &(start_time, end_time, operations))| {
         let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{operations}]}}");
         let step = workload::read(text.as_bytes()).expect("written for a test").remove(0);
-        Step { line, turns: (start_time, end_time), end: End::Done, ..step }
+        WorkloadOperation { line, turns: (start_time, end_time), end: End::Done, ..step }
     };
     (1..).zip(transactions).map(step).collect()
 }
 
 /// Asserts that the history is serializable, and returns its strict serializability anomaly, or an empty string.
-fn real_time_anomaly(workload: Workload, steps: &[Step]) -> String {
+fn real_time_anomaly(workload: Workload, steps: &[WorkloadOperation]) -> String {
     let [serial_evidence, strict_evidence] =
         [Level::Serializable, Level::StrictSerializable].map(|level| {
             let finding =

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use netsplit_core::experiment::Run;
 use netsplit_core::formats::Format;
 use netsplit_core::internal::{CaveatCode, recorded_accesses};
-use netsplit_core::observer::Facts;
-use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{Question, check};
+use netsplit_core::observer::EvaluationContext;
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, check};
 use netsplit_core::vocabulary::{Observed, TransactionChange};
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
@@ -53,12 +53,12 @@ fn run(design: &Value) -> Run {
     labs::run(&labs::document(design.clone()), 1)
 }
 
-fn results(design: &Value) -> Vec<Holds> {
+fn results(design: &Value) -> Vec<CheckOutcome> {
     run(design).summary.objectives.iter().map(|slo| slo.holds).collect()
 }
 
 /// Three kinds of write, inside two wrappers, to a healthy or a lagging database.
-fn nested_design(number: usize) -> (Value, Holds) {
+fn nested_design(number: usize) -> (Value, CheckOutcome) {
     let is_lagging = number % 2 == 1;
     let replication = if is_lagging { lagging() } else { json!({ "mode": "raft" }) };
     let mut nodes = json!({ "db": database(&replication), "banner": { "kind": "store" } });
@@ -84,7 +84,10 @@ fn nested_design(number: usize) -> (Value, Holds) {
         }
     }
     let read = json!([{ "call": "db" }, { "read": "banner" }]);
-    (design(&read, &steps, &nodes, &DATA_SLOS), if is_lagging { Holds::No } else { Holds::Yes })
+    (
+        design(&read, &steps, &nodes, &DATA_SLOS),
+        if is_lagging { CheckOutcome::No } else { CheckOutcome::Yes },
+    )
 }
 
 fn with_island(mut design: Value) -> Value {
@@ -109,7 +112,7 @@ fn nested_routes_an_island_and_the_export_change_no_verdict(sample: Sample) {
         let history = Format::Jsonl.write(&run).expect("a history");
         for model in &DATA_SLOS[..2] {
             let report =
-                check(history.as_bytes(), &Question::default(), model.parse().ok(), |_| {});
+                check(history.as_bytes(), &CheckOptions::default(), model.parse().ok(), |_| {});
             assert_eq!(
                 report.expect("a valid history").judged.holds(),
                 expected,
@@ -171,7 +174,7 @@ fn two_phase_design(replication: &Value, slos: &[&str]) -> Value {
 
 #[test]
 fn a_failover_loses_the_commits_of_two_phase_commit_unless_replication_is_synchronous() {
-    for (acknowledge, expected) in [("async", Holds::No), ("sync", Holds::Yes)] {
+    for (acknowledge, expected) in [("async", CheckOutcome::No), ("sync", CheckOutcome::Yes)] {
         let lag = if acknowledge == "async" { "2s" } else { "0s" };
         let replication =
             json!({ "mode": "leader-follower", "acknowledge": acknowledge, "lag": lag });
@@ -184,7 +187,8 @@ fn a_failover_loses_the_commits_of_two_phase_commit_unless_replication_is_synchr
 
 fn warning_codes(design: &Value) -> Vec<CaveatCode> {
     let run = run(design);
-    let (_, caveats) = netsplit_core::internal::evaluate(&Facts::new(&run.plan, &run.recording));
+    let (_, caveats) =
+        netsplit_core::internal::evaluate(&EvaluationContext::new(&run.plan, &run.recording));
     caveats.iter().filter(|caveat| caveat.slo.is_some()).map(|caveat| caveat.code).collect()
 }
 
@@ -198,7 +202,7 @@ fn a_copy_that_never_arrives_makes_responses_stale_and_a_pass_warn() {
     let write = json!([{ "call": "origin" }, { "publish": "saved", "to": "bus" }]);
     let mut design = design(&json!([{ "call": "copy" }]), &write, &nodes, &DATA_SLOS);
     design["faults"] = json!([{ "fault": "crash", "target": "sink", "at": "0s" }]);
-    assert_eq!(results(&design), [Holds::Yes, Holds::No, Holds::No]);
+    assert_eq!(results(&design), [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::No]);
     assert!(warning_codes(&design).contains(&CaveatCode::OutsideScope));
 }
 
@@ -210,7 +214,7 @@ fn a_lost_asynchronous_write_makes_a_pass_of_durability_warn() {
     let mut design = design(&call, &json!([{ "async": [call] }]), &nodes, &["nothing-lost"]);
     design["calls"] = json!({ "app->db": { "timeout": "200ms" } });
     design["faults"] = json!([{ "fault": "errors", "target": "db", "at": "2s", "duration": "1s", "ratio": "50%" }]);
-    assert_eq!(results(&design), [Holds::Yes]);
+    assert_eq!(results(&design), [CheckOutcome::Yes]);
     assert!(warning_codes(&design).contains(&CaveatCode::OutsideScope));
     design["nodes"]["app"]["handlers"]["write"] = call;
     assert!(!warning_codes(&design).contains(&CaveatCode::OutsideScope));
@@ -223,9 +227,9 @@ fn a_fallback_to_another_store_is_compared_with_the_store_that_it_replaces() {
         json!([{ "try": [{ "call": "db" }], "else": [{ "call": "backup" }], "degraded": false }]);
     let faults = json!([{ "fault": "crash", "target": "db", "at": "3s", "duration": "1s" }]);
     for (write, faults, expected) in [
-        (json!([{ "call": "db" }]), json!([]), Holds::Yes),
-        (json!([{ "call": "db" }]), faults.clone(), Holds::No),
-        (json!([{ "call": "db" }, { "call": "backup" }]), faults, Holds::Yes),
+        (json!([{ "call": "db" }]), json!([]), CheckOutcome::Yes),
+        (json!([{ "call": "db" }]), faults.clone(), CheckOutcome::No),
+        (json!([{ "call": "db" }, { "call": "backup" }]), faults, CheckOutcome::Yes),
     ] {
         let mut design = design(&read, &write, &nodes, &DATA_SLOS[1..]);
         design["faults"] = faults;
@@ -237,7 +241,7 @@ fn a_fallback_to_another_store_is_compared_with_the_store_that_it_replaces() {
 fn a_cache_hit_reads_every_store_of_its_load() {
     let nodes = json!({ "db": { "kind": "store" }, "banner": { "kind": "store" }, "cache": { "kind": "cache" } });
     let read = json!([{ "cached": "cache", "load": [{ "call": "db" }, { "read": "banner" }] }]);
-    for (on_write, expected) in [("invalidate", Holds::Yes), ("nothing", Holds::No)] {
+    for (on_write, expected) in [("invalidate", CheckOutcome::Yes), ("nothing", CheckOutcome::No)] {
         let write =
             json!([{ "cached": "cache", "load": [{ "call": "db" }], "on_write": on_write }]);
         assert_eq!(
@@ -269,10 +273,10 @@ fn saga_atomicity_follows_plain_writes_further_down() {
     let service = json!({ "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } });
     let retries = json!({ "timeout": "100ms", "retry": { "attempts": 3 } });
     for (db, faults, expected) in [
-        (&store, json!([]), Holds::Yes),
-        (&service, json!([]), Holds::Yes),
-        (&store, slow("pay", "db"), Holds::No),
-        (&service, slow("pay", "db"), Holds::Undecided),
+        (&store, json!([]), CheckOutcome::Yes),
+        (&service, json!([]), CheckOutcome::Yes),
+        (&store, slow("pay", "db"), CheckOutcome::No),
+        (&service, slow("pay", "db"), CheckOutcome::Undecided),
     ] {
         let design = saga_design(db, &retries, &faults);
         assert_eq!(results(&design), [expected], "{design}");
@@ -317,14 +321,18 @@ fn no_other_fault_erases_a_cascade_of_any_kind() {
         for faults in
             [json!([cascade]), json!([cascade, blip("11s")]), json!([blip("2s"), cascade])]
         {
-            assert_eq!(results(&chain_design(&faults, "contained")), [Holds::No], "{faults}");
+            assert_eq!(
+                results(&chain_design(&faults, "contained")),
+                [CheckOutcome::No],
+                "{faults}"
+            );
         }
     }
     let own_fault = json!([
         { "fault": "set", "path": "nodes.app.threads", "value": 1, "at": "3s" },
         { "fault": "slow", "target": "index", "factor": 2, "at": "5s", "duration": "1s" }
     ]);
-    assert_eq!(results(&chain_design(&own_fault, "contained")), [Holds::Yes]);
+    assert_eq!(results(&chain_design(&own_fault, "contained")), [CheckOutcome::Yes]);
 }
 
 fn a_later_fault_never_erases_a_violation_of_a_history(sample: Sample) {
@@ -332,7 +340,7 @@ fn a_later_fault_never_erases_a_violation_of_a_history(sample: Sample) {
         let (mut design, _) = nested_design(number);
         let target = ["db/1", "db/2", "app"][number / 6 % 3];
         design["faults"] = json!([{ "fault": (["crash", "pause"][number / 18 % 2]), "target": target, "at": "4s", "duration": "300ms" }]);
-        assert_eq!(results(&design), [Holds::No; 3], "{design}");
+        assert_eq!(results(&design), [CheckOutcome::No; 3], "{design}");
     });
 }
 property_test!(a_later_fault_never_erases_a_violation_of_a_history);
@@ -346,9 +354,12 @@ fn recovery_needs_complete_responses_to_every_request_type() {
         }
         json!([fault])
     };
-    assert_eq!(results(&chain_design(&crash("index", None), "recovers")), [Holds::No]);
-    assert_eq!(results(&chain_design(&crash("index", Some("2s")), "recovers")), [Holds::Yes]);
-    for (duration, expected) in [(None, Holds::No), (Some("2s"), Holds::Yes)] {
+    assert_eq!(results(&chain_design(&crash("index", None), "recovers")), [CheckOutcome::No]);
+    assert_eq!(
+        results(&chain_design(&crash("index", Some("2s")), "recovers")),
+        [CheckOutcome::Yes]
+    );
+    for (duration, expected) in [(None, CheckOutcome::No), (Some("2s"), CheckOutcome::Yes)] {
         let mut design = chain_design(&crash("db", duration), "recovers");
         design["calls"] = json!({ "app->db": { "fallback": "static" } });
         assert_eq!(results(&design), [expected], "{duration:?}");

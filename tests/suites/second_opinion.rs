@@ -2,8 +2,8 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{Question, judge};
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, parse_and_check};
 use netsplit_tests::dice::Dice;
 use stateright::semantics::{
     ConsistencyTester, LinearizabilityTester, SequentialConsistencyTester, SequentialSpec,
@@ -95,18 +95,20 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
     notation: Notation,
     tester: fn(Registers) -> T,
 ) {
-    let question = Question { consistency: consistency.parse().ok(), ..Question::default() };
+    let question =
+        CheckOptions { consistency: consistency.parse().ok(), ..CheckOptions::default() };
     let mut verdict_counts = [0, 0];
     for seed in sample.campaign(0..HISTORY_COUNT) {
         let mut tester = tester(Registers::default());
         let text = generate_history(seed, notation, &mut tester);
         let stateright_accepts = tester.is_consistent();
-        let our_result = judge(text.as_bytes(), &question, |_| {}).expect("a sound history");
+        let our_result =
+            parse_and_check(text.as_bytes(), &question, |_| {}).expect("a sound history");
         let has_read = (text.lines()).any(|line| line.contains(":ok") && line.contains(":read"));
         let expected = match (stateright_accepts, has_read) {
-            (true, true) => Holds::Yes,
-            (true, false) => Holds::Undecided,
-            (false, _) => Holds::No,
+            (true, true) => CheckOutcome::Yes,
+            (true, false) => CheckOutcome::Undecided,
+            (false, _) => CheckOutcome::No,
         };
         assert_eq!(our_result.holds(), expected, "seed {seed}:\n{text}");
         verdict_counts[usize::from(stateright_accepts)] += 1;

@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 
 use netsplit_core::formats::Format;
 use netsplit_core::recording::Outcome;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, check};
 use netsplit_core::verdicts::guarantees::GUARANTEES;
-use netsplit_core::verdicts::judge::{Question, check};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::{Value, json};
@@ -70,14 +70,15 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         let history = format.write(&run).expect("a history");
         GUARANTEES.map(|(_, name)| {
             let run_verdict = run.summary.verdict(verdict_id(name)).expect("it is wanted");
-            let report = check(history.as_bytes(), &Question::default(), name.parse().ok(), |_| {});
+            let report =
+                check(history.as_bytes(), &CheckOptions::default(), name.parse().ok(), |_| {});
             let history_verdict = report.expect("a valid history").judged.holds();
             assert_eq!(
                 run_verdict.holds, history_verdict,
                 "design {number}, {name}: {}",
                 run_verdict.says
             );
-            (name, history_verdict == Holds::Yes)
+            (name, history_verdict == CheckOutcome::Yes)
         })
     };
     let results: BTreeSet<_> =

@@ -5,9 +5,9 @@ mod search;
 use netsplit_core::experiment;
 use netsplit_core::input::{self, print_source, update_source};
 use netsplit_core::internal::{inactive_parameters, result_id, with_units};
-use netsplit_core::plan::Goal;
+use netsplit_core::plan::Slo;
 use netsplit_core::scenario::{self, Document, apply, parameters};
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_core::{evaluation, presets};
 use serde_json::{Value, json};
 
@@ -249,16 +249,16 @@ fn shorthands_mean_their_long_forms() {
 #[test]
 fn a_strict_bound_excludes_its_value() {
     let slos = [
-        ("availability >= 100%", Holds::Yes),
-        ("availability > 100%", Holds::No),
-        ("availability = 100%", Holds::Yes),
-        ("Lost writes <= 0", Holds::Yes),
-        ("lost_writes < 0", Holds::No),
-        ("lost_writes == 0", Holds::Yes),
-        ("error_rate < 1%", Holds::Yes),
-        ("error_rate > 0%", Holds::No),
-        ("p99 latency < 1ms", Holds::No),
-        ("Durability of acknowledged writes", Holds::Yes),
+        ("availability >= 100%", CheckOutcome::Yes),
+        ("availability > 100%", CheckOutcome::No),
+        ("availability = 100%", CheckOutcome::Yes),
+        ("Lost writes <= 0", CheckOutcome::Yes),
+        ("lost_writes < 0", CheckOutcome::No),
+        ("lost_writes == 0", CheckOutcome::Yes),
+        ("error_rate < 1%", CheckOutcome::Yes),
+        ("error_rate > 0%", CheckOutcome::No),
+        ("p99 latency < 1ms", CheckOutcome::No),
+        ("Durability of acknowledged writes", CheckOutcome::Yes),
     ];
     let summary = run_with_changes(&json!({ "slos": slos.map(|(want, _)| want) }));
     let outcomes: Vec<_> =
@@ -270,9 +270,9 @@ fn a_strict_bound_excludes_its_value() {
 fn every_title_names_its_metric_or_verdict() {
     let catalogue = experiment::catalogue();
     for metric in evaluation::metrics() {
-        let goal = Goal::parse(&format!("{} <= 0", metric.name), &catalogue);
+        let goal = Slo::parse(&format!("{} <= 0", metric.name), &catalogue);
         assert!(
-            matches!(&goal, Ok(Goal::Metric { id, .. }) if id == metric.id),
+            matches!(&goal, Ok(Slo::Metric { id, .. }) if id == metric.id),
             "{}: {goal:?}",
             metric.name
         );
@@ -282,7 +282,7 @@ fn every_title_names_its_metric_or_verdict() {
         );
     }
     for verdict in evaluation::verdicts() {
-        assert_eq!(Goal::parse(verdict.name, &catalogue), Ok(Goal::Verdict(verdict.id.to_owned())));
+        assert_eq!(Slo::parse(verdict.name, &catalogue), Ok(Slo::Verdict(verdict.id.to_owned())));
     }
 }
 

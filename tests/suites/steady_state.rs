@@ -13,7 +13,7 @@ mod settling;
 use std::collections::BTreeMap;
 
 use netsplit_core::evaluation;
-use netsplit_core::observer::Facts;
+use netsplit_core::observer::EvaluationContext;
 use netsplit_core::scenario::Document;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -45,7 +45,8 @@ impl WindowResults {
         let plan = labs::plan(document).expect("a valid scenario");
         let recording = labs::record(document, seed);
         let ids = METRIC_TOLERANCES.map(|(id, ..)| id);
-        let metrics = evaluation::measure_only(&Facts::new(&plan, &recording), Some(&ids));
+        let metrics =
+            evaluation::measure_only(&EvaluationContext::new(&plan, &recording), Some(&ids));
         let mut results = BTreeMap::new();
         for (id, absolute, relative) in METRIC_TOLERANCES {
             let value =

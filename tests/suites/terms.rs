@@ -3,9 +3,9 @@
 use netsplit_core::experiment::validate_tries;
 use netsplit_core::link::Link;
 use netsplit_core::params::{OPTION_TERMS, STANDARD_TERMS};
-use netsplit_core::presets::{self, Listed};
+use netsplit_core::presets::{self, GalleryEntry};
 use netsplit_core::scenario::{
-    self, Document, Editor, apply, controls, located, none_label, parameters,
+    self, Document, Widget, apply, controls, located, none_label, parameters,
 };
 use serde_json::{Value, json};
 
@@ -120,7 +120,7 @@ fn a_typed_value_widens_its_slider() {
         let mut states = controls(&link.document, &link.original).into_iter();
         let editor = states.find(|state| state.name == name).map(|state| state.editor);
         assert!(
-            matches!(editor, Some(Editor::Slider { max, .. }) if max == expected_max),
+            matches!(editor, Some(Widget::Slider { max, .. }) if max == expected_max),
             "{editor:?}"
         );
     }
@@ -193,12 +193,12 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
 fn search_finds_labs_by_standard_terms() {
     let to_listing = |preset: &presets::Preset| {
         let scenario = preset.document().scenario().expect("a lab");
-        let listing = Listed {
+        let listing = GalleryEntry {
             id: preset.id.to_owned(),
             family: scenario.family.clone(),
             title: scenario.title.clone(),
             claim: scenario.story.claim.clone(),
-            ..Listed::default()
+            ..GalleryEntry::default()
         };
         (listing, scenario.story.keywords.clone())
     };

@@ -7,8 +7,8 @@ mod introductions;
 use netsplit_core::experiment::{lint, validate_tries};
 use netsplit_core::internal::step_comparison;
 use netsplit_core::presets;
-use netsplit_core::scenario::{Document, Shown, Try, changed};
-use netsplit_core::summary::{Holds, Summary, Verdict};
+use netsplit_core::scenario::{Document, StepTarget, Try, changed};
+use netsplit_core::summary::{CheckOutcome, Summary, Verdict};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;
@@ -59,7 +59,7 @@ impl StepResult<'_> {
     /// True if a verdict is violated and has evidence.
     fn has_evidence(&self, id: &str) -> bool {
         let [_, after] = self.verdict_pair(id);
-        after.is_some_and(|verdict| verdict.holds == Holds::No && verdict.evidence.is_some())
+        after.is_some_and(|verdict| verdict.holds == CheckOutcome::No && verdict.evidence.is_some())
     }
 }
 
@@ -68,19 +68,19 @@ fn assert_step_effects(name: &str, result: &StepResult<'_>, step: &Try) {
     let mut has_changes = false;
     for shown in &step.shows {
         match shown {
-            Shown::Metric(id) => {
+            StepTarget::Metric(id) => {
                 let is_other = result.metric_changes(id);
                 let metric = result.after.metric(id);
                 let is_quoted = metric.is_some_and(|it| answers::quotes_metric(&step.answer, it));
                 assert!(is_other || is_quoted, "{name}: {id} is as before");
                 has_changes |= is_other;
             }
-            Shown::Verdict(id) => {
+            StepTarget::Verdict(id) => {
                 let is_other = result.verdict_changes(id);
                 assert!(is_other || result.has_evidence(id), "{name}: {id} shows nothing");
                 has_changes |= is_other;
             }
-            Shown::Tab(_) | Shown::Select(_) => {}
+            StepTarget::Tab(_) | StepTarget::Select(_) => {}
         }
     }
     assert!(has_changes || step.set.is_empty(), "{name}: nothing changes");
@@ -90,10 +90,10 @@ fn assert_step_effects(name: &str, result: &StepResult<'_>, step: &Try) {
 fn meets_all_slos(name: &str, summary: &Summary) -> bool {
     let has_outcome = |holds| summary.objectives.iter().any(|slo| slo.holds == holds);
     assert!(
-        has_outcome(Holds::No) || !has_outcome(Holds::Undecided),
+        has_outcome(CheckOutcome::No) || !has_outcome(CheckOutcome::Undecided),
         "{name}: an SLO is inconclusive"
     );
-    !has_outcome(Holds::No)
+    !has_outcome(CheckOutcome::No)
 }
 
 /// A lab may show a warning only if one of its answers explains warnings.
@@ -104,7 +104,7 @@ fn check_warnings(name: &str, summary: &Summary, tries: &[Try]) {
         let warning = summary
             .notices
             .iter()
-            .find(|notice| slo.holds == Holds::Yes && notice.starts_with(&prefix));
+            .find(|notice| slo.holds == CheckOutcome::Yes && notice.starts_with(&prefix));
         assert!(is_lesson || warning.is_none(), "{name}: {warning:?}");
     }
 }

@@ -1,6 +1,6 @@
 //! Tests that metrics and verdicts cover every node and event of a run, and are not distorted by background errors or probes.
 
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -60,15 +60,17 @@ fn probes_and_health_checks_are_not_requests() {
     let api = result.nodes.iter().find(|node| node.node == "api").expect("a node");
     assert!((api.throughput - 20.0).abs() < 0.1, "{api:?}");
     assert_eq!(api.time_in_node, Some(0.01));
-    assert_eq!(result.verdict("littles-law").map(|verdict| verdict.holds), Some(Holds::Yes));
+    assert_eq!(result.verdict("littles-law").map(|verdict| verdict.holds), Some(CheckOutcome::Yes));
 }
 
 /// A 5 s pause blocks 100 threads in each caller. Without the pause, a caller needs 20 threads per second of backend work.
 #[test]
 fn containment_covers_indirect_and_already_saturated_callers() {
-    for (threads, work, expected) in
-        [(500, "10ms", Holds::Yes), (10, "10ms", Holds::No), (10, "1s", Holds::Undecided)]
-    {
+    for (threads, work, expected) in [
+        (500, "10ms", CheckOutcome::Yes),
+        (10, "10ms", CheckOutcome::No),
+        (10, "1s", CheckOutcome::Undecided),
+    ] {
         let mut design = service_scenario(
             &json!([{ "fault": "pause", "at": "10s", "lasts": "5s", "target": "backend" }]),
         );
@@ -93,5 +95,5 @@ fn a_duplicate_output_in_the_warm_up_violates_exactly_once() {
     nodes["broker"] = json!({ "kind": "broker", "topics": { "input": { "to": ["worker"] }, "output": { "to": ["sink"] } } });
     nodes["worker"] = json!({ "kind": "service", "handlers": { "any": [{ "publish": "output", "to": "broker" }, { "work": "30ms" }] } });
     nodes["sink"] = json!({ "kind": "service" });
-    assert_eq!(run_summary(&design, 1).outcome(), Holds::No);
+    assert_eq!(run_summary(&design, 1).outcome(), CheckOutcome::No);
 }

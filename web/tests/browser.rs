@@ -3,7 +3,7 @@
 #![cfg(any(target_arch = "wasm32", clippy))]
 
 use netsplit_model::link::Link;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 use netsplit_web::browser::{self, address};
 use netsplit_web::store::State;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
@@ -25,7 +25,7 @@ fn a_link_round_trips_through_the_address_bar() {
     address::replace(&format!("?{}", before.trim_start_matches('?')));
     link.problems.clone_from(&reparsed_link.problems);
     assert_eq!(reparsed_link, link);
-    let state = State::open(&Opened::of(&reparsed_link).expect("a lab"));
+    let state = State::open(&OpenedLink::of(&reparsed_link).expect("a lab"));
     assert_eq!((state.seed(), state.playback.cursor()), (7, 4.5));
 }
 

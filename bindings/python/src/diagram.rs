@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::{Brief, Finding};
+use netsplit_core::internal::{Finding, FindingOptions};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_picture::export::Renderer;
@@ -26,7 +26,7 @@ pub(crate) fn svg(
     }
     let run = experiment::run_sampled(&document, seed, sample)?;
     let id = name.unwrap_or(DIAGRAM);
-    let brief = Brief { figure: Some(id.to_owned()), ..Brief::default() };
+    let brief = FindingOptions { figure: Some(id.to_owned()), ..FindingOptions::default() };
     let clip = Finding::of(&document, &run, &brief)?.clip;
     let at = at.unwrap_or(clip.still);
     let scene =

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use netsplit_core::history::{Keys, Value};
-use netsplit_core::verdicts::judge::{ConsistencyModel, Judge};
+use netsplit_core::verdicts::checker::{Checker, ConsistencyModel};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Options};
 
 const CHECK_HELP: &str = "A history is linearizable if its operations have a total order that respects real time and in which every read returns the latest write.
@@ -87,7 +87,7 @@ pub(crate) struct Check {
     /// Data model (register, cas-register, kv or mutex) or workload (list-append, rw-register, multi-register, long-fork, bank, counter, set or queue).
     /// Defaults to the simplest model that supports every operation in the history, or kv if reads of unwritten keys return an empty string.
     #[arg(long, value_name = "MODEL")]
-    pub(crate) model: Option<Judge>,
+    pub(crate) model: Option<Checker>,
     /// Consistency model to check. For key operations: linearizable (default), sequential, causal, read-your-writes, monotonic-reads,
     /// monotonic-writes or writes-follow-reads. For list-append and rw-register transactions: an isolation level listed below; the
     /// default is serializable.

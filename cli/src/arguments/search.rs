@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use netsplit_core::experiment::search::MOST_FAULTS;
+use netsplit_core::experiment::search::MAX_FAULTS;
 
 use super::{Selection, parse_seed_count};
 
@@ -89,7 +89,7 @@ pub(crate) struct Inevitable {
 fn parse_fault_range(text: &str) -> Result<(u32, u32), String> {
     let (from, to) = text.split_once("..").unwrap_or((text, text));
     let range = from.parse().ok().zip(to.parse().ok());
-    let range = range.filter(|(from, to)| from <= to && *to <= MOST_FAULTS);
+    let range = range.filter(|(from, to)| from <= to && *to <= MAX_FAULTS);
     range.ok_or_else(|| {
         format!("expected a number up to {MOST_FAULTS}, or an ascending range such as 0..3")
     })

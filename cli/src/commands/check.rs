@@ -7,9 +7,11 @@ use flate2::read::MultiGzDecoder;
 use netsplit_core::history::{LARGEST, ReadOptions};
 use netsplit_core::input::decode;
 use netsplit_core::params::{Issue, Issues};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{
+    self, CheckOptions, CheckedHistory, CheckedWorkload, Report,
+};
 use netsplit_core::verdicts::isolation::IsolationLevel;
-use netsplit_core::verdicts::judge::{self, Judged, JudgedWorkload, Question, Report};
 use netsplit_core::verdicts::linearizability::Options;
 use serde::Serialize;
 
@@ -23,14 +25,14 @@ use crate::source;
 ///
 /// # Errors
 /// If the history cannot be read, or has an operation that the data model does not support.
-pub(super) fn check(check: &Check) -> Result<Holds, Issues> {
+pub(super) fn check(check: &Check) -> Result<CheckOutcome, Issues> {
     let result = check_history(check)?;
     match &result.judged {
-        Judged::Keys(judged) if check.json => {
+        CheckedHistory::Keys(judged) if check.json => {
             output::print_json(&report::check_result_json(judged))
         }
-        Judged::Keys(judged) => output::print(&report::format_check_result(judged)),
-        Judged::Workload(judged) => print_workload(judged, &result, check.json),
+        CheckedHistory::Keys(judged) => output::print(&report::format_check_result(judged)),
+        CheckedHistory::Workload(judged) => print_workload(judged, &result, check.json),
     }?;
     Ok(result.judged.holds())
 }
@@ -46,15 +48,19 @@ struct WorkloadJson<'a> {
     anomalies: &'a [String],
 }
 
-fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Result<bool, Issues> {
+fn print_workload(
+    judged: &CheckedWorkload,
+    result: &Report,
+    is_json: bool,
+) -> Result<bool, Issues> {
     let judgement = &judged.judgement;
     let evidence = judgement.evidence.iter().map(|fault| fault.says.as_str());
     if is_json {
         return output::print_json(&WorkloadJson {
             holds: match judgement.holds {
-                Holds::Yes => Some(true),
-                Holds::No => Some(false),
-                Holds::Undecided => None,
+                CheckOutcome::Yes => Some(true),
+                CheckOutcome::No => Some(false),
+                CheckOutcome::Undecided => None,
             },
             says: &judgement.says,
             evidence: evidence.collect(),
@@ -71,7 +77,7 @@ fn print_workload(judged: &JudgedWorkload, result: &Report, is_json: bool) -> Re
 fn check_history(check: &Check) -> Result<Report, Issues> {
     let bytes = source::read_history(&check.source)?;
     let add_file_name = |issue| with_file_name(&check.source, issue);
-    let check_request = Question {
+    let check_request = CheckOptions {
         judge: check.model,
         consistency: None,
         reading: ReadOptions { keys: check.keys, read_value: check.read_value.clone() },
@@ -88,7 +94,7 @@ fn check_history(check: &Check) -> Result<Report, Issues> {
     let text = text.map_err(|error| add_file_name(Issue::whole(error.problem)))?;
     let on_check_start =
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
-    judge::check(text.as_bytes(), &check_request, check.consistency, on_check_start)
+    checker::check(text.as_bytes(), &check_request, check.consistency, on_check_start)
         .map_err(add_file_name)
 }
 

@@ -7,7 +7,7 @@ use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results
 use netsplit_core::internal::{outcome_word, run_claims};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::unit::Unit;
 use rayon::prelude::*;
 use serde::Serialize;
@@ -25,7 +25,7 @@ struct ClaimReport {
     lab: String,
     says: String,
     holds: bool,
-    outcome: Holds,
+    outcome: CheckOutcome,
     share: f64,
     needed: f64,
     seeds: u32,
@@ -107,7 +107,7 @@ fn test_claims(
     let claims = &document.scenario()?.claims;
     let results = claim_results(claims, &runs);
     for (claim, result) in results.iter().enumerate().filter(|(_, result)| !result.holds) {
-        let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;
+        let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == CheckOutcome::No;
         let Some(run) = runs.iter().find(is_failure) else {
             continue;
         };

@@ -1,11 +1,13 @@
 //! `compare`: compares two designs on the same seeds.
 
-use netsplit_core::experiment::seeds::{self, Answers, Compared, Design, Domain, Estimate};
+use netsplit_core::experiment::seeds::{
+    self, Design, Domain, Estimate, PairedComparison, RunResults,
+};
 use netsplit_core::internal::{Caveat, ChangeStudy, Scope};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use rayon::prelude::*;
 use serde::Serialize;
 
@@ -48,7 +50,7 @@ impl EstimateJson {
 ///
 /// # Errors
 /// If either design is invalid.
-pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
+pub(super) fn compare(compare: &Compare) -> Result<CheckOutcome, Issues> {
     let link = compare.selection.load()?;
     warn_unused_seed(link.seed, compare.seeds);
     let mut other_document = match &compare.other {
@@ -91,7 +93,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
 /// Explains why the means of design B differ from those of design A, giving the most weight to A's key metrics.
 fn explain_difference(
     documents: [&Document; 2],
-    runs: [Vec<Answers>; 2],
+    runs: [Vec<RunResults>; 2],
 ) -> Result<String, Issues> {
     let tiles = &documents[0].scenario()?.story.tiles;
     let key_metrics = &tiles[..tiles.len().min(2)];
@@ -102,14 +104,14 @@ fn run_seeds(
     design: &Design,
     compare: &Compare,
     progress: &Progress,
-) -> (Vec<Answers>, Vec<Caveat>) {
+) -> (Vec<RunResults>, Vec<Caveat>) {
     let runs = (1..=compare.seeds).into_par_iter();
     let runs = runs.map(|seed| progress.run_step(|| run_seed(design, seed, None)));
     let (answers, caveats): (Vec<_>, Vec<_>) = trials::with_threads(compare.jobs, || runs.unzip());
     (answers, caveats.into_iter().flatten().flatten().collect())
 }
 
-fn comparison_json(comparison: &Compared) -> ComparisonJson<'_> {
+fn comparison_json(comparison: &PairedComparison) -> ComparisonJson<'_> {
     ComparisonJson {
         metric: &comparison.id,
         a: EstimateJson::new(comparison.a, comparison.domain()),
@@ -119,7 +121,7 @@ fn comparison_json(comparison: &Compared) -> ComparisonJson<'_> {
     }
 }
 
-fn format_comparison(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String {
+fn format_comparison(rows: &[PairedComparison], a: &[RunResults], b: &[RunResults]) -> String {
     let mut table = Table::new(1..4);
     table.add_row(&["", "A", "B", "B - A", ""]);
     for row in rows {
@@ -140,17 +142,18 @@ fn format_comparison(rows: &[Compared], a: &[Answers], b: &[Answers]) -> String 
 }
 
 /// Counts the failed and inconclusive runs of each SLO and verdict, for both designs.
-fn failure_table(a: &[Answers], b: &[Answers]) -> String {
-    let failure_cell = |runs: &[Answers], name: &str| {
+fn failure_table(a: &[RunResults], b: &[RunResults]) -> String {
+    let failure_cell = |runs: &[RunResults], name: &str| {
         let count_runs = |outcome| seeds::count(runs, name, outcome);
-        match [Holds::Yes, Holds::No, Holds::Undecided].map(count_runs) {
+        match [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::Undecided].map(count_runs) {
             [0, 0, 0] => "not checked".to_owned(),
             [_, failed, 0] => failed.to_string(),
             [_, failed, undecided] => format!("{failed} ({undecided} inconclusive)"),
         }
     };
-    let mut check_names = seeds::judged(a);
-    let names_only_in_b = seeds::judged(b).into_iter().filter(|name| !check_names.contains(name));
+    let mut check_names = seeds::check_names(a);
+    let names_only_in_b =
+        seeds::check_names(b).into_iter().filter(|name| !check_names.contains(name));
     check_names.extend(names_only_in_b.collect::<Vec<_>>());
     let mut table = Table::new(1..3);
     table.add_row(&["", "A", "B"]);

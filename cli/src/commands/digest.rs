@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use netsplit_core::experiment;
-use netsplit_core::luck::Seed;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
+use netsplit_core::random::Seed;
 use netsplit_core::simulation::Simulation;
 use serde::Serialize;
 

@@ -1,9 +1,9 @@
 //! `import`: reads a product's configuration as call policies.
 
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
-use netsplit_core::input::Refusal;
+use netsplit_core::input::InputError;
 use netsplit_core::internal::{WholeCall, merge};
-use netsplit_core::params::{Issue, Issues, listed};
+use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::scenario::{change, read_json};
 use netsplit_core::session::drop_defaults;
 use serde_json::json;
@@ -17,7 +17,7 @@ use crate::{output, source};
 /// If the configuration or the scenario is invalid.
 pub(super) fn import(import: &Import) -> Result<bool, Issues> {
     let text = source::read_text(&import.file)?;
-    let to_issue = |refusal: Refusal| Issue {
+    let to_issue = |refusal: InputError| Issue {
         path: source::display_name(&import.file).to_owned(),
         problem: refusal.to_string(),
     };
@@ -49,7 +49,7 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
             output::print_edited(original_text.as_deref(), &document)?
         }
     };
-    let names = match listed(imported.policies.keys().map(String::as_str)) {
+    let names = match join_names(imported.policies.keys().map(String::as_str)) {
         names if names.is_empty() => "one policy".to_owned(),
         names => format!("policies for {names}"),
     };

@@ -1,9 +1,9 @@
 //! `inevitable`: finds the time after which a run fails under every seed.
 
-use netsplit_core::experiment::inevitable::{Extent, Inquest, Turn};
+use netsplit_core::experiment::causality::{BranchPoint, CausalityAnalysis, CausalityOptions};
 use netsplit_core::panel::LogLine;
 use netsplit_core::params::Issues;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use crate::arguments;
@@ -16,13 +16,13 @@ use crate::trials::run_experiment;
 ///
 /// # Errors
 /// If the scenario is invalid, or its run does not fail.
-pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<Holds, Issues> {
+pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<CheckOutcome, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
     let replay_options =
-        Extent { moments: args.moments, lucks: args.lucks, want: args.want.clone() };
+        CausalityOptions { moments: args.moments, lucks: args.lucks, want: args.want.clone() };
     let progress = Progress::bar("replaying", args.moments as usize, "branch points");
-    let analysis = Inquest::new(&link.document, link.seed, replay_options)?;
+    let analysis = CausalityAnalysis::new(&link.document, link.seed, replay_options)?;
     let inquest = run_experiment(analysis, args.jobs, |inquest| {
         progress.set_position(inquest.turns().len());
     });
@@ -34,13 +34,13 @@ pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<Hold
         output::print(&sanitize(&format!("{title}\n\n{}", format_report(&inquest, link.seed))))?;
     }
     Ok(match inquest.inconclusive().runs {
-        0 => Holds::Yes,
-        _ => Holds::Undecided,
+        0 => CheckOutcome::Yes,
+        _ => CheckOutcome::Undecided,
     })
 }
 
-fn to_json(inquest: &Inquest) -> Value {
-    let branch_point_json = |turn: &Turn| {
+fn to_json(inquest: &CausalityAnalysis) -> Value {
+    let branch_point_json = |turn: &BranchPoint| {
         let failure_rate = turn.chance();
         let (lower_bound, upper_bound) = failure_rate.interval();
         json!({
@@ -64,7 +64,7 @@ fn to_json(inquest: &Inquest) -> Value {
     })
 }
 
-fn format_report(inquest: &Inquest, seed: u32) -> String {
+fn format_report(inquest: &CausalityAnalysis, seed: u32) -> String {
     let mut table = Table::new(0..3);
     table.add_row(&["branch point", "fails again", "95 % confidence interval", ""]);
     for branch_point in inquest.turns() {

@@ -2,7 +2,7 @@
 
 use netsplit_core::params::{Issues, Kind};
 use netsplit_core::presets::{self, Preset};
-use netsplit_core::scenario::{ControlState, Editor, Try, controls, standard_controls};
+use netsplit_core::scenario::{ControlState, Try, Widget, controls, standard_controls};
 use serde::Serialize;
 
 use crate::arguments::Labs;
@@ -108,8 +108,8 @@ fn control_listing(control: ControlState) -> ControlListing {
 }
 
 /// A slider's minimum and maximum as text; `None` for an unbounded end.
-fn slider_bounds(editor: &Editor) -> (Option<String>, Option<String>) {
-    let Editor::Slider { kind, min, max, .. } = editor else {
+fn slider_bounds(editor: &Widget) -> (Option<String>, Option<String>) {
+    let Widget::Slider { kind, min, max, .. } = editor else {
         return (None, None);
     };
     let format_bound =
@@ -122,11 +122,11 @@ fn is_bounded(magnitude: f64) -> bool {
     magnitude.is_finite() && magnitude.abs() < f64::MAX
 }
 
-fn editor_options(editor: Editor) -> Vec<String> {
+fn editor_options(editor: Widget) -> Vec<String> {
     match editor {
-        Editor::Choice { options } | Editor::Several { options } => options,
-        Editor::Flag => ["true", "false"].map(str::to_owned).to_vec(),
-        Editor::Slider { .. } | Editor::Text | Editor::Part => Vec::new(),
+        Widget::Choice { options } | Widget::Several { options } => options,
+        Widget::Flag => ["true", "false"].map(str::to_owned).to_vec(),
+        Widget::Slider { .. } | Widget::Text | Widget::Part => Vec::new(),
     }
 }
 
@@ -190,7 +190,7 @@ mod tests {
     fn open_ended_ranges_are_described_in_words() {
         assert_eq!(range_text(Some("1"), Some("8")), "1 to 8");
         assert_eq!(range_text(Some("1"), None), "1 or more");
-        let slider = Editor::Slider {
+        let slider = Widget::Slider {
             kind: Kind::Count,
             min: 1.0,
             max: f64::MAX,

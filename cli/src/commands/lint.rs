@@ -4,7 +4,7 @@ use std::sync::OnceLock;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
-use netsplit_core::guidance::{self, Assessment, Failure, Fixed, Job, Rating, Simulator};
+use netsplit_core::guidance::{self, Assessment, Failure, FixReport, Job, Rating, Simulator};
 use netsplit_core::internal::{Caveat, CaveatCode, notice_text, standard_path};
 use netsplit_core::params::Issues;
 use netsplit_core::params::counted;
@@ -35,7 +35,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let assumptions = assumption_caveats(&advisor::assumptions(&document)?);
     let (plan, notices) = experiment::lint(&document)?;
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
-    let seeds = lint.seeds.unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENT_BUDGET));
+    let seeds =
+        lint.seeds.unwrap_or_else(|| guidance::affordable_seeds(&plan, MEASUREMENT_EVENT_BUDGET));
     let progress = Progress::counter("measuring advice", "runs");
     let baseline_caveats = OnceLock::new();
     let run = |jobs: &[Job]| run_jobs(jobs, &progress, &baseline_caveats);
@@ -110,7 +111,7 @@ fn measure_advice(
         let advice = advisor::advise(document)?.into_iter();
         advice.map(|advice| (advice, Vec::new())).collect()
     } else {
-        advisor::grouped(document)?
+        advisor::group_by_rule(document)?
     };
     let mut measured_groups = Vec::new();
     for (representative, similar) in groups {
@@ -257,7 +258,7 @@ pub(super) fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> 
     lines
 }
 
-fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
+fn fix_notes(fixed: &FixReport) -> impl Iterator<Item = String> {
     let describe =
         |Advice { path, rule, remedy, .. }: &Advice| format!("{path} [{rule}]: {remedy}.");
     let applied_notes = fixed.applied.iter().map(move |assessment| {

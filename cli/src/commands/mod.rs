@@ -30,7 +30,7 @@ mod validate;
 mod why;
 
 use netsplit_core::params::Issues;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 
 use crate::arguments::Command;
 
@@ -38,7 +38,7 @@ use crate::arguments::Command;
 ///
 /// # Errors
 /// If the input is invalid.
-pub(crate) fn execute(command: &Command) -> Result<Holds, Issues> {
+pub(crate) fn execute(command: &Command) -> Result<CheckOutcome, Issues> {
     let all_passed = match command {
         Command::Check(check) => return check::check(check),
         Command::Labs(labs) => labs::list_labs(labs),
@@ -68,5 +68,5 @@ pub(crate) fn execute(command: &Command) -> Result<Holds, Issues> {
         Command::Schema => schema::print_schema(),
         Command::Digest(digest) => digest::print_digests(digest),
     }?;
-    Ok(if all_passed { Holds::Yes } else { Holds::No })
+    Ok(if all_passed { CheckOutcome::Yes } else { CheckOutcome::No })
 }

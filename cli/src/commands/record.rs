@@ -1,7 +1,7 @@
 //! `record`: prints a run in a format that other tools read.
 
 use netsplit_core::params::Issues;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 
 use crate::arguments;
 use crate::output;
@@ -11,7 +11,7 @@ use crate::progress::Progress;
 ///
 /// # Errors
 /// If the scenario is invalid, or the run recorded no data for this format.
-pub(super) fn export_recording(args: &arguments::Record) -> Result<Holds, Issues> {
+pub(super) fn export_recording(args: &arguments::Record) -> Result<CheckOutcome, Issues> {
     let link = args.selection.load()?;
     let (run, _) = super::run::run_with_progress(&link)?;
     let text = Progress::spinner("exporting").finish_after(|| args.format.write(&run));
@@ -23,5 +23,5 @@ pub(super) fn export_recording(args: &arguments::Record) -> Result<Holds, Issues
         ));
     }
     output::print(&text?)?;
-    Ok(truncation.map_or(Holds::Yes, |_| Holds::Undecided))
+    Ok(truncation.map_or(CheckOutcome::Yes, |_| CheckOutcome::Undecided))
 }

@@ -4,13 +4,13 @@ mod posters;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::{Brief, Finder, Finding, linked_step, step_comparison};
+use netsplit_core::internal::{Finder, Finding, FindingOptions, linked_step, step_comparison};
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::replay::narration;
 use netsplit_core::scenario::Scenario;
 use netsplit_core::session::SpeedProfile;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Span;
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
 use netsplit_picture::svg;
@@ -39,7 +39,7 @@ struct RenderTimes {
 ///
 /// # Errors
 /// If the scenario or a flag is invalid, or the file cannot be written.
-pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
+pub(super) fn render(args: &Render) -> Result<CheckOutcome, Issues> {
     if !args.documents.is_empty() || posters::is_document(&args.selection.source) {
         return posters::write_posters(args);
     }
@@ -53,14 +53,14 @@ pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
             "Nothing was drawn, because the run reached a resource limit. {}",
             output::RAISE_LIMITS_ADVICE
         ));
-        return Ok(Holds::Undecided);
+        return Ok(CheckOutcome::Undecided);
     }
     let text = Progress::spinner("drawing").finish_after(|| draw(args, &link, &run, &times))?;
     match file {
         Some(file) => files::write(file, &text)?,
         None => _ = output::print(&text)?,
     }
-    Ok(Holds::Yes)
+    Ok(CheckOutcome::Yes)
 }
 
 fn resolve_times(args: &Render, link: &Link) -> Result<RenderTimes, Issues> {
@@ -124,7 +124,7 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
 
 /// Computes the finding that the web page would show for this link.
 fn compute_finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
-    let mut brief = Brief::of(link);
+    let mut brief = FindingOptions::of(link);
     brief.figure = args.figure.clone().or(brief.figure);
     let comparison = brief.step.and_then(|index| step_comparison(&link.original, index));
     Finder::default().find(&link.document, run, comparison.as_ref(), &brief)

@@ -9,7 +9,7 @@ use netsplit_core::internal::{Caveat, CaveatCode, finding_cause, plan_caveats, w
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use super::study::{assumption_caveats, run_jobs};
@@ -37,7 +37,7 @@ struct FindingEntry<'a> {
 ///
 /// # Errors
 /// If the scenario is invalid.
-pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
+pub(super) fn print_stress_report(options: &Report) -> Result<CheckOutcome, Issues> {
     let link = options.selection.load()?;
     if link.seed != netsplit_core::link::DEFAULT_SEED {
         let problem = format!(
@@ -77,22 +77,22 @@ pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
     } else {
         print_text(&report, &caveats, entries, options, &progress)?;
     }
-    Ok(options.fail_on_harm.as_ref().map_or(Holds::Yes, |kinds| check_harm(&report, kinds)))
+    Ok(options.fail_on_harm.as_ref().map_or(CheckOutcome::Yes, |kinds| check_harm(&report, kinds)))
 }
 
 /// Decides whether the report passes `--fail-on-harm` for the given kinds of weakness.
-fn check_harm(report: &StressReport, kinds: &[Weakness]) -> Holds {
+fn check_harm(report: &StressReport, kinds: &[Weakness]) -> CheckOutcome {
     let is_selected =
         |kind| kinds.contains(&kind) || kinds.is_empty() && kind != Weakness::HardDependency;
     let is_failure = |finding: &Finding| {
         is_selected(finding.weakness) && finding.load.is_none_or(|load| load <= REQUIRED_HEADROOM)
     };
     if report.findings.iter().any(is_failure) {
-        Holds::No
+        CheckOutcome::No
     } else if report.not_tested.iter().any(|untested| is_selected(untested.weakness)) {
-        Holds::Undecided
+        CheckOutcome::Undecided
     } else {
-        Holds::Yes
+        CheckOutcome::Yes
     }
 }
 

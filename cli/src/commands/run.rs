@@ -7,12 +7,12 @@ use netsplit_core::experiment;
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::{Caveat, Diagnosis, MAX_EVENTS_TO_TRACE, default_caveats, evaluate};
 use netsplit_core::link::Link;
-use netsplit_core::observer::Facts;
+use netsplit_core::observer::EvaluationContext;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::recording::Recording;
 use netsplit_core::simulation::{self, Simulation};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use rayon::prelude::*;
 
 use crate::arguments::{Run, max_events};
@@ -65,7 +65,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     }
     let write_errors = write_results.into_iter().flatten().filter_map(Result::err);
     Issues(write_errors.flat_map(|issues| issues.0).collect())
-        .or(report.summary.outcome() == Holds::Yes)
+        .or(report.summary.outcome() == CheckOutcome::Yes)
 }
 
 /// Like [`experiment::run`], with a progress bar and the caveats of the run's evaluation.
@@ -85,7 +85,7 @@ fn simulate(
 ) -> (experiment::Run, Vec<Caveat>) {
     let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
-    let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
+    let (summary, caveats) = evaluate(&EvaluationContext::new(&plan, &recording));
     (experiment::Run { plan, recording, summary }, caveats)
 }
 
@@ -205,6 +205,6 @@ mod tests {
         let (summary, _) = simulate_document(&document, 1, Some(Duration::ZERO));
         let reason = summary.truncated.clone().expect("it is cut short");
         assert!(reason.contains("would take too long"), "{reason}");
-        assert_eq!(summary.outcome(), Holds::Undecided);
+        assert_eq!(summary.outcome(), CheckOutcome::Undecided);
     }
 }

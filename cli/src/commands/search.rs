@@ -2,9 +2,11 @@
 
 use std::path::Path;
 
-use netsplit_core::experiment::search::{Bounds, Finding, Search, Told};
+use netsplit_core::experiment::search::{
+    Counterexample, CounterexampleReport, Search, SearchOptions,
+};
 use netsplit_core::params::Issues;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::unit::Unit;
 use serde_json::{Value, json};
 
@@ -17,17 +19,18 @@ use crate::{arguments, files, source};
 ///
 /// # Errors
 /// If the scenario is invalid, or the file cannot be written.
-pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
+pub(super) fn search(args: &arguments::Search) -> Result<CheckOutcome, Issues> {
     files::check_outputs(&args.selection.source, &[("--save", args.save.as_deref())])?;
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
     let title = link.document.scenario()?.title.clone();
-    let bounds = Bounds { runs: args.runs, faults: args.faults, want: args.want.clone() };
+    let bounds = SearchOptions { runs: args.runs, faults: args.faults, want: args.want.clone() };
     let progress = Progress::bar("searching", args.runs as usize, "runs");
     let search = run_experiment(Search::new(link, bounds)?, args.jobs, |search| {
         show_progress(search, &progress);
     });
-    let explanation = progress.finish_after(|| search.finding().map(Finding::tell).transpose())?;
+    let explanation =
+        progress.finish_after(|| search.finding().map(Counterexample::tell).transpose())?;
     let to_save = search.finding().zip(args.save.as_deref());
     let save_result =
         to_save.map_or(Ok(String::new()), |(finding, file)| save_failing_scenario(finding, file));
@@ -45,7 +48,7 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
 }
 
 /// Writes the failing scenario, and returns a line with the shell command that runs it.
-fn save_failing_scenario(finding: &Finding, file: &Path) -> Result<String, Issues> {
+fn save_failing_scenario(finding: &Counterexample, file: &Path) -> Result<String, Issues> {
     files::write(file, &(finding.link.document.pretty() + "\n"))?;
     let name = file.to_string_lossy();
     // Pass the file on standard input if `run` would mistake its name for a flag, a lab or a link.
@@ -64,7 +67,7 @@ fn show_progress(search: &Search, progress: &Progress) {
     }
 }
 
-fn to_json(search: &Search, explanation: Option<&Told>) -> Value {
+fn to_json(search: &Search, explanation: Option<&CounterexampleReport>) -> Value {
     let coverage = search.coverage();
     let mut fault_space = json!(coverage);
     fault_space["says"] = json!(coverage.lines());
@@ -87,18 +90,20 @@ fn to_json(search: &Search, explanation: Option<&Told>) -> Value {
 /// Formats the report of a search that found no failure: the outcome, the upper bound on the failure rate, and the faults tested.
 fn no_finding_text(search: &Search) -> String {
     let (headline, passed_heading) = match search.outcome() {
-        Holds::Yes => ("No failure was found.", "Passed"),
-        Holds::No => (
+        CheckOutcome::Yes => ("No failure was found.", "Passed"),
+        CheckOutcome::No => (
             "Failed: the scenario fails an SLO even without injected faults. The search found no other failure.",
             "Passed where checked",
         ),
-        Holds::Undecided => (
+        CheckOutcome::Undecided => (
             "Inconclusive: the search found no failure, but some runs could not be checked.",
             "Passed where checked",
         ),
     };
     let bound = match search.bound() {
-        Some(bound) if search.outcome() == Holds::No => format!("Other violations in {bound}\n"),
+        Some(bound) if search.outcome() == CheckOutcome::No => {
+            format!("Other violations in {bound}\n")
+        }
         Some(bound) => format!("Violations in {bound}\n"),
         None => "The failure rate cannot be estimated, because no run passed.\n".to_owned(),
     };
@@ -145,7 +150,11 @@ fn inconclusive_text(search: &Search) -> String {
     format_section(&heading, &search.inconclusive().lines())
 }
 
-fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> String {
+fn finding_text(
+    search: &Search,
+    finding: &Counterexample,
+    explanation: &CounterexampleReport,
+) -> String {
     let evidence = explanation.evidence.as_ref();
     let evidence = evidence.map(|evidence| format!("  {}\n", sanitize_line(evidence)));
     format!(
@@ -162,7 +171,11 @@ fn finding_text(search: &Search, finding: &Finding, explanation: &Told) -> Strin
 }
 
 /// Describes the cause of the failure: the injected faults, or the seed alone.
-fn cause_text(search: &Search, finding: &Finding, explanation: &Told) -> String {
+fn cause_text(
+    search: &Search,
+    finding: &Counterexample,
+    explanation: &CounterexampleReport,
+) -> String {
     let seed = explanation.seed;
     let own_faults_note = match finding.spared {
         0 => "",
@@ -184,7 +197,7 @@ fn cause_text(search: &Search, finding: &Finding, explanation: &Told) -> String 
 }
 
 /// Describes the same measurement without the faults, which shows the design's margin.
-fn fault_free_text(explanation: &Told) -> String {
+fn fault_free_text(explanation: &CounterexampleReport) -> String {
     let baseline = explanation.without.as_ref();
     let fault_phrase = if explanation.faults.len() == 1 { "this fault" } else { "these faults" };
     let text =
@@ -193,7 +206,7 @@ fn fault_free_text(explanation: &Told) -> String {
 }
 
 /// States how many runs it took to find the failure and to shrink it.
-fn search_effort_text(search: &Search, finding: &Finding) -> String {
+fn search_effort_text(search: &Search, finding: &Counterexample) -> String {
     if search.tried() == 1 && finding.runs == 0 {
         return String::new();
     }

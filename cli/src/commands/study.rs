@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use netsplit_core::assumptions::Assumptions;
-use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
+use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::{
     Caveat, CaveatCode, plan_caveats, run_design_with_caveats, run_job_with_caveats,
@@ -12,7 +12,7 @@ use netsplit_core::internal::{
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::plan::Plan;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::{Holds, Summary};
+use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_core::unit::Unit;
 use rayon::prelude::*;
 
@@ -118,7 +118,7 @@ pub(super) fn run_seed(
     design: &Design,
     seed: u32,
     metrics: Option<&[&str]>,
-) -> (Answers, Option<Vec<Caveat>>) {
+) -> (RunResults, Option<Vec<Caveat>>) {
     if seed != DEFAULT_SEED {
         return (metrics.map_or_else(|| design.run(seed), |ids| design.run_for(seed, ids)), None);
     }
@@ -150,8 +150,8 @@ pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
 
 /// Returns the outcome of a study over many runs, and prints the reason if it is inconclusive.
 pub(super) fn report_outcome<'a>(
-    runs: impl Iterator<Item = (&'a Design, &'a Answers)> + Clone,
-) -> Holds {
+    runs: impl Iterator<Item = (&'a Design, &'a RunResults)> + Clone,
+) -> CheckOutcome {
     let total = runs.clone().count();
     let truncated_runs = runs.clone().filter(|(_, run)| run.is_truncated()).count();
     let missed_fault_runs = runs.clone().filter(|(_, run)| run.missed_a_fault()).count();
@@ -171,9 +171,9 @@ pub(super) fn report_outcome<'a>(
             "Inconclusive: an SLO could not be checked in {inconclusive_runs} of {total} runs. Use `netsplit run` to see the reason."
         ));
     } else {
-        return Holds::Yes;
+        return CheckOutcome::Yes;
     }
-    Holds::Undecided
+    CheckOutcome::Undecided
 }
 
 /// Formats an estimate with its margin, such as `98.1 % +- 0.2 %`. Shows an interval instead if the margin would exceed the metric's valid range.

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::assumptions::is_cost;
-use netsplit_core::experiment::seeds::{Answers, Design, Domain, Estimate};
+use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::experiment::space::{Axis, Space, label};
-use netsplit_core::experiment::sweep::Limit;
+use netsplit_core::experiment::sweep::Threshold;
 use netsplit_core::internal::Caveat;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::cell;
-use netsplit_core::summary::{Holds, Metric};
+use netsplit_core::summary::{CheckOutcome, Metric};
 use rayon::prelude::*;
 use serde_json::{Map, Value, json};
 
@@ -37,7 +37,7 @@ struct SweepRun<'a> {
     settings: &'a Settings,
     design: &'a Design,
     seed: u32,
-    results: Answers,
+    results: RunResults,
     /// The caveats of the run, if they were collected.
     caveats: Option<Vec<Caveat>>,
 }
@@ -66,7 +66,7 @@ impl<'a> SweepRun<'a> {
 ///
 /// # Errors
 /// If the scenario is invalid for any value, or a requested metric is not measured.
-pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
+pub(super) fn sweep(sweep: &Sweep) -> Result<CheckOutcome, Issues> {
     let link = sweep.selection.load()?;
     let space = Space::new(sweep.over.clone())?;
     space.check_distinct(&link.document)?;
@@ -108,7 +108,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
         let ids: Vec<_> = metrics.iter().map(|metric| metric.id.clone()).collect();
         if sweep.describe {
             let sweep_json = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
-            return output::print_json(&sweep_json).map(|_| Holds::Yes);
+            return output::print_json(&sweep_json).map(|_| CheckOutcome::Yes);
         }
         let ends = designs.iter().filter(|(settings, _)| is_extreme(settings));
         print_seed_notices(ends.map(|point| named_caveats(point, &runs)));
@@ -200,7 +200,7 @@ fn format_table(
     let mut text = table.text();
     if let (Some(last_axis), Some(first_run)) = (axes.last(), runs.first()) {
         let limits = metrics.iter().flat_map(|metric| {
-            let slo_limits = Limit::on(&metric.id, &first_run.results).into_iter();
+            let slo_limits = Threshold::on(&metric.id, &first_run.results).into_iter();
             slo_limits.map(move |limit| (metric, limit))
         });
         for (metric, limit) in limits {
@@ -224,7 +224,7 @@ fn metric_mean(
 /// States the values of the last parameter between which an SLO changes its result. Only the last parameter varies within `series`.
 fn tipping_point_text(
     metric: &Metric,
-    limit: &Limit,
+    limit: &Threshold,
     series: &[Vec<(String, String)>],
     groups: &RunsBySettings<'_>,
 ) -> String {
@@ -247,8 +247,8 @@ fn tipping_point_text(
 }
 
 /// True if any SLO or verdict failed.
-fn has_failed_check(answers: &Answers) -> bool {
-    answers.holds.iter().any(|(_, holds)| *holds == Holds::No)
+fn has_failed_check(answers: &RunResults) -> bool {
+    answers.holds.iter().any(|(_, holds)| *holds == CheckOutcome::No)
 }
 
 /// Formats one JSON line per run, so that the outputs of shards can be concatenated.

@@ -3,10 +3,10 @@
 use netsplit_core::experiment;
 use netsplit_core::internal::cause::Harm;
 use netsplit_core::internal::{Answer, Diagnosis};
-use netsplit_core::observer::Facts;
+use netsplit_core::observer::EvaluationContext;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::unit::Unit;
-use netsplit_core::views::{EventDelays, Failures, Waterfall, Why};
+use netsplit_core::views::{EventDelays, Failures, LatencyBreakdown, Waterfall};
 use serde::Serialize;
 
 use crate::arguments;
@@ -56,7 +56,8 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     if args.json {
         output::print_json(&report)?;
     } else {
-        let counted_failures = Harm::Failures.parts(&Facts::new(&run.plan, &run.recording)).len();
+        let counted_failures =
+            Harm::Failures.parts(&EvaluationContext::new(&run.plan, &run.recording)).len();
         output::print(&report::failed_slos_text(&run_report))?;
         output::print(&sanitize(&report.text(counted_failures)))?;
     }
@@ -67,7 +68,7 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
 #[derive(Serialize)]
 struct Report<'a> {
     #[serde(flatten)]
-    why: &'a Why,
+    why: &'a LatencyBreakdown,
     diagnosis: &'a [Answer],
     failures: &'a Failures,
     events: Option<&'a EventDelays>,
@@ -126,7 +127,7 @@ fn unknown_request_error(number: u32, count: usize) -> Issue {
     }
 }
 
-fn format_latency_breakdown(why: &Why) -> String {
+fn format_latency_breakdown(why: &LatencyBreakdown) -> String {
     let mut table = Table::new(0..3);
     let add_row = |table: &mut Table, slow: f64, typical: f64, label: &str| {
         let [slow, typical, difference] =

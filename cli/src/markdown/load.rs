@@ -4,7 +4,7 @@ use std::path::Path;
 
 use netsplit_core::block::{Block, BlockError, Resolved, Source};
 use netsplit_core::internal::poster_name;
-use netsplit_core::params::{Issue, Issues, listed};
+use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::presets;
 
 use super::{Content, find_embeds, unchecked};
@@ -57,7 +57,7 @@ pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
         }
     }
     if document.blocks.is_empty() && document.unchecked_locations.is_empty() && issues.is_empty() {
-        let file_list_text = listed(files.iter().map(String::as_str));
+        let file_list_text = join_names(files.iter().map(String::as_str));
         return Err(Issue::whole(format!(
             "expected a ```netsplit block in {file_list_text}, found none"
         ))

@@ -2,8 +2,8 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::Harm;
-use netsplit_core::observer::Facts;
-use netsplit_core::summary::Holds;
+use netsplit_core::observer::EvaluationContext;
+use netsplit_core::summary::CheckOutcome;
 
 /// The ids of the metrics that are known to be lower bounds.
 pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
@@ -15,16 +15,16 @@ pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
     }
     if value("left_in_doubt") > Some(0.0)
         && Harm::InDoubt
-            .parts(&Facts::new(&run.plan, &run.recording))
+            .parts(&EvaluationContext::new(&run.plan, &run.recording))
             .iter()
             .any(|period| period.lasts_until(run.recording.end))
     {
         ids.extend(["in_doubt", "locked"]);
     }
-    if summary.verdict("nothing-stuck").is_some_and(|verdict| verdict.holds == Holds::No) {
+    if summary.verdict("nothing-stuck").is_some_and(|verdict| verdict.holds == CheckOutcome::No) {
         ids.push("saga_p99");
     }
-    let requests = Facts::new(&run.plan, &run.recording).measured();
+    let requests = EvaluationContext::new(&run.plan, &run.recording).measured();
     if let Some(youngest) = requests.iter().rfind(|request| request.outcome.is_none()) {
         let age = youngest.latency_until(run.recording.end).as_secs();
         ids.extend(["mean", "p50", "p90", "p95", "p99", "p999"].into_iter().filter(|id| {

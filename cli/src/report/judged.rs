@@ -2,9 +2,9 @@
 
 use netsplit_core::history::{Call, Clock, Completion, History, Operation, Value};
 pub(crate) use netsplit_core::params::counted;
+use netsplit_core::verdicts::checker::CheckedKeys;
 use netsplit_core::verdicts::evidence::{self, HEADINGS};
 use netsplit_core::verdicts::guarantees::Guarantee;
-use netsplit_core::verdicts::judge::JudgedKeys;
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil, Violation};
 use serde_json::{Value as Json, json};
 
@@ -12,9 +12,9 @@ use crate::output::sanitize;
 use crate::table::Table;
 
 /// A checked history as text.
-pub(crate) fn format_check_result(judged: &JudgedKeys) -> String {
+pub(crate) fn format_check_result(judged: &CheckedKeys) -> String {
     let violation = judged.finding.violation.as_ref();
-    let remarks = evidence::remarks(judged).into_iter();
+    let remarks = evidence::parser_notes(judged).into_iter();
     let remarks = remarks.map(|remark| format!("{remark}\n"));
     let counterexample = violation.map(|violation| violation_text(judged, violation));
     sanitize(&format!(
@@ -37,7 +37,7 @@ fn format_counts(history: &History) -> String {
 }
 
 /// Formats the options in effect as flags. They are shown because a surprising verdict usually comes from an unsuitable default.
-fn format_flags(judged: &JudgedKeys) -> String {
+fn format_flags(judged: &CheckedKeys) -> String {
     let options = &judged.options;
     format!(
         "--model {} --consistency {} --initial {} --nil {} --failed-cas {} --keys {}",
@@ -65,10 +65,10 @@ fn failed_cas_flag_value(meaning: FailedCas) -> &'static str {
 }
 
 /// The operations that cannot be ordered, one per line.
-fn violation_text(judged: &JudgedKeys, violation: &Violation) -> String {
+fn violation_text(judged: &CheckedKeys, violation: &Violation) -> String {
     let mut table = Table::new(0..0);
     table.add_row(&HEADINGS);
-    for row in evidence::of_keys(judged) {
+    for row in evidence::key_evidence(judged) {
         let mark = if row.is_last { VIOLATION_MARK } else { "" };
         let [client, request, response, invoked, completed] = &row.cells;
         table.add_row(&[client, request, response, invoked, completed, mark]);
@@ -95,8 +95,8 @@ fn violation_heading(violation: &Violation, guarantee: Guarantee) -> &'static st
 }
 
 /// A checked history as JSON. Values have the same form as in a JSON Lines history.
-pub(crate) fn check_result_json(judged: &JudgedKeys) -> Json {
-    let JudgedKeys { history, keys, options, guarantee, finding, .. } = judged;
+pub(crate) fn check_result_json(judged: &CheckedKeys) -> Json {
+    let CheckedKeys { history, keys, options, guarantee, finding, .. } = judged;
     json!({
         "holds": finding.holds,
         "says": finding.says,
@@ -181,13 +181,13 @@ fn value_json(value: &Value) -> Json {
 mod tests {
     use super::*;
     use netsplit_core::history::{Keys, read};
-    use netsplit_core::summary::Holds;
+    use netsplit_core::summary::CheckOutcome;
     use netsplit_core::verdicts::linearizability::{Options, check};
 
-    fn check_history(lines: &str, options: Options) -> JudgedKeys {
+    fn check_history(lines: &str, options: Options) -> CheckedKeys {
         let history = read(lines.as_bytes()).unwrap();
         let finding = check(&history, &options).unwrap();
-        JudgedKeys {
+        CheckedKeys {
             history,
             keys: Keys::Field,
             is_detected: false,
@@ -230,7 +230,7 @@ mod tests {
             {"process": 2, "type": "invoke", "f": "read"}
             {"process": 2, "type": "ok", "f": "read", "value": 1}"#;
         let check_result = check_history(duplicate_writes, options);
-        assert_eq!(check_result.finding.holds, Holds::Undecided);
+        assert_eq!(check_result.finding.holds, CheckOutcome::Undecided);
         assert!(format_check_result(&check_result).contains("\n\nInconclusive: "));
         assert_eq!(check_result_json(&check_result)["holds"], "undecided");
         assert_eq!(check_result_json(&check_result)["violation"], Json::Null);

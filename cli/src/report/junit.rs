@@ -1,6 +1,6 @@
 //! `JUnit` XML, which CI servers show as test results. The XML contains a failure or an error if and only if `run` exits with 1.
 
-use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
+use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
 use quick_junit::{NonSuccessKind, TestCase, TestCaseStatus, TestSuite};
 
 use super::Report;
@@ -10,8 +10,9 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     let objectives = report.summary.objectives.iter();
     let slo_cases = objectives.map(|slo| slo_case(slo, report));
     let truncation = report.summary.truncated.iter();
-    let slo_cases = slo_cases
-        .chain(truncation.map(|reason| test_case("the run completes", Holds::Undecided, reason)));
+    let slo_cases = slo_cases.chain(
+        truncation.map(|reason| test_case("the run completes", CheckOutcome::Undecided, reason)),
+    );
     let verdicts = report.summary.verdicts.iter();
     let verdict_cases = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
     let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
@@ -61,9 +62,9 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
         .iter()
         .any(|slo| netsplit_core::internal::names_verdict(&slo.want, &verdict.id));
     let outcome_label = match verdict.holds {
-        Holds::No if !is_objective => "Failed",
-        Holds::Undecided if !is_objective => "Inconclusive",
-        Holds::Yes | Holds::No | Holds::Undecided => {
+        CheckOutcome::No if !is_objective => "Failed",
+        CheckOutcome::Undecided if !is_objective => "Inconclusive",
+        CheckOutcome::Yes | CheckOutcome::No | CheckOutcome::Undecided => {
             return test_case(&verdict.id, verdict.holds, &verdict.says);
         }
     };
@@ -75,11 +76,11 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     TestCase::new(&verdict.id, status)
 }
 
-fn test_case(name: &str, outcome: Holds, message: &str) -> TestCase {
+fn test_case(name: &str, outcome: CheckOutcome, message: &str) -> TestCase {
     let kind = match outcome {
-        Holds::Yes => return TestCase::new(name, TestCaseStatus::success()),
-        Holds::No => NonSuccessKind::Failure,
-        Holds::Undecided => NonSuccessKind::Error,
+        CheckOutcome::Yes => return TestCase::new(name, TestCaseStatus::success()),
+        CheckOutcome::No => NonSuccessKind::Failure,
+        CheckOutcome::Undecided => NonSuccessKind::Error,
     };
     let mut status = TestCaseStatus::non_success(kind);
     status.set_message(message);

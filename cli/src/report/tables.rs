@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::outcome_word;
-use netsplit_core::summary::{Evidence, Holds, Metric, RouteSummary, Summary, Verdict};
+use netsplit_core::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
@@ -21,7 +21,7 @@ const INDENT: &str = "      ";
 pub(crate) fn format_tables(run: &Run) -> String {
     let summary = &run.summary;
     let mut verdicts: Vec<_> = summary.verdicts.iter().collect();
-    verdicts.sort_by_key(|verdict| verdict.holds != Holds::No);
+    verdicts.sort_by_key(|verdict| verdict.holds != CheckOutcome::No);
     let [from, to] = [summary.window.0, summary.window.1].map(|time| Unit::Seconds.print(time));
     let metrics_title = format!("Metrics, measured from {from} to {to}");
     let sections = [
@@ -178,7 +178,7 @@ mod tests {
         summary.verdicts.push(Verdict {
             id: "linearizable".to_owned(),
             name: "Linearizable".to_owned(),
-            holds: Holds::No,
+            holds: CheckOutcome::No,
             says: "It is not.".to_owned(),
             evidence: Some(Evidence {
                 at: 2.5,

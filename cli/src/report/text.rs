@@ -2,7 +2,7 @@
 
 use netsplit_core::internal::{Answer, Caveat, CaveatCode, names_verdict, outcome_word};
 use netsplit_core::params::counted;
-use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
+use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
 
 use super::Report;
 use super::tables::format_value;
@@ -22,7 +22,7 @@ pub(crate) fn text_report(report: &Report, tables: Option<&str>) -> String {
     out.items("  ", &key_metrics(report));
     out.blank_line();
     write_slos(&mut out, report, &summary.objectives.iter().collect::<Vec<_>>());
-    for verdict in other_verdicts(summary).filter(|verdict| verdict.holds == Holds::No) {
+    for verdict in other_verdicts(summary).filter(|verdict| verdict.holds == CheckOutcome::No) {
         let text = format!("{} (not an SLO)  {}", verdict.id, verdict.says);
         out.paragraph("  ", Tone::Bad, "failed  ", &text);
     }
@@ -53,7 +53,11 @@ pub(crate) fn text_report(report: &Report, tables: Option<&str>) -> String {
 pub(crate) fn failed_slos_text(report: &Report) -> String {
     let slos = report.summary.objectives.iter();
     let mut out = Terminal::for_stdout();
-    write_slos(&mut out, report, &slos.filter(|slo| slo.holds == Holds::No).collect::<Vec<_>>());
+    write_slos(
+        &mut out,
+        report,
+        &slos.filter(|slo| slo.holds == CheckOutcome::No).collect::<Vec<_>>(),
+    );
     out.blank_line();
     out.finish()
 }
@@ -101,7 +105,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
 }
 
 fn write_slo(out: &mut Terminal, summary: &Summary, slo: &ObjectiveResult) {
-    let is_passed_verdict = slo.holds == Holds::Yes
+    let is_passed_verdict = slo.holds == CheckOutcome::Yes
         && summary.verdicts.iter().any(|verdict| names_verdict(&slo.want, &verdict.id));
     let text =
         if is_passed_verdict { slo.want.clone() } else { format!("{}  {}", slo.want, slo.says) };
@@ -150,7 +154,8 @@ fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool) -> usize
 /// True if a notice may change how the SLOs, or the metrics of a run without SLOs, should be read.
 fn bears_on_result(notice: &Caveat, report: &Report) -> bool {
     let slos = &report.summary.objectives;
-    let needs_explanation = slos.is_empty() || slos.iter().any(|slo| slo.holds != Holds::Yes);
+    let needs_explanation =
+        slos.is_empty() || slos.iter().any(|slo| slo.holds != CheckOutcome::Yes);
     match notice.code {
         CaveatCode::UnsetDefault | CaveatCode::HiddenCause => needs_explanation,
         CaveatCode::ModelLimit | CaveatCode::PageLimit => false,
@@ -168,7 +173,7 @@ fn slo_result(summary: &Summary) -> String {
     let slos = &summary.objectives;
     let count = |holds| slos.iter().filter(|slo| slo.holds == holds).count();
     let total = counted(slos.len(), "SLO");
-    match (count(Holds::No), count(Holds::Undecided)) {
+    match (count(CheckOutcome::No), count(CheckOutcome::Undecided)) {
         (0, _) if summary.truncated.is_some() => {
             "The run is inconclusive: it was truncated.".to_owned()
         }
@@ -181,10 +186,12 @@ fn slo_result(summary: &Summary) -> String {
 }
 
 fn verdict_result(summary: &Summary) -> String {
-    let counts = [Holds::Yes, Holds::No, Holds::Undecided].into_iter().filter_map(|holds| {
-        let count = other_verdicts(summary).filter(|verdict| verdict.holds == holds).count();
-        (count > 0).then(|| format!("{count} {}", outcome_word(holds)))
-    });
+    let counts = [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::Undecided]
+        .into_iter()
+        .filter_map(|holds| {
+            let count = other_verdicts(summary).filter(|verdict| verdict.holds == holds).count();
+            (count > 0).then(|| format!("{count} {}", outcome_word(holds)))
+        });
     let counts: Vec<_> = counts.collect();
     if counts.is_empty() { String::new() } else { format!(" Other checks: {}.", counts.join(", ")) }
 }

@@ -1,5 +1,7 @@
 //! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 pub(crate) mod experiment {
     use netsplit_base::params::{Field, Issues};
     use netsplit_model::scenario::{Claim, Document};

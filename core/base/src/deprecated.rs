@@ -1,5 +1,7 @@
 //! Deprecated aliases for released items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 use crate::topology::NodeShape;
 
 pub(crate) mod panel {

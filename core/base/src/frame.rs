@@ -4,6 +4,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::panel::Mark;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::frame::*;
+
 /// A snapshot of the simulated system at one instant: its processes, traffic and active faults.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Frame {
@@ -16,7 +19,7 @@ pub struct Frame {
     /// Traffic on each route (caller-to-callee edge), indexed like `Topology::routes`.
     pub routes: Vec<RouteFrame>,
     /// Messages in flight.
-    pub messages: Vec<Flight>,
+    pub messages: Vec<InFlightMessage>,
     /// Indices of the faults that are active, in the order of the scenario.
     pub faults: Vec<u32>,
     /// Indices of the partitioned links between processes of the same node. [`RouteFrame::cut`] covers the links between nodes.
@@ -91,7 +94,7 @@ pub struct RouteFrame {
 
 /// A message in flight.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Flight {
+pub struct InFlightMessage {
     /// Index of the link in the topology.
     pub link: u32,
     /// Fraction of the link travelled, from 0 to 1.

@@ -3,7 +3,7 @@
 //! | modules | contents |
 //! |---|---|
 //! | [`time`], [`unit`](mod@unit) | instants and durations in whole nanoseconds; units of metrics |
-//! | [`luck`] | counter-based random numbers and latency distributions |
+//! | [`random`] | counter-based random numbers and latency distributions |
 //! | [`params`] | parameters declared as data, and validation errors |
 //! | [`machine`] | the contract between a state machine and its driver |
 //! | [`summary`], [`topology`], [`frame`], [`panel`] | plain data: the results of a run, its diagram, its state at one instant, its tables |
@@ -16,9 +16,9 @@
 //! A random draw is a pure function of seed, entity, purpose and key, so other draws cannot affect it.
 //!
 //! ```
-//! use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+//! use netsplit_base::random::{DrawKey, Entity, Rng, Purpose, Seed};
 //!
-//! let random = Luck::new(Seed(7));
+//! let random = Rng::new(Seed(7));
 //! let draw = |entity| random.draw(Entity::named(entity), Purpose::Arrival, DrawKey::ordinal(0)).uniform();
 //!
 //! let first = draw("app/1");
@@ -39,13 +39,16 @@ pub mod frame;
 #[doc(hidden)]
 pub mod internal;
 mod lanes;
-pub mod luck;
 pub mod machine;
 pub mod panel;
 pub mod params;
+pub mod random;
 mod result_names;
 pub mod sort;
 pub mod summary;
 pub mod time;
 pub mod topology;
 pub mod unit;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 #[doc(hidden)]
 pub use crate::deprecated::panel::*;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::panel::*;
+
 /// The status category that determines how a UI element is styled. It is shown by shape or letter too, never by colour alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -101,7 +104,7 @@ pub struct StateTimelineSpan {
 
 /// A filter for a run's event log.
 #[derive(Clone, PartialEq, Eq, Default, Debug, Serialize, Deserialize)]
-pub struct Sought {
+pub struct LogFilter {
     /// Whitespace-separated search terms. Each must occur in the line's location or description, ignoring case.
     pub text: String,
     /// Index of the node whose events to keep; `None` keeps those of all nodes.
@@ -141,7 +144,7 @@ impl EventKind {
     ];
 }
 
-impl Sought {
+impl LogFilter {
     /// True if `line` contains every search term in `text`, ignoring case. Does not apply the `node` and `kind` filters.
     pub fn has(&self, line: &LogLine) -> bool {
         let mut words = self.text.split_whitespace().peekable();

@@ -6,6 +6,9 @@ use crate::panel::StateTimeline;
 use crate::topology::Topology;
 use crate::unit::Unit;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::summary::*;
+
 /// The results of a simulation run: metrics, charts, correctness checks and SLO outcomes.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Summary {
@@ -61,7 +64,7 @@ pub struct Metric {
     /// Help text that defines how the metric is computed.
     pub definition: String,
     /// Direction in which the value improves.
-    pub better: Better,
+    pub better: Polarity,
     /// A caveat on whether the value includes failed requests; present only if many requests failed.
     pub note: Option<String>,
     /// The `(chart ID, line name)` of this metric's time series, if it has one.
@@ -71,7 +74,7 @@ pub struct Metric {
 /// Direction in which a metric improves.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Better {
+pub enum Polarity {
     /// More is better.
     Higher,
     /// Less is better.
@@ -158,12 +161,12 @@ pub struct Curve {
     /// The `(x, y)` points, in ascending order of `x`.
     pub points: Vec<(f64, f64)>,
     /// A theoretical model's prediction of the curve, if there is one.
-    pub expected: Option<Expected>,
+    pub expected: Option<Prediction>,
 }
 
 /// A theoretical model's prediction of a [`Curve`], for comparison with the measured points.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Expected {
+pub struct Prediction {
     /// Name of the predicted line in the legend.
     pub name: String,
     /// The assumptions of the model, in a sentence.
@@ -189,7 +192,7 @@ pub struct Verdict {
     /// Name as displayed.
     pub name: String,
     /// Whether the check passed, failed or was inconclusive.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// One sentence on what was checked and found.
     pub says: String,
     /// The counterexample, if the check failed.
@@ -199,7 +202,7 @@ pub struct Verdict {
 /// Outcome of a check or an SLO: passed, failed or inconclusive.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Holds {
+pub enum CheckOutcome {
     /// Passed: at least one case was checked, and no violation was found.
     Yes,
     /// Failed: there is a violation.
@@ -208,7 +211,7 @@ pub enum Holds {
     Undecided,
 }
 
-impl Holds {
+impl CheckOutcome {
     /// Combines outcomes: failed if any failed, otherwise inconclusive if any is inconclusive, otherwise passed.
     pub fn all(outcomes: impl IntoIterator<Item = Self>) -> Self {
         let worse_of = |left, right| match (left, right) {
@@ -239,7 +242,7 @@ pub struct ObjectiveResult {
     /// The SLO expression, as written in the scenario.
     pub want: String,
     /// Whether the SLO passed, failed or was inconclusive.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// One sentence on what was measured.
     pub says: String,
 }
@@ -282,18 +285,19 @@ impl FaultSpan {
 
 impl Summary {
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
-    pub fn outcome(&self) -> Holds {
-        let truncation_outcome = self.truncated.as_ref().map(|_| Holds::Undecided);
-        Holds::all(self.objectives.iter().map(|slo| slo.holds).chain(truncation_outcome))
+    pub fn outcome(&self) -> CheckOutcome {
+        let truncation_outcome = self.truncated.as_ref().map(|_| CheckOutcome::Undecided);
+        CheckOutcome::all(self.objectives.iter().map(|slo| slo.holds).chain(truncation_outcome))
     }
 
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
-        let failed_slos = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
+        let failed_slos = self.objectives.iter().filter(|slo| slo.holds == CheckOutcome::No);
         let is_slo = |id: &str| {
             self.objectives.iter().any(|slo| crate::internal::names_verdict(&slo.want, id))
         };
-        let failed_verdicts = self.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
+        let failed_verdicts =
+            self.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No);
         let non_slo_verdicts = failed_verdicts.filter(move |verdict| !is_slo(&verdict.id));
         let verdict_ids = non_slo_verdicts.map(|verdict| verdict.id.as_str());
         failed_slos.map(|slo| slo.want.as_str()).chain(verdict_ids)

@@ -2,7 +2,7 @@
 
 pub(crate) mod appends;
 
-use netsplit_core::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_core::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 /// The timing of a client's operation, which takes effect between its invocation and its completion.
 struct Timing {
@@ -39,7 +39,7 @@ pub(crate) fn text(operations: u64, clients: usize) -> Vec<u8> {
 }
 
 fn draw(purpose: Purpose, ordinal: u64) -> Draw {
-    Luck::new(Seed(1)).draw(Entity::named("history"), purpose, DrawKey::ordinal(ordinal))
+    Rng::new(Seed(1)).draw(Entity::named("history"), purpose, DrawKey::ordinal(ordinal))
 }
 
 impl Timing {

@@ -1,17 +1,19 @@
 //! The kernel alone, on a queue that every simulation library can run.
 
 use netsplit_core::kernel::{Class, Queue};
-use netsplit_core::luck::{Distribution, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
 use netsplit_core::nodes::Event;
+use netsplit_core::random::{Distribution, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
 use netsplit_core::time::{Instant, Span};
-use netsplit_core::traffic::{Admission, Gaps, Next, Order, Pool, PoolSettings};
+use netsplit_core::traffic::{
+    Admission, Dequeued, InterarrivalTimes, PoolSettings, QueueDiscipline, ThreadPool,
+};
 
 /// The entity that keys the random draws.
 const SERVERS: Entity = Entity::named("servers");
 
 /// Eight servers with an unbounded queue.
 const EIGHT_SERVERS: PoolSettings =
-    PoolSettings { slots: Some(8), queue: None, order: Order::Fifo, codel: None };
+    PoolSettings { slots: Some(8), queue: None, order: QueueDiscipline::Fifo, codel: None };
 
 /// Mean time between two arrivals.
 const MEAN_INTERARRIVAL: Span = Span::from_millis(1);
@@ -20,9 +22,9 @@ const MEAN_INTERARRIVAL: Span = Span::from_millis(1);
 /// and thread pool, but no nodes, network or recording.
 pub(crate) struct Kernel {
     queue: Queue<Event>,
-    pool: Pool<u32>,
-    luck: Luck,
-    gaps: Gaps,
+    pool: ThreadPool<u32>,
+    luck: Rng,
+    gaps: InterarrivalTimes,
     work: Sampler,
     now: Instant,
 }
@@ -30,12 +32,12 @@ pub(crate) struct Kernel {
 impl Kernel {
     pub(crate) fn new() -> Self {
         let work: Distribution = "exp(6.4ms)".parse().expect("a time");
-        let luck = Luck::new(Seed(1));
+        let luck = Rng::new(Seed(1));
         Self {
             queue: Queue::new(),
-            pool: Pool::default(),
+            pool: ThreadPool::default(),
             luck,
-            gaps: Gaps::new(luck, SERVERS),
+            gaps: InterarrivalTimes::new(luck, SERVERS),
             work: work.sampler(),
             now: Instant::ZERO,
         }
@@ -63,7 +65,7 @@ impl Kernel {
             }
         } else {
             self.pool.leave();
-            if let Some(Next::Starts(next)) = self.pool.next(self.now, &EIGHT_SERVERS) {
+            if let Some(Dequeued::Starts(next)) = self.pool.next(self.now, &EIGHT_SERVERS) {
                 self.schedule_departure(next);
             }
         }

@@ -3,9 +3,9 @@
 //! | module | contents |
 //! |---|---|
 //! | [`history`] | the history model, and parsers for JSON, EDN and `jepsen.log` |
-//! | [`verdicts`] | the checkers; [`verdicts::judge::check`] parses a file and selects the checker for it |
+//! | [`verdicts`] | the checkers; [`verdicts::checker::check`] parses a file and selects the checker for it |
 //!
-//! A check passes, fails or is inconclusive ([`Holds`]). A search that exhausts its step budget is inconclusive, never a pass. Invalid
+//! A check passes, fails or is inconclusive ([`CheckOutcome`]). A search that exhausts its step budget is inconclusive, never a pass. Invalid
 //! input returns an [`Issue`] with the line number.
 //!
 //! This crate does not depend on the simulator: a history may come from any system.
@@ -15,8 +15,8 @@
 //! A read that starts after a write has completed must not return the previous value.
 //!
 //! ```
-//! use netsplit_checker::verdicts::judge::{Question, check};
-//! use netsplit_checker::Holds;
+//! use netsplit_checker::verdicts::checker::{CheckOptions, check};
+//! use netsplit_checker::CheckOutcome;
 //!
 //! let stale_read = "
 //!     {:process 0, :type :invoke, :f :write, :value 1}
@@ -26,8 +26,8 @@
 //!     {:process 1, :type :invoke, :f :read,  :value nil}
 //!     {:process 1, :type :ok,     :f :read,  :value 1}";
 //!
-//! let report = check(stale_read.as_bytes(), &Question::default(), None, |_| {})?;
-//! assert_eq!(report.judged.holds(), Holds::No);
+//! let report = check(stale_read.as_bytes(), &CheckOptions::default(), None, |_| {})?;
+//! assert_eq!(report.judged.holds(), CheckOutcome::No);
 //! # Ok::<(), netsplit_checker::Issue>(())
 //! ```
 
@@ -50,4 +50,7 @@ pub mod verdicts;
 #[doc(inline)]
 pub use netsplit_base::params::Issue;
 #[doc(inline)]
-pub use netsplit_base::summary::{Evidence, Holds, Verdict};
+pub use netsplit_base::summary::{CheckOutcome, Evidence, Verdict};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;

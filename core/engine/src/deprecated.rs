@@ -4,18 +4,19 @@
 //! Each trait is also implemented through [`Deref`], so that arguments coerce as they would for a concrete type.
 
 pub(crate) mod extensions;
+pub(crate) mod renamed;
 
 use std::ops::{Deref, Range};
 
-use netsplit_base::luck::Sampler;
 use netsplit_base::params::Issues;
+use netsplit_base::random::Sampler;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_machines::consensus::raft::Parameters;
 
 use serde::{Serialize, Serializer};
 
-use crate::plan::{Catalogue, Goal, NodeSettings, Notice, Plan, Program, ResolvedTarget, Shape};
+use crate::plan::{Catalogue, NodeSettings, Notice, Plan, Program, ResolvedTarget, Shape, Slo};
 use crate::recording::Recorder;
 use crate::vocabulary::{BreakerState, MessageKind, Outcome, ReportName, Status};
 
@@ -38,7 +39,7 @@ pub trait ScenarioSource {
         &self,
         catalogue: &Catalogue,
         notices: &mut Vec<Notice>,
-    ) -> Result<Vec<(String, Goal)>, Issues>;
+    ) -> Result<Vec<(String, Slo)>, Issues>;
 }
 
 impl<T: Deref<Target: ScenarioSource>> ScenarioSource for T {
@@ -50,7 +51,7 @@ impl<T: Deref<Target: ScenarioSource>> ScenarioSource for T {
         &self,
         catalogue: &Catalogue,
         notices: &mut Vec<Notice>,
-    ) -> Result<Vec<(String, Goal)>, Issues> {
+    ) -> Result<Vec<(String, Slo)>, Issues> {
         (**self).to_goals(catalogue, notices)
     }
 }
@@ -71,7 +72,7 @@ impl<T: Deref<Target: StepCompiler>> StepCompiler for T {
 }
 
 #[doc(hidden)]
-impl Goal {
+impl Slo {
     pub fn resolve(
         scenario: &impl ScenarioSource,
         catalogue: &Catalogue,

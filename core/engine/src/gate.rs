@@ -15,11 +15,14 @@ use std::fmt::Debug;
 use std::ops::Range;
 use std::sync::Arc;
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use crate::packet::CallId;
 use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::gate::*;
 
 /// The maximum number of gates (admission control policies) on a call.
 pub const GATES: usize = 4;
@@ -35,43 +38,41 @@ pub(crate) const BREAKER_GATE: usize = 2;
 pub type Gates = [Option<Arc<dyn GateSettings>>; GATES];
 
 /// A permit that admission control (a [`Gate`]) issues to an attempt and gets back when the attempt ends. Only the issuer interprets the number.
-#[doc(alias = "Permit")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Ticket(pub u32);
+pub struct GatePermit(pub u32);
 
-/// A slab of per-attempt data that a gate (admission control policy) keeps, indexed by [`Ticket`].
-#[doc(alias = "Slab")]
+/// A slab of per-attempt data that a gate (admission control policy) keeps, indexed by [`GatePermit`].
 #[derive(Clone, Debug)]
-pub struct Notes<T> {
+pub struct Slab<T> {
     slots: Vec<T>,
     /// Released tickets, for reuse.
     free_tickets: Vec<u32>,
 }
 
-impl<T> Default for Notes<T> {
+impl<T> Default for Slab<T> {
     fn default() -> Self {
         Self { slots: Vec::new(), free_tickets: Vec::new() }
     }
 }
 
-impl<T: Copy> Notes<T> {
+impl<T: Copy> Slab<T> {
     /// Stores a value and returns its ticket.
-    pub fn keep(&mut self, value: T) -> Ticket {
+    pub fn keep(&mut self, value: T) -> GatePermit {
         if let Some(free_index) = self.free_tickets.pop() {
             self.slots[free_index as usize] = value;
-            return Ticket(free_index);
+            return GatePermit(free_index);
         }
         self.slots.push(value);
-        Ticket(self.slots.len() as u32 - 1)
+        GatePermit(self.slots.len() as u32 - 1)
     }
 
     /// The value stored under a ticket that has not been freed yet.
-    pub fn of(&self, ticket: Ticket) -> T {
+    pub fn of(&self, ticket: GatePermit) -> T {
         self.slots[ticket.0 as usize]
     }
 
     /// Returns the value of a ticket and frees the ticket for reuse.
-    pub fn take(&mut self, ticket: Ticket) -> T {
+    pub fn take(&mut self, ticket: GatePermit) -> T {
         self.free_tickets.push(ticket.0);
         self.slots[ticket.0 as usize]
     }
@@ -81,9 +82,9 @@ impl<T: Copy> Notes<T> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Admission {
     /// The attempt is admitted.
-    Passes(Ticket),
+    Passes(GatePermit),
     /// The attempt is admitted after this delay.
-    PassesAfter(Span, Ticket),
+    PassesAfter(Span, GatePermit),
     /// The attempt is queued until [`Gate::next`] admits it. The field is the maximum waiting time.
     Waits(Span),
     /// The attempt is rejected with this outcome.
@@ -120,10 +121,10 @@ pub trait Gate {
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission;
 
     /// Handles the outcome of an admitted attempt.
-    fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller);
+    fn ended(&mut self, ticket: GatePermit, outcome: Outcome, run: &mut dyn Caller);
 
     /// Takes the next queued call that can now be admitted.
-    fn next(&mut self) -> Option<(CallId, Ticket)> {
+    fn next(&mut self) -> Option<(CallId, GatePermit)> {
         None
     }
 
@@ -148,17 +149,17 @@ pub trait Gate {
     }
 
     /// The callee instance to which the ticket's attempt is pinned, as by a pooled connection; `None` if it is not pinned.
-    fn bound_to(&self, _: Ticket) -> Option<u32> {
+    fn bound_to(&self, _: GatePermit) -> Option<u32> {
         None
     }
 
     /// The id of the connection assigned to the ticket's attempt, if any.
-    fn connection_of(&self, _: Ticket) -> Option<CallId> {
+    fn connection_of(&self, _: GatePermit) -> Option<CallId> {
         None
     }
 
     /// False if the ticket's attempt is pinned to an instance that refuses connections. The attempt then fails without being sent.
-    fn is_connected(&self, _: Ticket) -> bool {
+    fn is_connected(&self, _: GatePermit) -> bool {
         true
     }
 
@@ -172,7 +173,7 @@ pub trait Gate {
     }
 
     /// True if the current attempt can reuse the ticket's connection, which the same request still holds from an earlier call.
-    fn can_reuse(&self, _: Ticket, _: &mut dyn Caller) -> bool {
+    fn can_reuse(&self, _: GatePermit, _: &mut dyn Caller) -> bool {
         false
     }
 

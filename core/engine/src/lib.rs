@@ -7,7 +7,7 @@
 //! | [`simulation`] | the event loop: clients, calls, tasks, transport and faults |
 //! | [`driver`], [`gate`] | extension points: the state machine of a process, and admission control for a call |
 //! | [`protocols`] | drivers and gates for the machines of `netsplit-machines` |
-//! | [`vocabulary`], [`packet`], [`payload`], [`letters`] | shared enums, message headers, request payloads and protocol messages |
+//! | [`vocabulary`], [`packet`], [`payload`], [`payload_store`] | shared enums, message headers, request payloads and protocol messages |
 //! | [`recording`] | the output: trace, requests, observations, time series and digest |
 //! | [`observer`] | the types that declare metrics, verdicts and charts |
 //!
@@ -54,16 +54,19 @@ pub mod gate;
 #[doc(hidden)]
 pub mod internal;
 pub mod kernel;
-pub mod letters;
 pub mod observer;
 pub mod packet;
 pub mod payload;
+pub mod payload_store;
 pub mod plan;
 pub mod protocols;
 pub mod recording;
 pub mod simulation;
 pub mod vocabulary;
 mod write_values;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
 pub const ENGINE: &str = "6";

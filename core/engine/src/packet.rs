@@ -6,16 +6,19 @@
 //! ```
 //!
 //! Packets are copied often, so the body holds only the fields that nearly every call needs. Larger content, such as log entries, is
-//! [stored separately](crate::letters), and the packet carries a handle.
+//! [stored separately](crate::payload_store), and the packet carries a handle.
 
-use netsplit_base::luck::Fortune;
+use netsplit_base::random::RandomKey;
 use netsplit_base::time::Span;
 use slotmap::new_key_type;
 
-use crate::letters::Letter;
 use crate::payload::{PayloadTag, SessionVersions};
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{EventId, MessageKind, Outcome, Verb};
 use crate::write_values::write_value;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::packet::*;
 
 new_key_type! {
     /// The id of a call in flight.
@@ -32,7 +35,7 @@ pub(crate) const FIRST_LOOPBACK_LINK: u32 = 1 << 31;
 #[derive(Clone, Copy, Debug)]
 pub struct Packet {
     /// The key from which the packet's random numbers, such as its latency, derive. It comes from the packet's call or distributed transaction.
-    pub fortune: Fortune,
+    pub fortune: RandomKey,
     /// Index of the network link that carries the packet.
     pub link: u32,
     /// The id of the client request that the packet belongs to; `NO_REQUEST` if none.
@@ -63,7 +66,7 @@ pub enum Body {
         /// The 1-based id of the callee's named API endpoint; 0 for none.
         endpoint: u16,
         /// The time left until the caller's deadline.
-        left: TimeLeft,
+        left: RemainingDeadline,
         /// The kind of operation, such as a read or a write.
         verb: Verb,
         /// True if the request is neither a retry nor caused by one.
@@ -78,7 +81,7 @@ pub enum Body {
         /// How the attempt ended.
         outcome: Outcome,
         /// The log position that the session's later reads must reflect; 0 for no requirement.
-        seen: Seen,
+        seen: LogPosition,
         /// The versions of the key that the user's session has seen; see [`Request::versions`].
         versions: SessionVersions,
     },
@@ -98,20 +101,19 @@ pub enum Body {
         call: CallId,
     },
     /// A handle to a protocol message.
-    Letter(Letter),
+    Letter(PayloadHandle),
 }
 
 /// A request to execute one of a database's predefined transactions, like a stored procedure call.
-#[doc(alias = "TransactionCall")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Order {
+pub struct TransactionCall {
     /// Index of the transaction in the database's list.
     pub transaction: u32,
     /// The fencing token of the caller's lock; 0 if none.
     pub token: u32,
 }
 
-impl Order {
+impl TransactionCall {
     /// Encodes the call for [`Request::value`]: the transaction in the low byte, and the low 24 bits of the token above it.
     pub fn value(self) -> u32 {
         self.token << 8 | self.transaction
@@ -124,11 +126,10 @@ impl Order {
 }
 
 /// A log position in a response, packed into 24 bits to keep packets small. No run has enough writes to exceed that.
-#[doc(alias = "LogPosition")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Seen([u8; 3]);
+pub struct LogPosition([u8; 3]);
 
-impl Seen {
+impl LogPosition {
     /// The highest log position that fits in 24 bits.
     const MAX_POSITION: u32 = (1 << 24) - 1;
 
@@ -146,9 +147,8 @@ impl Seen {
 }
 
 /// A session token: the write or log position that a read must reflect.
-#[doc(alias = "SessionToken")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Token {
+pub enum SessionToken {
     /// No requirement, or no session.
     Nothing,
     /// The read must reflect a specific earlier write, identified by the unique value that it wrote.
@@ -157,7 +157,7 @@ pub enum Token {
     Position(u32),
 }
 
-impl Token {
+impl SessionToken {
     /// The flag that distinguishes a log position from a written value.
     const POSITION_FLAG: u32 = 1 << 31;
 
@@ -206,7 +206,7 @@ impl Token {
 #[derive(Clone, Copy, Debug)]
 pub struct Request {
     /// The key from which the call's random numbers derive.
-    pub fortune: Fortune,
+    pub fortune: RandomKey,
     /// The caller's id for the call.
     pub call: CallId,
     /// Index of the network link on which the request arrived.
@@ -215,8 +215,8 @@ pub struct Request {
     pub request: u32,
     /// The data key that is read or written.
     pub key: u32,
-    /// The value that is written or that a compare-and-set expects; 0 if none. Other content is encoded, as by [`Token::value`]
-    /// and [`Order::value`]; [`Self::payload`] decodes it.
+    /// The value that is written or that a compare-and-set expects; 0 if none. Other content is encoded, as by [`SessionToken::value`]
+    /// and [`TransactionCall::value`]; [`Self::payload`] decodes it.
     pub value: u32,
     /// The type of payload that `value` encodes.
     pub tag: PayloadTag,
@@ -227,7 +227,7 @@ pub struct Request {
     /// The attempt number within the call, from 1.
     pub attempt: u16,
     /// The time left until the caller's deadline.
-    pub left: TimeLeft,
+    pub left: RemainingDeadline,
     /// The kind of operation, such as a read or a write.
     pub verb: Verb,
     /// True if the request is neither a retry nor caused by one.
@@ -239,7 +239,7 @@ pub struct Request {
 impl Request {
     /// Creates an untraced read that belongs to no call or client request, as a template for probes, replica jobs and handshakes.
     #[doc(hidden)]
-    pub fn internal(fortune: Fortune) -> Self {
+    pub fn internal(fortune: RandomKey) -> Self {
         Self {
             fortune,
             call: CallId::default(),
@@ -251,7 +251,7 @@ impl Request {
             versions: SessionVersions::NONE,
             endpoint: 0,
             attempt: 1,
-            left: TimeLeft::UNSAID,
+            left: RemainingDeadline::UNSAID,
             verb: Verb::Read,
             original: true,
             traced: false,
@@ -323,7 +323,7 @@ impl Request {
                 call: self.call,
                 value,
                 outcome,
-                seen: Seen::new(seen),
+                seen: LogPosition::new(seen),
                 versions: self.versions,
             },
         }
@@ -351,11 +351,10 @@ impl Request {
 /// A propagated deadline: the time that the caller will still wait, rounded down by less than 0.1 %.
 ///
 /// It is stored as `mantissa x 2^exponent` nanoseconds, with an 11-bit mantissa and a 5-bit exponent: up to 73 minutes.
-#[doc(alias = "Deadline")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct TimeLeft(u16);
+pub struct RemainingDeadline(u16);
 
-impl TimeLeft {
+impl RemainingDeadline {
     /// No deadline is propagated.
     pub const UNSAID: Self = Self(u16::MAX);
 
@@ -397,25 +396,29 @@ mod tests {
 
     #[test]
     fn a_session_token_grows_with_the_position_seen() {
-        let tokens = [Token::Nothing, Token::Position(7), Token::Write(7)];
-        assert_eq!(tokens.map(Token::position), [0, 7, u64::MAX]);
-        assert_eq!(Token::Nothing.after(0), Token::Nothing);
-        assert_eq!(Token::Nothing.after(5), Token::Position(5));
-        assert_eq!(Token::Position(7).after(5), Token::Position(7));
-        assert_eq!(Token::Write(3).after(5), Token::Write(3));
+        let tokens = [SessionToken::Nothing, SessionToken::Position(7), SessionToken::Write(7)];
+        assert_eq!(tokens.map(SessionToken::position), [0, 7, u64::MAX]);
+        assert_eq!(SessionToken::Nothing.after(0), SessionToken::Nothing);
+        assert_eq!(SessionToken::Nothing.after(5), SessionToken::Position(5));
+        assert_eq!(SessionToken::Position(7).after(5), SessionToken::Position(7));
+        assert_eq!(SessionToken::Write(3).after(5), SessionToken::Write(3));
     }
 
     #[test]
     fn a_response_carries_positions_of_three_bytes() {
-        let round_trip = |position| Seen::new(position).position();
-        assert_eq!([0, 7, 70_000, 1 << 24].map(round_trip), [0, 7, 70_000, Seen::MAX_POSITION]);
+        let round_trip = |position| LogPosition::new(position).position();
+        assert_eq!(
+            [0, 7, 70_000, 1 << 24].map(round_trip),
+            [0, 7, 70_000, LogPosition::MAX_POSITION]
+        );
     }
 
     #[test]
     fn time_left_is_rounded_down_by_less_than_a_thousandth() {
-        assert_eq!(TimeLeft::new(None).span(), None);
+        assert_eq!(RemainingDeadline::new(None).span(), None);
         for nanos in [0, 1, 999, 2047, 2048, 123_456_789, 5_000_000_000, 3_600_000_000_000] {
-            let decoded_nanos = TimeLeft::new(Some(Span(nanos))).span().expect("it is said").0;
+            let decoded_nanos =
+                RemainingDeadline::new(Some(Span(nanos))).span().expect("it is said").0;
             assert!(
                 decoded_nanos <= nanos && decoded_nanos >= nanos - nanos / 1000,
                 "{nanos}: {decoded_nanos}"
@@ -425,7 +428,7 @@ mod tests {
 
     #[test]
     fn an_oversized_duration_saturates() {
-        let max_encoded = TimeLeft::new(Some(Span(u64::MAX))).span().expect("it is said");
+        let max_encoded = RemainingDeadline::new(Some(Span(u64::MAX))).span().expect("it is said");
         assert!(max_encoded > Span::from_secs(3600.0));
     }
 }

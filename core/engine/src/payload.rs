@@ -6,11 +6,11 @@
 //! A driver may ignore the tag and use only `value`, whose encoding does not depend on the tag. The simulation derives the tag for the requests of
 //! such a driver.
 //!
-//! Larger content is passed by handle: protocol messages through the [payload store](crate::letters), key versions as [`SessionVersions`], and
+//! Larger content is passed by handle: protocol messages through the [payload store](crate::payload_store), key versions as [`SessionVersions`], and
 //! endpoint lists through [`Runtime::reply_with_instances`](crate::driver::Runtime::reply_with_instances).
 
 use crate::driver::MachineSettings;
-use crate::packet::{Order, Request, Token};
+use crate::packet::{Request, SessionToken, TransactionCall};
 use crate::vocabulary::{DROP, EventId, Verb};
 
 /// The typed body of a request: its data other than the operation and the key.
@@ -24,11 +24,11 @@ pub enum Payload {
     /// Removes the key from a cache.
     Invalidate,
     /// A session token, which sets the oldest state that a read may return.
-    Session(Token),
+    Session(SessionToken),
     /// An event to publish or to deliver.
     Event(EventId),
     /// Runs a named transaction of a database.
-    Transaction(Order),
+    Transaction(TransactionCall),
     /// Releases the lock with this fencing token.
     Unlock(u32),
     /// A heartbeat of a process that has restarted this many times.
@@ -141,7 +141,9 @@ impl Payload {
             Self::Value(value) => (Tag::Value, value),
             Self::Loaded(value) => (Tag::Loaded, value),
             Self::Invalidate => (Tag::Invalidate, DROP),
-            Self::Session(Token::Nothing | Token::Write(0) | Token::Position(0)) => (Tag::Value, 0),
+            Self::Session(
+                SessionToken::Nothing | SessionToken::Write(0) | SessionToken::Position(0),
+            ) => (Tag::Value, 0),
             Self::Session(token) => (Tag::Session, token.value()),
             Self::Event(event) => (Tag::Event, event.0),
             Self::Transaction(order) => {
@@ -166,10 +168,10 @@ impl Payload {
             Tag::Encoded => Self::Encoded(value),
             Tag::Loaded => Self::Loaded(value),
             Tag::Invalidate => Self::Invalidate,
-            Tag::Session => Self::Session(Token::of(value)),
+            Tag::Session => Self::Session(SessionToken::of(value)),
             Tag::Event => Self::Event(EventId(value)),
             Tag::Transaction(high) => {
-                let mut order = Order::of(value);
+                let mut order = TransactionCall::of(value);
                 order.token |= u32::from(high) << 24;
                 Self::Transaction(order)
             }
@@ -189,7 +191,7 @@ impl Payload {
         callee: Option<&dyn MachineSettings>,
     ) -> Self {
         match verb {
-            Verb::Read => Self::Session(Token::of(value)),
+            Verb::Read => Self::Session(SessionToken::of(value)),
             Verb::Event => Self::Event(EventId(value)),
             Verb::Write if value == DROP => Self::Invalidate,
             Verb::Write => {
@@ -199,18 +201,18 @@ impl Payload {
         }
     }
 
-    /// The session token in the payload, or [`Token::Nothing`].
+    /// The session token in the payload, or [`SessionToken::Nothing`].
     #[inline]
-    pub fn session(self) -> Token {
+    pub fn session(self) -> SessionToken {
         match self {
             Self::Session(token) => token,
-            Self::ReadOnly { position, .. } if position > 0 => Token::Position(position),
-            _ => Token::Nothing,
+            Self::ReadOnly { position, .. } if position > 0 => SessionToken::Position(position),
+            _ => SessionToken::Nothing,
         }
     }
 
     /// Attaches a session token to the payload of a read. A [`Self::Transaction`] needs no token, because it always goes to the primary.
-    pub(crate) fn with_session_token(self, token: Token) -> Self {
+    pub(crate) fn with_session_token(self, token: SessionToken) -> Self {
         match self {
             Self::ReadOnly { transaction, .. } => Self::ReadOnly {
                 transaction,
@@ -303,13 +305,13 @@ mod tests {
 
     #[test]
     fn every_payload_round_trips_through_a_packet() {
-        let transaction_call = Order { transaction: 255, token: u32::MAX };
+        let transaction_call = TransactionCall { transaction: 255, token: u32::MAX };
         for payload in [
             Payload::Value(u32::MAX),
             Payload::Loaded(u32::MAX),
             Payload::Invalidate,
-            Payload::Session(Token::Write(u32::MAX >> 1)),
-            Payload::Session(Token::Position(u32::MAX >> 1)),
+            Payload::Session(SessionToken::Write(u32::MAX >> 1)),
+            Payload::Session(SessionToken::Position(u32::MAX >> 1)),
             Payload::Event(EventId(u32::MAX)),
             Payload::Transaction(transaction_call),
             Payload::Unlock(u32::MAX),
@@ -324,7 +326,7 @@ mod tests {
 
     #[test]
     fn an_empty_session_token_encodes_as_an_empty_payload() {
-        for token in [Token::Nothing, Token::Write(0), Token::Position(0)] {
+        for token in [SessionToken::Nothing, SessionToken::Write(0), SessionToken::Position(0)] {
             assert_eq!(Payload::Session(token).pack(), Payload::NONE.pack());
         }
     }

@@ -428,7 +428,7 @@ pub enum Observed {
         /// Index of the monitored process.
         of: u32,
         /// The state that the detector assigns to the process.
-        opinion: netsplit_machines::detection::Opinion,
+        opinion: netsplit_machines::detection::MemberStatus,
     },
     /// A caller sent a request to a dead instance, because its endpoint list was stale.
     Misdirected {

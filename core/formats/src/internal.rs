@@ -10,5 +10,5 @@ pub use crate::block::revision::{
     block_revisions, pinned_engine, resolve_with_revisions, with_engine,
 };
 pub use crate::block::write::block_text;
-pub use crate::input::refusal::ambiguous;
+pub use crate::input::error::ambiguous;
 pub use crate::run_export::report::report_with_codes;

@@ -6,9 +6,10 @@
 
 #![expect(clippy::disallowed_types, reason = "a real driver needs a real clock")]
 
-use netsplit_machines::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_machines::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_machines::resilience::{
-    BreakerSettings, CallKind, CircuitBreaker, Failure, Method, Retry, State, Trip, first_illegal,
+    BreakerSettings, CallKind, CircuitBreaker, Failure, Method, Retry, State, TripCondition,
+    first_illegal,
 };
 use netsplit_machines::time::{Instant, Span};
 use std::io::{self, BufRead, BufReader, Write};
@@ -38,7 +39,7 @@ impl Client {
 
     /// Makes a call with retries. Each attempt needs a permit, so an open breaker also stops the retries.
     fn call(&mut self) -> Result {
-        let rng = Luck::new(Seed(fastrand::u64(..)));
+        let rng = Rng::new(Seed(fastrand::u64(..)));
         let mut attempt = 0;
         let mut delay = Span::ZERO;
         loop {
@@ -88,7 +89,7 @@ fn start_server() -> io::Result<SocketAddr> {
 
 fn main() -> Result {
     let settings = BreakerSettings {
-        trip: Trip::consecutive(3),
+        trip: TripCondition::consecutive(3),
         open_for: OPEN_DURATION.into(),
         ..BreakerSettings::default()
     };

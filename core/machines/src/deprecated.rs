@@ -1,8 +1,10 @@
 //! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 use netsplit_base::time::Instant;
 
-use crate::traffic::{Next, Pool, PoolSettings};
+use crate::traffic::{Dequeued, PoolSettings, ThreadPool};
 use crate::transactions::saga::{Orchestrator, SagaState};
 
 pub(crate) mod key_value {
@@ -50,14 +52,14 @@ pub(crate) mod traffic {
 }
 
 #[doc(hidden)]
-impl<T> Pool<T> {
+impl<T> ThreadPool<T> {
     #[deprecated = "use `next`"]
     pub fn start_next(&mut self, slots: Option<u32>) -> Option<T> {
         // A FIFO queue without CoDel ignores the time and sheds nothing.
         let fifo = PoolSettings { slots, ..PoolSettings::default() };
         match self.next(Instant::ZERO, &fifo)? {
-            Next::Starts(request) => Some(request),
-            Next::Shed(_) => None,
+            Dequeued::Starts(request) => Some(request),
+            Dequeued::Shed(_) => None,
         }
     }
 }

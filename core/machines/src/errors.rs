@@ -1,6 +1,6 @@
 //! `Display` and `Error` for the machines' error types.
 
-use crate::resilience::{Failure, Illegal, Over, Rejected, State};
+use crate::resilience::{DeadlineExceeded, Failure, Illegal, Rejected, State};
 use crate::transactions::database::{Abort, Stop};
 use std::error::Error;
 use std::fmt::{self, Display, Formatter};
@@ -33,9 +33,9 @@ impl Display for Illegal {
     }
 }
 
-impl Error for Over {}
+impl Error for DeadlineExceeded {}
 
-impl Display for Over {
+impl Display for DeadlineExceeded {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         f.write_str("deadline exceeded")
     }
@@ -87,7 +87,7 @@ mod tests {
     fn errors_name_their_cause() {
         let errors: [(&dyn Error, &str); 6] = [
             (&Rejected { state: State::Open }, "circuit breaker is open"),
-            (&Over, "deadline exceeded"),
+            (&DeadlineExceeded, "deadline exceeded"),
             (&Failure::Unavailable, "call failed with HTTP status 503"),
             (&Failure::Refused, "connection refused"),
             (&Failure::Timeout, "call timed out"),

@@ -12,7 +12,7 @@
 //! | [`traffic`] | arrivals, load balancing, queues, caches, sharding, service discovery |
 //! | [`events`] | subscriptions, consumer groups, the outbox, event sourcing |
 //! | [`detection`] | heartbeats, phi accrual, SWIM |
-//! | [`machine`], [`time`], [`luck`] | the driver contract, time and random draws, re-exported so that this crate is usable alone |
+//! | [`machine`], [`time`], [`random`] | the driver contract, time and random draws, re-exported so that this crate is usable alone |
 //!
 //! This crate does not know the simulator or scenarios, and has no I/O, clock or random state.
 //!
@@ -60,4 +60,7 @@ pub mod traffic;
 pub mod transactions;
 
 #[doc(inline)]
-pub use netsplit_base::{luck, machine, time};
+pub use netsplit_base::{machine, random, time};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::root::*;

@@ -1,7 +1,7 @@
 //! Tests of the `serde` feature.
 
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
-use netsplit_machines::consensus::{Sessions, Stamp, multi_paxos, paxos, raft};
+use netsplit_machines::consensus::{CommandId, Sessions, multi_paxos, paxos, raft};
 use netsplit_machines::machine::Output;
 use netsplit_machines::replication::{in_sync, leader_follower, multi_leader, quorum};
 use netsplit_machines::transactions::{saga, two_phase};
@@ -34,7 +34,7 @@ const _: &[()] = &[
 
 #[test]
 fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
-    let stamp = |session| Some(Stamp { session, sequence: 1, unanswered: 1 });
+    let stamp = |session| Some(CommandId { session, sequence: 1, unanswered: 1 });
     let create_command = Command::CompareAndSet { key: 1, expected: None, value: 5 };
     let mut state = Sessions::default();
     for session in [u64::MAX, 0, 1, 4, 1 << 63] {

@@ -1,5 +1,7 @@
 //! Re-exports that keep the released paths of moved items working. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 pub(crate) mod scenario {
     pub use crate::node_kinds::balancer::params::Balancer;
     pub use crate::node_kinds::client::params::Client;

@@ -8,7 +8,7 @@ pub use netsplit_scenario::internal::*;
 
 pub use crate::link::baseline::{CHANGED_FROM, reference_run};
 pub use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, write_follow};
-pub use crate::link::stem::take_baseline;
+pub use crate::link::prefix::take_baseline;
 pub use crate::link::step::{IN_STEP, linked_step};
 pub use crate::link::tracking::{is_tracking_name, without_tracking};
 pub use crate::link::view::is_view_name;

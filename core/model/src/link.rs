@@ -7,7 +7,7 @@ pub(crate) mod baseline;
 pub(crate) mod focus;
 mod origin;
 mod packed;
-pub(crate) mod stem;
+pub(crate) mod prefix;
 pub(crate) mod step;
 pub(crate) mod tracking;
 pub(crate) mod view;
@@ -22,9 +22,12 @@ use crate::scenario::{ControlState, Document, POSITIONS, apply, controls, differ
 use netsplit_scenario::internal::moves_since;
 pub use netsplit_scenario::internal::{RESERVED_NAMES, is_reserved};
 pub use packed::{pack, unpack};
-pub use stem::Stem;
+pub use prefix::LinkPrefix;
 use tracking::without_tracking;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::link::*;
 
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
 #[derive(Clone, PartialEq, Debug)]

@@ -3,7 +3,7 @@
 use netsplit_base::params::Kind;
 
 use crate::runner;
-use crate::scenario::{ControlState, Document, Editor, apply, canonical_path, parameters};
+use crate::scenario::{ControlState, Document, Widget, apply, canonical_path, parameters};
 
 /// The slider runs from the original value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
@@ -15,9 +15,9 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
     let canonical = canonical_path(document.value(), path);
     let mut siblings = parameters(document, original, parent).into_iter();
     let mut control =
-        siblings.find(|sibling| sibling.name == canonical && sibling.editor != Editor::Part)?;
+        siblings.find(|sibling| sibling.name == canonical && sibling.editor != Widget::Part)?;
     path.clone_into(&mut control.name);
-    if let Editor::Slider { kind, min, max, logarithmic, .. } = &mut control.editor
+    if let Widget::Slider { kind, min, max, logarithmic, .. } = &mut control.editor
         && let Ok(value) = kind.parse(&control.original)
         && value > 0.0
     {
@@ -65,7 +65,7 @@ mod tests {
         })).unwrap();
         let control = |path| path_control(&document, &document, path);
         let editor = control("nodes.db.replication.read").unwrap().editor;
-        assert!(matches!(editor, Editor::Slider { min: 1.0, max: 5.0, .. }), "{editor:?}");
+        assert!(matches!(editor, Widget::Slider { min: 1.0, max: 5.0, .. }), "{editor:?}");
         assert_eq!(control("nodes.db.colour"), None);
         assert_eq!(control("nodes.cache.concurrency"), None);
     }

@@ -12,10 +12,13 @@ pub use paths::{LEARNING_PATHS, LearningPath};
 pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search, search_with_keywords};
 
-use netsplit_base::params::{Issue, Issues, capital};
+use netsplit_base::params::{Issue, Issues, capitalize};
 use serde::{Deserialize, Serialize};
 
 use crate::scenario::Document;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::presets::*;
 
 /// A built-in scenario: a lab (interactive example) or a challenge (graded design exercise).
 #[doc(alias = "Lab")]
@@ -30,9 +33,8 @@ pub struct Preset {
 }
 
 /// A gallery entry: the text needed to list and search a lab, without its scenario.
-#[doc(alias = "GalleryEntry")]
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct Listed {
+pub struct GalleryEntry {
     /// The stable id that identifies the lab in URLs.
     pub id: String,
     /// The gallery category, such as `traffic`.
@@ -49,7 +51,7 @@ pub struct Listed {
 
 /// The display title of a gallery category: `Scaling and traffic` for `traffic`.
 pub fn family_title(name: &str) -> String {
-    capital(match name {
+    capitalize(match name {
         "welcome" => "getting started",
         "traffic" => "scaling and traffic",
         "consistency" => "replication and consistency",

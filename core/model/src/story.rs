@@ -3,12 +3,12 @@
 //! These checks are separate from planning, because an edit that removes a figure must not stop a run.
 
 use netsplit_base::internal::NameSource;
-use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
+use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 
 use crate::internal::{IMMUNE_TO, SLIDERS, dangling_controls, slider_names};
 use crate::scenario::{
-    Control, ControlState, Document, Editor, changed, controls, global_controls,
+    Control, ControlState, Document, Widget, changed, controls, global_controls,
 };
 use crate::{figures, runner};
 
@@ -24,7 +24,7 @@ pub(crate) fn figure_list_if_unknown(id: &str, plan: &Plan) -> Option<String> {
     let is_known = id == figures::DIAGRAM || names.iter().any(|name| name.matches(id));
     let ids = names.iter().map(|name| name.id.as_str());
     let ids = [figures::DIAGRAM].into_iter().chain(ids);
-    (!is_known).then(|| format!("a figure of this scenario ({})", listed(ids)))
+    (!is_known).then(|| format!("a figure of this scenario ({})", join_names(ids)))
 }
 
 /// Reports dangling references in a lab's `story` (its explanatory content) and controls. Reports nothing for a scenario that cannot run.
@@ -69,7 +69,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         issues,
     );
     let mut sliders = states.clone();
-    sliders.retain(|state| matches!(state.editor, Editor::Slider { .. }));
+    sliders.retain(|state| matches!(state.editor, Widget::Slider { .. }));
     for (key, max) in [(SLIDERS, MAX_SLIDERS), (IMMUNE_TO, usize::MAX)] {
         let names = slider_names(document, key);
         let path = Path::root().child(key);
@@ -119,11 +119,11 @@ fn check_control_names(
 fn check_labels(control: &Control, state: &ControlState, path: &Path, issues: &mut Issues) {
     for value in control.labels.keys() {
         let is_valid = match &state.editor {
-            Editor::Choice { options } | Editor::Several { options } => options.contains(value),
-            Editor::Slider { kind, .. } => kind.parse(value).is_ok(),
-            Editor::Flag => value.parse::<bool>().is_ok(),
-            Editor::Text => value != "none",
-            Editor::Part => value == "default",
+            Widget::Choice { options } | Widget::Several { options } => options.contains(value),
+            Widget::Slider { kind, .. } => kind.parse(value).is_ok(),
+            Widget::Flag => value.parse::<bool>().is_ok(),
+            Widget::Text => value != "none",
+            Widget::Part => value == "default",
         };
         if !(is_valid || state.optional && value == "none") {
             let expected = format!("a value of the control {}", control.name);

@@ -1,5 +1,7 @@
 //! Released names of items that have been renamed. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 use netsplit_base::panel::StateTable;
 use netsplit_base::time::Instant;
 

@@ -1,11 +1,11 @@
 //! Locking. The *locked part* of a scenario is its full form, with every default, minus presentation and editable settings.
 //! A solution must have the same locked part as its challenge, so a key that is added to the format is locked without a change here.
 
-use netsplit_base::params::{Field, Issue, Issues, listed, shorten};
+use netsplit_base::params::{Field, Issue, Issues, join_names, shorten};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::node_kinds::{self, contract::Site};
+use crate::node_kinds::{self, contract::NodeContext};
 use crate::scenario::challenge::validate::first_matching_param;
 use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matches_path};
 use crate::scenario::document::value_at;
@@ -103,7 +103,8 @@ fn locked_part(
     let default_call = WholeCall::default().write();
     // A call without an entry has the default policies, which must be within the limits too.
     for (name, node) in &scenario.nodes {
-        for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
+        for callee in node_kinds::of(node).callees(NodeContext::new(scenario, name, node_kinds::of))
+        {
             let call = &mut full["calls"][format!("{name}->{callee}")];
             if call.is_null() {
                 call.clone_from(&default_call);
@@ -189,7 +190,7 @@ impl EditableMask<'_> {
             return Err(format!("this challenge does not allow this change to {}", rule.path));
         }
         let texts: Vec<_> = values.iter().map(input_text).collect();
-        let allowed = listed(texts.iter().map(String::as_str));
+        let allowed = join_names(texts.iter().map(String::as_str));
         let found = shorten(&input_text(found));
         Err(format!("expected one of {allowed} in this challenge, found {found}"))
     }

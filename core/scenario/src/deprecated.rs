@@ -1,13 +1,15 @@
 //! Released names of items that have moved or been renamed. `docs/upgrading.md` lists the replacements.
 
+pub(crate) mod renamed;
+
 use netsplit_base::params::{Issues, Money};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::deprecated::{DocumentSource, ScenarioSource, StepCompiler};
-use netsplit_engine::plan::{Catalogue, Goal, Notice, Plan, Program};
+use netsplit_engine::plan::{Catalogue, Notice, Plan, Program, Slo};
 use serde_json::Value;
 
 use crate::node_kinds::contract::Resolver;
-use crate::node_kinds::saga::params::{Moves, SagaStep};
+use crate::node_kinds::saga::params::{BalanceChange, SagaStep};
 use crate::scenario::extension::WholeCall;
 use crate::scenario::{Call, Document, Node, Place, Replication, Scenario, Step};
 use crate::{node_kinds, planner, runner, stores};
@@ -66,7 +68,7 @@ impl Replication {
 impl SagaStep {
     #[deprecated = "use `moves`"]
     pub fn is_debit(&self) -> bool {
-        matches!(self.moves(), Moves::Debit)
+        matches!(self.moves(), BalanceChange::Debit)
     }
 }
 
@@ -85,8 +87,8 @@ impl ScenarioSource for Scenario {
         &self,
         catalogue: &Catalogue,
         notices: &mut Vec<Notice>,
-    ) -> Result<Vec<(String, Goal)>, Issues> {
-        planner::goals::resolve(self, catalogue, notices)
+    ) -> Result<Vec<(String, Slo)>, Issues> {
+        planner::slos::resolve(self, catalogue, notices)
     }
 }
 

@@ -23,7 +23,7 @@ pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issu
     let mut changed = document.clone();
     assign_text(&mut changed, name, text)?;
     if let Ok(scenario) = changed.scenario() {
-        planner::goals::parse_objective(text, &scenario, &runner::catalogue()).map_err(
+        planner::slos::parse_objective(text, &scenario, &runner::catalogue()).map_err(
             |problem| {
                 let path = name.to_owned();
                 Issue { path, problem }

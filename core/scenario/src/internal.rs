@@ -11,7 +11,7 @@ pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
 pub use crate::planner::fault_label::{MESSAGE_LOSS, NOT_STARTED};
 pub use crate::runner::caveats::{notice_text, plan_caveats};
-pub use crate::runner::judge::{evaluate, is_unconfirmed_pass};
+pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
 pub use crate::scenario::extension::field::{put, take};

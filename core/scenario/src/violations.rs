@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Verdict;
-use netsplit_engine::observer::{Derived, Facts, VerdictDefinition};
+use netsplit_engine::observer::{Derived, EvaluationContext, VerdictDefinition};
 
 /// The metric of a verdict whose check calls [`report`].
 pub(crate) struct Count {
@@ -114,19 +114,22 @@ struct Checks {
 }
 
 impl Derived for Checks {
-    fn of(_: &Facts<'_>) -> Self {
+    fn of(_: &EvaluationContext<'_>) -> Self {
         Self::default()
     }
 }
 
 /// Adds to the violations of the running check.
-pub(crate) fn report(facts: &Facts<'_>, count: usize) {
+pub(crate) fn report(facts: &EvaluationContext<'_>, count: usize) {
     let checks = facts.get::<Checks>();
     checks.reported.set(checks.reported.get() + count);
 }
 
 /// The verdict of a check and the number of its violations; `None` if it does not apply.
-pub(crate) fn check(facts: &Facts<'_>, definition: &VerdictDefinition) -> Option<(Verdict, usize)> {
+pub(crate) fn check(
+    facts: &EvaluationContext<'_>,
+    definition: &VerdictDefinition,
+) -> Option<(Verdict, usize)> {
     let checks = facts.get::<Checks>();
     let known = checks.finished.borrow().get(&definition.id).cloned();
     known.or_else(|| {

@@ -8,7 +8,7 @@ pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
 pub use crate::finding::opening::trigger_and_cause;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
-pub use crate::finding::{Brief, Finder, Finding, step_comparison};
+pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::{MessageTiming, is_message_fault};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
@@ -16,7 +16,7 @@ pub use crate::session::curves::{
 };
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
-pub use crate::session::prefetch::WantedPoints;
+pub use crate::session::prefetch::CurveQuery;
 pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{

@@ -1,10 +1,12 @@
 //! The released module `metrics`, on top of `evaluation`.
 #![deprecated = "use `evaluation` or `experiment::judge`"]
 
-use netsplit_base::summary::{Better, Chart, Curve, Histogram, Metric, NodeSummary, RouteSummary};
+use netsplit_base::summary::{
+    Chart, Curve, Histogram, Metric, NodeSummary, Polarity, RouteSummary,
+};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{self, Facts, MetricDefinition};
+use netsplit_engine::observer::{self, EvaluationContext, MetricDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_model::evaluation::{self, requests::Latencies};
@@ -14,7 +16,7 @@ pub struct Definition {
     pub id: &'static str,
     pub name: &'static str,
     pub unit: Unit,
-    pub better: Better,
+    pub better: Polarity,
     pub line: Option<(&'static str, &'static str)>,
     pub text: &'static str,
 }
@@ -91,7 +93,7 @@ pub struct Measured {
 }
 
 pub fn measure(plan: &Plan, recording: &Recording) -> Measured {
-    let facts = Facts::new(plan, recording);
+    let facts = EvaluationContext::new(plan, recording);
     Measured {
         metrics: evaluation::measure(&facts),
         latencies: facts.get::<Latencies>().histogram.clone(),
@@ -101,11 +103,11 @@ pub fn measure(plan: &Plan, recording: &Recording) -> Measured {
 }
 
 pub fn node_summaries(plan: &Plan, recording: &Recording) -> Vec<NodeSummary> {
-    evaluation::node_summaries(&Facts::new(plan, recording))
+    evaluation::node_summaries(&EvaluationContext::new(plan, recording))
 }
 
 pub fn route_summaries(plan: &Plan, recording: &Recording) -> Vec<RouteSummary> {
-    evaluation::route_summaries(&Facts::new(plan, recording))
+    evaluation::route_summaries(&EvaluationContext::new(plan, recording))
 }
 
 pub fn histogram(latencies: &[Span]) -> Histogram {

@@ -8,10 +8,11 @@
 //! of its target would be ambiguous in a program that glob-imports both modules.
 
 pub mod metrics;
+pub(crate) mod renamed;
 
 #[deprecated = "use `summary`"]
 pub mod outcome {
-    pub use netsplit_base::summary::{Better, Holds};
+    pub use netsplit_base::summary::{CheckOutcome as Holds, Polarity as Better};
     pub use netsplit_base::unit::Unit;
 
     #[deprecated = "use `summary::Chart`"]
@@ -42,7 +43,7 @@ pub mod outcome {
 
 pub(crate) mod plan {
     pub use netsplit_model::node_kinds::saga::{
-        OrchestratorSettings, OrderPlan, ParticipantSettings,
+        OrchestratorSettings, ParticipantSettings, SagaStepPlan,
     };
 }
 

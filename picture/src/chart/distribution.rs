@@ -7,9 +7,9 @@ use netsplit_base::unit::Unit;
 use super::scale::format_with_unit;
 use super::{YScale, draw_y_axis, trace};
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT, round_up_to_nice_step};
+use crate::typography::{Face, name};
 
 /// Space above the plot, for one row of marks.
 const TOP_MARGIN: f64 = 20.0;

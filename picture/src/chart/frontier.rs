@@ -5,9 +5,9 @@ use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 use super::distribution::PlotArea;
 use super::{GREEN, RED, YScale, legend, trace};
 use crate::geometry::Point;
-use crate::lettering::{Face, name};
 use crate::scene::{Element, Scene};
 use crate::time_axis::LEFT;
+use crate::typography::{Face, name};
 
 /// The latency axis is logarithmic if the highest latency exceeds the lowest by more than this factor.
 const LOG_SCALE_THRESHOLD: f64 = 10.0;

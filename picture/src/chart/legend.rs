@@ -4,8 +4,8 @@ use netsplit_base::summary::{Chart, Line};
 
 use super::{ChartOptions, color, trace, values_at};
 use crate::geometry::Point;
-use crate::lettering::{self, Face};
 use crate::scene::{Anchor, Element};
+use crate::typography::{self, Face};
 
 /// The left margin, and the gap between two legend entries.
 const SPACING: f64 = 14.0;
@@ -17,7 +17,7 @@ const ROW_HEIGHT: f64 = 18.0;
 /// Draws the title and legend, and returns them with their total height.
 pub(super) fn draw_header(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Element>, f64) {
     let available_width = options.width - 2.0 * SPACING;
-    let title = lettering::shown(&chart.title, 80);
+    let title = typography::display_text(&chart.title, 80);
     let title = Face::Title.fit(&title, available_width).into_owned();
     let mut at = Point::new(SPACING, TITLE_BASELINE + ROW_HEIGHT);
     let start = Point::new(SPACING, TITLE_BASELINE);
@@ -40,7 +40,7 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
     let value =
         |index: usize| values.as_ref().and_then(|values| values.get(index).copied().flatten());
     let labelled_series = |(index, line): (usize, &Line)| {
-        let name = lettering::name(&line.name);
+        let name = typography::name(&line.name);
         let label = match value(index) {
             Some(value) => format!("{name} {}", chart.unit.print(value)),
             None => name,

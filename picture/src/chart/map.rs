@@ -1,12 +1,12 @@
 //! A heat map of a metric over two settings. Larger values are darker, and cells that fail an SLO are crossed out.
 
 use netsplit_analysis::experiment::seeds::Estimate;
-use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::unit::Unit;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
+use crate::typography::{Face, name};
 
 /// Space for the row labels, to the left of the cells.
 const LEFT_MARGIN: f64 = 64.0;
@@ -29,7 +29,7 @@ pub struct Map<'a> {
     /// The metric's mean for each cell, row by row from the bottom; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
     /// The SLO thresholds of the metric.
-    pub limits: &'a [Limit],
+    pub limits: &'a [Threshold],
     /// The `(column, row)` position of the scenario's current settings in the grid, where known.
     pub here: (Option<f64>, Option<f64>),
 }

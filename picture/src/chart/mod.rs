@@ -15,11 +15,11 @@ use std::fmt::Write as _;
 use netsplit_base::summary::{Chart, FaultSpan};
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element, Scene};
 use crate::spans;
 use crate::time_axis::TimeAxis;
+use crate::typography::Face;
 
 pub use distribution::{cdf, curve, histogram};
 pub use frontier::frontier;
@@ -155,9 +155,9 @@ fn accessible_label(chart: &Chart, options: &ChartOptions<'_>) -> String {
     let series = chart.lines.iter().enumerate();
     let names: Vec<String> = series
         .filter(|(index, _)| !options.hidden.contains(index))
-        .map(|(_, line)| crate::lettering::name(&line.name))
+        .map(|(_, line)| crate::typography::name(&line.name))
         .collect();
-    let title = crate::lettering::shown(&chart.title, 80);
+    let title = crate::typography::display_text(&chart.title, 80);
     format!("{title} over time: {}", names.join(", "))
 }
 

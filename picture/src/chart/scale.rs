@@ -2,9 +2,9 @@
 
 use netsplit_base::unit::Unit;
 
-use crate::lettering::Face;
 use crate::number::trimmed;
 use crate::time_axis::{LEFT, round_up_to_nice_step};
+use crate::typography::Face;
 
 /// The minimum vertical space per tick, in pixels.
 const TICK_HEIGHT: f64 = 30.0;

@@ -1,14 +1,14 @@
 //! The chart of a parameter sweep: means, confidence intervals, SLO thresholds and their crossing points.
 
 use netsplit_analysis::experiment::seeds::{Domain, Estimate};
-use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::unit::Unit;
 
 use super::{YScale, draw_y_axis, trace};
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element, Group, Scene};
 use crate::time_axis::{LEFT, RIGHT};
+use crate::typography::{Face, name};
 
 /// Space above the plot for an SLO label.
 const TOP_MARGIN: f64 = 16.0;
@@ -31,7 +31,7 @@ pub struct Sweep<'a> {
     /// The metric's mean for each entry of `values`; `None` where it is unknown.
     pub means: &'a [Option<Estimate>],
     /// The SLO thresholds of the metric.
-    pub limits: &'a [Limit],
+    pub limits: &'a [Threshold],
     /// The position of the setting's current value, as a fractional index into `values`: 1.5 is halfway between the second and third
     /// entries.
     pub here: Option<f64>,
@@ -139,7 +139,7 @@ impl<'a> PlotArea<'a> {
     }
 
     fn draw_slo_thresholds(&self) -> Vec<Element> {
-        let draw_limit = |limit: &Limit| {
+        let draw_limit = |limit: &Threshold| {
             let y = self.scale.y(limit.bound);
             let (from, to) = (Point::new(self.plot.x, y), Point::new(self.plot.right(), y));
             // Put the label on the opposite side of the threshold line from the first mean.
@@ -164,7 +164,7 @@ impl<'a> PlotArea<'a> {
 
     /// Draws a marker wherever the line crosses an SLO threshold.
     fn crossing_markers(&self) -> Vec<Element> {
-        let draw_crossing = |limit: &Limit, (before, after): (usize, usize)| {
+        let draw_crossing = |limit: &Threshold, (before, after): (usize, usize)| {
             let means = self.data.means;
             let (from, to) =
                 (self.point(before, means[before]?.mean), self.point(after, means[after]?.mean));

@@ -4,8 +4,8 @@ use netsplit_analysis::views::csv_cell as cell;
 use netsplit_base::summary::Chart;
 use netsplit_base::unit::Unit;
 
-use crate::lettering::name;
 use crate::number::trimmed;
+use crate::typography::name;
 
 /// A chart's data as a table of formatted text: a header row, then one row per point in time.
 pub fn table(chart: &Chart) -> Vec<Vec<String>> {

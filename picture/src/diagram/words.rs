@@ -4,8 +4,8 @@ use netsplit_base::frame::{Frame, ProcessFrame, RouteFrame};
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
 
-use crate::lettering::{name, shown};
 use crate::number::{percent, plural, trimmed};
+use crate::typography::{display_text, name};
 
 /// A node's name, or its label if the name is empty.
 fn node_name(topology: &Topology, index: usize) -> String {
@@ -81,7 +81,7 @@ pub(super) fn describe_process(topology: &Topology, index: usize, state: &Proces
     );
     parts.extend((state.queued > 0).then(|| format!("{} waiting", state.queued)));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(state.impairments.iter().map(|impairment| shown(&impairment.says, 80)));
+    parts.extend(state.impairments.iter().map(|impairment| display_text(&impairment.says, 80)));
     parts.extend((!process.zone.is_empty()).then(|| format!("zone {}", name(&process.zone))));
     joined(parts)
 }
@@ -96,7 +96,7 @@ pub(super) fn describe_route(
     parts.extend(ratio_text(state.failed, "of attempts failed"));
     parts.extend(ratio_text(state.cut, "of links partitioned"));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(state.impairments.iter().map(|impairment| shown(&impairment.says, 80)));
+    parts.extend(state.impairments.iter().map(|impairment| display_text(&impairment.says, 80)));
     joined(parts)
 }
 

@@ -6,8 +6,8 @@ use super::canvas::{Canvas, Paint, Path};
 use super::rows::{Grid, draw_chip};
 use super::text::color_class;
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, shown};
 use crate::scene::Anchor;
+use crate::typography::{Face, display_text};
 
 /// The distance between chips, the height of a line of zones, and the width at which it wraps, in ems.
 const CHIP_PITCH: f64 = 1.55;
@@ -18,7 +18,7 @@ const MAX_WIDTH: f64 = 11.5;
 const MAX_NUMBERED: usize = 12;
 
 fn zone_name(zone: &Label) -> String {
-    shown(&zone.text, 12)
+    display_text(&zone.text, 12)
 }
 
 /// The box of each zone when they wrap at `width`, in ems.

@@ -4,8 +4,8 @@ use netsplit_model::internal::drawing::{Drawing, Label, Style};
 
 use super::canvas::{Canvas, Layer, NARROW_WIDTH, Paint, Path, snap_to_half_pixel};
 use crate::geometry::{Point, Rect};
-use crate::lettering::{self, Face};
 use crate::scene::{Anchor, Element, SIZE_CLASS_PREFIX};
+use crate::typography::{self, Face};
 
 /// The maximum number of characters in a label. The available width may shorten the label further.
 const LABEL_LIMIT: usize = 120;
@@ -23,7 +23,8 @@ impl Font {
     }
 
     pub(crate) fn width(self, text: &str) -> f64 {
-        self.face().width(&lettering::sanitised(text, LABEL_LIMIT)) * self.size / self.face().size()
+        self.face().width(&typography::sanitised(text, LABEL_LIMIT)) * self.size
+            / self.face().size()
     }
 
     pub(crate) fn line_height(self) -> f64 {
@@ -33,10 +34,10 @@ impl Font {
     /// Breaks a text into lines at spaces and hyphens. A word that is too long stays whole.
     pub(crate) fn wrap(self, text: &str, width: f64) -> Vec<String> {
         if !text.is_empty() && self.width(text) <= width {
-            return vec![lettering::shown(text, LABEL_LIMIT)];
+            return vec![typography::display_text(text, LABEL_LIMIT)];
         }
         let mut lines: Vec<String> = Vec::new();
-        for word in lettering::sanitised(text, LABEL_LIMIT).split_inclusive([' ', '-']) {
+        for word in typography::sanitised(text, LABEL_LIMIT).split_inclusive([' ', '-']) {
             match lines.last_mut() {
                 Some(line) if self.width(&[line, word].concat()) <= width => line.push_str(word),
                 _ => lines.push(word.to_owned()),
@@ -120,7 +121,7 @@ impl Canvas {
         text: &str,
     ) {
         let face = font.face();
-        let text = lettering::sanitised(text, LABEL_LIMIT);
+        let text = typography::sanitised(text, LABEL_LIMIT);
         let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
         if !text.is_empty() {
             self.words += word_count(&text);
@@ -195,7 +196,7 @@ impl Canvas {
             {
                 let room = (rect.width - font.width(number) - font.size * 0.4) * font.face().size()
                     / font.size;
-                lines[0] = format!("{} {number}", font.face().fit(&lettering::name(stem), room));
+                lines[0] = format!("{} {number}", font.face().fit(&typography::name(stem), room));
             }
         }
         self.draw_text_lines(

@@ -6,7 +6,7 @@ use netsplit_model::internal::drawing::{Card, Cell, Content, GateRoom, Row, Styl
 
 use crate::figure::card::ICON_WIDTH_EMS;
 use crate::figure::{replicas, rows};
-use crate::lettering::{Face, NAME_LIMIT, sanitised};
+use crate::typography::{Face, NAME_LIMIT, sanitised};
 
 /// The height of a card with two lines, and with one.
 pub(super) const SMALL_HEIGHT: f64 = 3.3;

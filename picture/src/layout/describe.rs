@@ -5,12 +5,12 @@ use netsplit_base::topology::{NodeShape, Topology};
 use netsplit_model::internal::Architecture;
 
 use super::{
-    Crowd, Direction, Form, Layout, NodeBox, ProcessPosition, SCREEN_WIDTH, Sheet, Tag, Wire,
-    ZoneBox,
+    Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, SCREEN_WIDTH, Sheet,
+    Tag, Wire, ZoneBox,
 };
 use crate::figure::{Painting, paint_cards};
 use crate::geometry::{Point, Rect};
-use crate::lettering;
+use crate::typography;
 
 impl Layout {
     pub(super) fn on_sheet(topology: &Topology, mut sheet: Sheet) -> Self {
@@ -62,7 +62,7 @@ impl Layout {
 
 fn node_box(topology: &Topology, (node, rect): (&NodeShape, Rect), painting: &Painting) -> NodeBox {
     let targets = &painting.canvas.targets;
-    let mut crowd = Crowd { form: Form::Cells, ..Crowd::default() };
+    let mut crowd = ProcessArrangement { form: Form::Cells, ..ProcessArrangement::default() };
     let processes =
         node.processes().zip(1..).zip(topology.processes.iter().skip(node.first as usize));
     for ((process, number), shape) in processes {
@@ -84,6 +84,6 @@ fn node_box(topology: &Topology, (node, rect): (&NodeShape, Rect), painting: &Pa
             crowd.zones.push(ZoneBox { rect, label: label.clone(), at: corner });
         }
     }
-    let details = vec![lettering::shown(&node.detail, 80)];
-    NodeBox { rect, label: lettering::name(&node.label), details, text_width: rect.width, crowd }
+    let details = vec![typography::display_text(&node.detail, 80)];
+    NodeBox { rect, label: typography::name(&node.label), details, text_width: rect.width, crowd }
 }

@@ -75,12 +75,12 @@ pub struct NodeBox {
     /// The maximum width of a line of text, in pixels.
     pub text_width: f64,
     /// The arrangement of the node's processes within the box.
-    pub crowd: Crowd,
+    pub crowd: ProcessArrangement,
 }
 
 /// The arrangement of a node's processes within its box.
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Crowd {
+pub struct ProcessArrangement {
     /// How the processes are drawn.
     pub form: Form,
     /// Always `None`: the node's protocol is written on its card.
@@ -107,6 +107,9 @@ pub enum Form {
 
 /// The former name of [`ProcessPosition`], kept for compatibility.
 pub use self::ProcessPosition as Seat;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::layout::*;
 
 /// The position of a process in the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -146,7 +149,7 @@ impl Wire {
     }
 }
 
-impl Crowd {
+impl ProcessArrangement {
     /// The position of the node's only process; `None` unless there is exactly one process and
     /// no zone box.
     pub fn lone(&self) -> Option<&ProcessPosition> {

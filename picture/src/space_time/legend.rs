@@ -1,13 +1,13 @@
 //! The legend of the colours and markers that a space-time diagram uses.
 
-use netsplit_analysis::views::{Fate, SpaceTime};
+use netsplit_analysis::views::{DeliveryStatus, SpaceTime};
 use netsplit_base::panel::Tone;
 
 use super::messages::color_class;
 use crate::geometry::Point;
-use crate::lettering::Face;
 use crate::number::print;
 use crate::scene::{Anchor, Element};
+use crate::typography::Face;
 
 /// Space between two entries.
 const ENTRY_GAP: f64 = 16.0;
@@ -49,7 +49,7 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         let class = color_class(kind);
         entries.push((kind.to_owned(), Box::new(move |at| message_line(class, at))));
     }
-    let is_lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
+    let is_lost = |fate: &DeliveryStatus| matches!(fate, DeliveryStatus::Lost { .. });
     if diagram.messages.iter().any(|message| is_lost(&message.fate)) {
         entries.push(("lost".to_owned(), Box::new(lost_marker)));
     }

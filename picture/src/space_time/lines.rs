@@ -5,8 +5,8 @@ use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, name};
 use crate::scene::{Anchor, Element};
+use crate::typography::{Face, name};
 
 /// Distance between two lines of one node.
 const LINE_GAP: f64 = 30.0;

@@ -1,13 +1,13 @@
 //! Markers on the process lines: requests, state machine events and downtime.
 
-use netsplit_analysis::views::{Happening, StatusSpan};
+use netsplit_analysis::views::{ProcessEvent, StatusSpan};
 use netsplit_base::panel::Tone;
 
 use super::Painter;
 use crate::geometry::{Point, Rect};
-use crate::lettering::{Face, shown};
 use crate::number::print;
 use crate::scene::{Anchor, Element};
+use crate::typography::{Face, display_text};
 
 /// The height of a downtime bar on a process line.
 const STATUS_BAR_HEIGHT: f64 = 16.0;
@@ -39,7 +39,7 @@ impl Painter<'_> {
         let mut elements = vec![Element::rect(class, rect, 2.0).titled(title)];
         if Face::Small.width(&status.status) + 10.0 <= rect.width {
             let at = Point::new(rect.x + 5.0, y + 3.9);
-            let text = shown(&status.status, 20);
+            let text = display_text(&status.status, 20);
             elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, text));
         }
         Some(elements)
@@ -73,11 +73,11 @@ impl Painter<'_> {
 
     fn event_label(
         &self,
-        event: &Happening,
+        event: &ProcessEvent,
         at: Point,
         occupied_ranges: &mut Vec<(f64, f64, f64)>,
     ) -> Option<Element> {
-        let text = shown(&event.says, 40);
+        let text = display_text(&event.says, 40);
         let width = Face::Notice.width(&text);
         let start = (at.x + 6.0).min(self.plot.right() - width);
         let is_free = occupied_ranges
@@ -92,7 +92,7 @@ impl Painter<'_> {
     }
 }
 
-fn event_marker(event: &Happening, at: Point) -> Element {
+fn event_marker(event: &ProcessEvent, at: Point) -> Element {
     match event.tone {
         Tone::Plain => Element::circle("p-began", at, MARKER_RADIUS - 1.0),
         Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),

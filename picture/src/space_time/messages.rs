@@ -1,6 +1,6 @@
 //! Draws each message as a slanted line from its send event to its receive event.
 
-use netsplit_analysis::views::{Arrow, Fate, Tie};
+use netsplit_analysis::views::{CausalRelation, DeliveryStatus, MessageArrow};
 use netsplit_base::sort;
 
 use super::Painter;
@@ -31,23 +31,23 @@ pub(super) fn color_class(kind: &str) -> &'static str {
 impl Painter<'_> {
     /// Draws all messages, with those related to the selection in front.
     pub(super) fn draw_messages(&self) -> Vec<Element> {
-        let mut messages: Vec<&Arrow> = self.diagram.messages.iter().collect();
+        let mut messages: Vec<&MessageArrow> = self.diagram.messages.iter().collect();
         sort::by_key(&mut messages, |message| message.tie as u8);
         messages.into_iter().filter_map(|message| self.draw_message(message)).collect()
     }
 
-    fn draw_message(&self, message: &Arrow) -> Option<Element> {
+    fn draw_message(&self, message: &MessageArrow) -> Option<Element> {
         let start = self.event_position(message.from, message.sent)?;
         let end = match message.fate {
-            Fate::Received { at } | Fate::Flying { until: at } => {
+            DeliveryStatus::Received { at } | DeliveryStatus::Flying { until: at } => {
                 self.event_position(message.to, at)?
             }
-            Fate::Lost { at } if at > message.sent => {
+            DeliveryStatus::Lost { at } if at > message.sent => {
                 let end = self.event_position(message.to, at)?;
                 let length = start.distance(end).max(1.0);
                 start.towards(end, 1.0 - (LOST_GAP / length).min(0.5))
             }
-            Fate::Lost { .. } => {
+            DeliveryStatus::Lost { .. } => {
                 let is_downward = self.lifelines.y(message.to)? > start.y;
                 start.shifted(
                     STUB_LENGTH * 0.5,
@@ -57,8 +57,8 @@ impl Painter<'_> {
         };
         let (from, to) = self.clip_to_plot(start, end)?;
         let dash_class = match message.fate {
-            Fate::Flying { .. } => " p-way-open",
-            Fate::Received { .. } | Fate::Lost { .. } => "",
+            DeliveryStatus::Flying { .. } => " p-way-open",
+            DeliveryStatus::Received { .. } | DeliveryStatus::Lost { .. } => "",
         };
         let line_class = format!("p-way {}{dash_class}", color_class(&message.kind));
         let mut children =
@@ -71,7 +71,7 @@ impl Painter<'_> {
         Some(self.selectable_group(
             "p-sent",
             message.number,
-            if is_evidence { Tie::Past } else { message.tie },
+            if is_evidence { CausalRelation::Past } else { message.tie },
             &message.says,
             children,
         ))
@@ -94,11 +94,11 @@ impl Painter<'_> {
 }
 
 /// The marker at the end of a message: an arrowhead if it was delivered, or a cross if it was lost.
-fn end_marker(message: &Arrow, start: Point, end: Point) -> Option<Element> {
+fn end_marker(message: &MessageArrow, start: Point, end: Point) -> Option<Element> {
     match message.fate {
-        Fate::Received { .. } => Some(arrow_head(color_class(&message.kind), start, end)),
-        Fate::Lost { .. } => Some(lost_marker(end)),
-        Fate::Flying { .. } => None,
+        DeliveryStatus::Received { .. } => Some(arrow_head(color_class(&message.kind), start, end)),
+        DeliveryStatus::Lost { .. } => Some(lost_marker(end)),
+        DeliveryStatus::Flying { .. } => None,
     }
 }
 

@@ -10,15 +10,15 @@ mod marks;
 mod messages;
 mod traffic;
 
-use netsplit_analysis::views::{SpaceTime, Tie};
+use netsplit_analysis::views::{CausalRelation, SpaceTime};
 use netsplit_base::summary::Evidence;
 use netsplit_base::topology::Topology;
 
 use crate::geometry::{Point, Rect};
 use crate::number::plural;
 use crate::scene::{Element, Scene};
-use crate::stretch::{FOOTER_HEIGHT, HEADER_HEIGHT, StretchOptions};
 use crate::time_axis::TimeAxis;
+use crate::time_range::{FOOTER_HEIGHT, HEADER_HEIGHT, TimeRangeOptions};
 use lines::Lifelines;
 
 /// The height of one row of the legend.
@@ -30,7 +30,7 @@ pub fn draw(
     topology: &Topology,
     diagram: &SpaceTime,
     evidence: Option<&Evidence>,
-    options: &StretchOptions<'_>,
+    options: &TimeRangeOptions<'_>,
 ) -> Scene {
     let histogram_height = traffic::height(diagram);
     let lifelines = Lifelines::of(topology, diagram, HEADER_HEIGHT + histogram_height);
@@ -121,13 +121,13 @@ impl Painter<'_> {
         Some(Point::new(self.axis.x_unclamped(at), self.lifelines.y(process)?))
     }
 
-    fn causality_class(&self, tie: Tie) -> &'static str {
+    fn causality_class(&self, tie: CausalRelation) -> &'static str {
         match tie {
-            Tie::Apart if self.has_highlight => " is-aside",
-            Tie::Apart => "",
-            Tie::Past => " is-past",
-            Tie::Chosen => " is-selected",
-            Tie::Future => " is-future",
+            CausalRelation::Apart if self.has_highlight => " is-aside",
+            CausalRelation::Apart => "",
+            CausalRelation::Past => " is-past",
+            CausalRelation::Chosen => " is-selected",
+            CausalRelation::Future => " is-future",
         }
     }
 
@@ -136,7 +136,7 @@ impl Painter<'_> {
         &self,
         class: &str,
         number: u32,
-        tie: Tie,
+        tie: CausalRelation,
         description: &str,
         children: Vec<Element>,
     ) -> Element {
@@ -146,12 +146,12 @@ impl Painter<'_> {
             role: self.interactive.then_some("button"),
             label: self.interactive.then(|| description.to_owned()),
             tabindex: self.interactive.then_some(tab_index),
-            pressed: self.interactive.then_some(tie == Tie::Chosen),
+            pressed: self.interactive.then_some(tie == CausalRelation::Chosen),
             hidden: false,
             children,
         };
         let element =
             Element::group(format!("p-press {class}{}", self.causality_class(tie)), group);
-        element.keyed(number.to_string()).titled(crate::lettering::shown(description, 240))
+        element.keyed(number.to_string()).titled(crate::typography::display_text(description, 240))
     }
 }

@@ -5,9 +5,9 @@ use std::fmt::Write as _;
 use netsplit_analysis::views::SpaceTime;
 
 use crate::geometry::{Point, Rect};
-use crate::lettering::Face;
 use crate::number::{plural, print};
 use crate::scene::{Anchor, Element};
+use crate::typography::Face;
 
 /// Height of the bars.
 const BAR_HEIGHT: f64 = 30.0;

@@ -5,11 +5,11 @@ use crate::samples::{series, stretches, systems};
 use netsplit_core::summary::FaultSpan;
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::{Scene, Shape};
-use netsplit_picture::stretch::StretchOptions;
+use netsplit_picture::time_range::TimeRangeOptions;
 use netsplit_picture::{space_time, state_timelines};
 
 /// Checks a picture at many widths and time ranges, including ranges without any sample data.
-fn check_all_sizes(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
+fn check_all_sizes(draw: impl Fn(&TimeRangeOptions<'_>) -> Scene) {
     let endless_fault = FaultSpan {
         origin: 0,
         label: "a fault without an end".to_owned(),
@@ -19,7 +19,7 @@ fn check_all_sizes(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
     let faults = [series::faults(), vec![endless_fault]].concat();
     for width in [150.0, 390.0, 860.0, 1600.0] {
         for (from, to) in [(12.4, 12.6), (12.431, 12.432), (0.0, 30.0), (29.0, 30.0)] {
-            let options = StretchOptions {
+            let options = TimeRangeOptions {
                 width,
                 from,
                 to,
@@ -82,7 +82,7 @@ fn state_timelines_are_well_formed() {
 #[test]
 fn exactly_one_part_is_a_tab_stop() {
     let topology = systems::chain().topology;
-    let options = StretchOptions {
+    let options = TimeRangeOptions {
         width: 860.0,
         from: 12.4,
         to: 12.6,

@@ -4,7 +4,7 @@ use netsplit_core::experiment::summarise;
 use netsplit_core::guidance::{Failure, diagnose};
 use netsplit_core::presets;
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::json;
 
 use super::{SEEDS, cases, design_with, simulator};
@@ -24,7 +24,7 @@ fn assert_fix_passes_slos(document: &Document, failure: &Failure, remedy: &str) 
     let fixed_document = cure.advice.mend(document).expect("the cure applies");
     for seed in 1..=SEEDS {
         let objectives = summarise(&fixed_document, seed).expect("it runs").objectives;
-        assert!(objectives.iter().all(|slo| slo.holds == Holds::Yes), "{objectives:?}");
+        assert!(objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes), "{objectives:?}");
     }
 }
 
@@ -75,7 +75,7 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
         "nodes.search.handlers.any": [{ "fail": { "400": "100%" } }],
         "objectives": [{ "want": "p99_success <= 1s" }],
     })));
-    assert_eq!((failure.rule, failure.holds), ("inconclusive", Holds::Undecided));
+    assert_eq!((failure.rule, failure.holds), ("inconclusive", CheckOutcome::Undecided));
     assert!(failure.causes.join("\n").contains("bad request"), "{:?}", failure.causes);
 }
 

@@ -1,7 +1,7 @@
 //! Tests that `fix` applies only changes with no measured regression, and that advice is ordered by benefit.
 
 use netsplit_core::experiment::summarise;
-use netsplit_core::guidance::{Fixed, Job, Rating, Simulator, diagnose, fix, ranked};
+use netsplit_core::guidance::{FixReport, Job, Rating, Simulator, diagnose, fix, ranked};
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;
 use serde_json::json;
@@ -13,7 +13,7 @@ fn availability_per_seed(document: &Document) -> Vec<f64> {
     (1..=SEEDS).map(|seed| measure_seed(seed).expect("it is measured")).collect()
 }
 
-fn skipped_ratings(fixed: &Fixed) -> Vec<Rating> {
+fn skipped_ratings(fixed: &FixReport) -> Vec<Rating> {
     fixed.skipped.iter().map(|assessment| assessment.rating).collect()
 }
 
@@ -53,7 +53,7 @@ fn a_harmful_fix_is_detected_without_an_slo() {
 }
 
 /// Runs `fix` with a simulator that applies `edit` to the summary of each run.
-fn fix_with_edited_summaries(document: &Document, edit: impl Fn(&mut Summary)) -> Fixed {
+fn fix_with_edited_summaries(document: &Document, edit: impl Fn(&mut Summary)) -> FixReport {
     let run_and_edit = |jobs: &[Job]| {
         let mut summaries = run(jobs);
         summaries.iter_mut().for_each(&edit);

@@ -2,7 +2,7 @@
 
 use netsplit_core::guidance::{Finding, Job, Simulator, StressReport, Weakness, stress_test};
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 /// A shop that sends 50 requests/s through three `web` replicas to a single `db` (capacity 200/s) and an optional `ads` service.
@@ -170,7 +170,8 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
             };
             let fixed_document = fix.advice.mend(&finding.document).unwrap();
             let summary = netsplit_core::experiment::run(&fixed_document, 1).unwrap().summary;
-            let failing_slos = summary.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
+            let failing_slos =
+                summary.objectives.iter().filter(|slo| slo.holds != CheckOutcome::Yes);
             let failing_slos: Vec<_> =
                 failing_slos.filter(|slo| finding.broken.contains(&slo.want)).collect();
             let warning = fix.warning.unwrap_or_default();

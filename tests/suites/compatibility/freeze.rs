@@ -5,7 +5,7 @@ use std::fs;
 use std::process::Command;
 
 use netsplit_core::experiment;
-use netsplit_core::scenario::{ControlState, Document, Editor, apply, controls};
+use netsplit_core::scenario::{ControlState, Document, Widget, apply, controls};
 use serde_json::{Map, Value, json};
 
 use super::{delta, release};
@@ -80,11 +80,11 @@ fn frozen_lab_row(document: &Document) -> Value {
 /// The default of a control, and every option or both ends of its range.
 fn sample_values(control: &ControlState) -> Vec<String> {
     let mut values = match &control.editor {
-        Editor::Slider { kind, min, max, .. } => vec![kind.print(*min), kind.print(*max)],
-        Editor::Choice { options } | Editor::Several { options } => options.clone(),
-        Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
-        Editor::Part => vec!["default".to_owned()],
-        Editor::Text => Vec::new(),
+        Widget::Slider { kind, min, max, .. } => vec![kind.print(*min), kind.print(*max)],
+        Widget::Choice { options } | Widget::Several { options } => options.clone(),
+        Widget::Flag => vec!["true".to_owned(), "false".to_owned()],
+        Widget::Part => vec!["default".to_owned()],
+        Widget::Text => Vec::new(),
     };
     values.push(control.text.clone());
     values.extend(control.optional.then(|| "none".to_owned()));

@@ -4,7 +4,7 @@
 //! line for each new link parameter; never change a line.
 
 use netsplit_core::link::{Link, RESERVED_NAMES, VIEW_NAMES};
-use netsplit_core::session::Opened;
+use netsplit_core::session::OpenedLink;
 use netsplit_core::{ENGINE, experiment};
 use serde_json::{Map, Value, json};
 
@@ -88,7 +88,7 @@ fn a_link_from_an_older_engine_opens_with_a_notice() {
         assert_eq!((link.older_engine(), &link.problems[..]), (Some(1), &[][..]));
         let notices = link.notices();
         assert!(notices[0].contains(&format!("engine version 1 but now runs on version {ENGINE}")));
-        assert_eq!(Opened::of(&link).expect("the page opens it").problems, notices);
+        assert_eq!(OpenedLink::of(&link).expect("the page opens it").problems, notices);
     }
 }
 

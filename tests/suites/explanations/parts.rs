@@ -117,7 +117,7 @@ fn sharded_quorum_waits_are_attributed_only_to_replicas_of_the_key() {
             { "fault": "slow", "at": "0s", "target": "target/2", "factor": 100 },
             { "fault": "crash", "at": "0s", "target": crashed },
         ]);
-        let parts = experiment::why(&labs::run(&document(&scenario), 1), 1).parts;
+        let parts = experiment::latency_breakdown(&labs::run(&document(&scenario), 1), 1).parts;
         let blames_crash = parts.iter().any(|part| part.says.contains("is down"));
         assert_eq!(blames_crash, is_blamed, "{crashed}");
     }
@@ -128,7 +128,7 @@ fn a_quorum_write_takes_one_sync_and_one_round_trip() {
     let store = json!({ "kind": "store", "fsync": "7ms", "replication": { "mode": "quorum" } });
     let mut scenario = design(&json!([{ "call": "target" }]), &store);
     scenario["network"]["links"] = json!({ "target->target": { "latency": "4ms" } });
-    let parts = experiment::why(&labs::run(&document(&scenario), 1), 1).parts;
+    let parts = experiment::latency_breakdown(&labs::run(&document(&scenario), 1), 1).parts;
     for (words, seconds) in [("disk", 0.007), ("round trips", 0.008)] {
         let part = parts.iter().find(|part| part.says.contains(words));
         assert!(
@@ -186,7 +186,7 @@ fn lock_holder_messages_do_not_count_as_waiter_network_time() {
         },
         "workload": { "users": { "loop": "open", "to": "front", "rate": "20/s", "mix": { "reads": "0%", "keys": 2 } } }
     });
-    let breakdown = experiment::why(&labs::run(&document(&scenario), 1), 1);
+    let breakdown = experiment::latency_breakdown(&labs::run(&document(&scenario), 1), 1);
     assert!(breakdown.says.contains("waiting for a lock"), "{}", breakdown.says);
 }
 
@@ -200,7 +200,7 @@ fn a_forward_saga_retry_is_named() {
     scenario["nodes"]["shop"] = json!({ "kind": "participant" });
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "pay", "at": "3s", "duration": "200ms" }]);
-    let says = experiment::why(&labs::run(&document(&scenario), 1), 1).says;
+    let says = experiment::latency_breakdown(&labs::run(&document(&scenario), 1), 1).says;
     assert!(says.contains("waiting for target to retry a saga step"), "{says}");
 }
 

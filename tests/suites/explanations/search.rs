@@ -1,17 +1,17 @@
 //! Tests which faults `search` generates, and how `search` and `inevitable` treat inconclusive runs.
 
-use netsplit_core::experiment::inevitable::{Extent, Inquest};
-use netsplit_core::experiment::search::{Bounds, Finding, Search};
+use netsplit_core::experiment::causality::{CausalityAnalysis, CausalityOptions};
+use netsplit_core::experiment::search::{Counterexample, Search, SearchOptions};
 use netsplit_core::experiment::{Experiment, InconclusiveCause, Trial};
 use netsplit_core::link::Link;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use super::{design, document, one_design_per_step, service};
 
 fn start_search(scenario: &Value, runs: u32, faults: (u32, u32), want: Option<&str>) -> Search {
     let want = want.map(str::to_owned);
-    Search::new(Link::to(document(scenario)), Bounds { runs, faults, want })
+    Search::new(Link::to(document(scenario)), SearchOptions { runs, faults, want })
         .expect("the test sets it up")
 }
 
@@ -53,7 +53,7 @@ fn an_outage_that_outlasts_the_failover_timeout_loses_writes() {
         let search = run_search(&failover_scenario(timeout), 1000, (0, 3), Some("nothing-lost"));
         let finding = search.finding().expect("asynchronous replication loses writes");
         assert_eq!(finding.faults().len(), 1, "{:?}", finding.faults());
-        assert_eq!((search.outcome(), search.bound()), (Holds::No, None));
+        assert_eq!((search.outcome(), search.bound()), (CheckOutcome::No, None));
     }
 }
 
@@ -120,7 +120,12 @@ fn a_replica_that_is_down_at_the_end_does_not_fail_convergence() {
     let mut scenario = store_scenario(&json!({ "mode": "multi-leader", "replicas": 3 }));
     scenario["duration"] = json!("30s");
     let search = run_search(&scenario, 60, (1, 1), Some("converges"));
-    assert_eq!(search.outcome(), Holds::Yes, "{:?}", search.finding().map(Finding::faults));
+    assert_eq!(
+        search.outcome(),
+        CheckOutcome::Yes,
+        "{:?}",
+        search.finding().map(Counterexample::faults)
+    );
     assert!((20..60).contains(&search.passed()), "{}", search.passed());
     assert_eq!(search.coverage().after_recovery, ["converges"]);
 }
@@ -136,7 +141,7 @@ fn a_truncated_run_does_not_pass() {
         "objectives": [{ "want": "availability >= 99%" }]
     });
     let search = run_search(&scenario, 1, (0, 0), None);
-    assert_eq!((search.outcome(), search.bound()), (Holds::Undecided, None));
+    assert_eq!((search.outcome(), search.bound()), (CheckOutcome::Undecided, None));
     assert_eq!(search.inconclusive().reasons[0].first.cause, InconclusiveCause::Truncated);
     assert_eq!(search.passed_for("availability >= 99%"), 0);
 }
@@ -158,7 +163,7 @@ fn inconclusive_runs_do_not_tighten_the_confidence_bound() {
         let trial = if number.place < 3 { make_invalid(trial) } else { trial };
         search.record(number, trial.evaluate());
     }
-    assert_eq!((search.outcome(), search.inconclusive().runs), (Holds::Undecided, 3));
+    assert_eq!((search.outcome(), search.inconclusive().runs), (CheckOutcome::Undecided, 3));
     assert_eq!(search.bound().unwrap().runs, 7);
     assert_eq!(search.inconclusive().reasons[0].first.cause, InconclusiveCause::Invalid);
 }
@@ -166,7 +171,9 @@ fn inconclusive_runs_do_not_tighten_the_confidence_bound() {
 #[test]
 fn an_undecided_verdict_matters_only_if_it_was_asked_for() {
     let scenario = store_scenario(&json!({ "mode": "raft" }));
-    for (want, outcome) in [(None, Holds::Yes), (Some("linearizable"), Holds::Undecided)] {
+    for (want, outcome) in
+        [(None, CheckOutcome::Yes), (Some("linearizable"), CheckOutcome::Undecided)]
+    {
         let mut search = start_search(&scenario, 2, (0, 0), want);
         let undecided = json!({ "violated": [], "inconclusive": [{ "cause": "undecided", "want": "linearizable", "says": "" }] });
         while let Some((number, _)) = search.next_trial() {
@@ -184,8 +191,9 @@ fn inconclusive_runs_do_not_lower_the_chance_of_a_failure() {
         [(2, "100 % of runs with other seeds fail"), (1, "The analysis is inconclusive: 8 of 8")]
     {
         let want = Some("availability >= 99%".to_owned());
-        let analysis_bounds = Extent { moments: 2, lucks: 4, want };
-        let mut failure_analysis = Inquest::new(&document(&scenario), 1, analysis_bounds).unwrap();
+        let analysis_bounds = CausalityOptions { moments: 2, lucks: 4, want };
+        let mut failure_analysis =
+            CausalityAnalysis::new(&document(&scenario), 1, analysis_bounds).unwrap();
         while let Some((number, trial)) = failure_analysis.next_trial() {
             let trial =
                 if number.place % invalid_interval == 0 { make_invalid(trial) } else { trial };

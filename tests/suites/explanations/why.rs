@@ -161,14 +161,14 @@ fn explanations_agree_with_the_metrics_of_labs_with_events() {
 #[test]
 fn statements_of_a_transaction_are_work_and_lock_waits_are_waits() {
     use super::database;
-    use netsplit_core::views::Spent;
+    use netsplit_core::views::LatencyCategory;
     let work_and_wait = |work: &str| {
         let breakdown = run_and_explain(&design(
             &json!([{ "transaction": "pay", "at": "target" }]),
             &database(work),
         ))
         .latency;
-        [Spent::Work, Spent::Inside].map(|spent| {
+        [LatencyCategory::Work, LatencyCategory::Inside].map(|spent| {
             let parts = breakdown.parts.iter().filter(|part| part.spent == spent);
             parts.map(|part| part.usual).sum::<f64>()
         })

@@ -1,7 +1,7 @@
 //! Stepping visits the run's real messages, and losing one does what its menu says. The trace is the oracle.
 
 use netsplit_core::internal::drawing::{Delivery, Message};
-use netsplit_core::recording::What;
+use netsplit_core::recording::TraceEvent;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Span;
@@ -80,7 +80,7 @@ fn losing_a_message_drops_only_that_one_and_only_a_stream_resends_it() {
             .recording
             .entries
             .iter()
-            .filter(|entry| matches!(entry.what, What::Lost { .. }));
+            .filter(|entry| matches!(entry.what, TraceEvent::Lost { .. }));
         assert_eq!(
             losses.map(|entry| entry.at).collect::<Vec<_>>(),
             [message.arrives],

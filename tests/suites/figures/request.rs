@@ -1,8 +1,8 @@
 //! The request figure shows each mechanism and its fix, with numbers that agree with the scenario and the recording.
 
-use netsplit_core::figures::request::{Lane, RequestTrace, Spent};
+use netsplit_core::figures::request::{Lane, LatencyCategory, RequestTrace};
 use netsplit_core::figures::{Body, Figure};
-use netsplit_core::internal::{Brief, Finder};
+use netsplit_core::internal::{Finder, FindingOptions};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
 use netsplit_core::{presets, scenario};
@@ -57,7 +57,7 @@ impl RequestFigure {
     ) -> Self {
         let run = labs::run(document, 1);
         let finding = Finder::default()
-            .find(document, &run, before, &Brief::default())
+            .find(document, &run, before, &FindingOptions::default())
             .expect("a lab is valid");
         let clip = finding.clip;
         let replay = Replay::new(run.plan, run.recording);
@@ -216,7 +216,8 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         let call_rows = request_figure.rows_containing("calls");
         assert_eq!(call_rows.len(), rows);
         let call = &call_rows[0].calls[0];
-        let network_segments = call.iter().filter(|&&(_, _, spent)| spent == Spent::Travel);
+        let network_segments =
+            call.iter().filter(|&&(_, _, spent)| spent == LatencyCategory::Travel);
         assert!(
             network_segments.map(|&(start, end, _)| end - start).sum::<f64>()
                 > 0.5 * (call[0].1 - call[0].0)

@@ -8,13 +8,13 @@ use std::sync::Arc;
 
 use netsplit_core::events::EventChange;
 use netsplit_core::experiment;
-use netsplit_core::luck::Seed;
 use netsplit_core::plan::Plan;
-use netsplit_core::recording::{Observation, Recording, What};
+use netsplit_core::random::Seed;
+use netsplit_core::recording::{Observation, Recording, TraceEvent};
 use netsplit_core::simulation::Simulation;
 use netsplit_core::time::Span;
 use netsplit_core::transactions::saga::{Phase, SagaOutcome};
-use netsplit_core::transactions::two_phase::{Decision, Turn};
+use netsplit_core::transactions::two_phase::{BranchState, Decision};
 use netsplit_core::vocabulary::{
     CommitmentChange, Observed, Outcome, ReportName, SagaChange, TransactionChange,
 };
@@ -241,7 +241,7 @@ impl<'a> Audit<'a> {
     fn last_reported_value(&self, node: &str, report_name: ReportName) -> i64 {
         let shape = &self.plan.shape;
         let last_value = self.recording.entries.iter().rev().find_map(|entry| match entry.what {
-            What::Report { process, name, value }
+            TraceEvent::Report { process, name, value }
                 if name == report_name
                     && Some(shape.processes[process as usize].node) == shape.node(node) =>
             {
@@ -262,7 +262,7 @@ impl<'a> Audit<'a> {
                 }
                 Observed::Commitment {
                     transaction,
-                    change: CommitmentChange::Part { life, turn: Turn::Committed, .. },
+                    change: CommitmentChange::Part { life, turn: BranchState::Committed, .. },
                 } => {
                     branches.insert((transaction, life));
                 }

@@ -1,7 +1,7 @@
 //! Tests sagas in which the atomicity check cannot match a step to its compensation. The verdict may be inconclusive, but must never contradict the
 //! data.
 
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::Verb;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -133,7 +133,7 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
 property_test!(atomicity_agrees_with_the_data_of_events_and_wrong_compensations);
 
 /// A saga whose step writes to a store that fails over. Returns the verdict, and whether the write of a completed saga is missing.
-fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
+fn run_plain_write(seed: u32, acknowledge: &str) -> (CheckOutcome, bool) {
     let crash_time = millis(Dice::new(u64::from(seed)).between(1000, 2500));
     let mut scenario = json!({
         "v": 1, "duration": millis(AUDIT_START_MS + 2000), "warm_up": "0s",
@@ -168,7 +168,7 @@ fn run_plain_write(seed: u32, acknowledge: &str) -> (Holds, bool) {
 #[ignore = "slow: cargo xtask test"]
 fn atomicity_passes_only_if_the_store_keeps_the_plain_write_of_a_step() {
     for seed in 1..=2 {
-        assert_eq!(run_plain_write(seed, "async"), (Holds::Undecided, true));
-        assert_eq!(run_plain_write(seed, "sync"), (Holds::Yes, false));
+        assert_eq!(run_plain_write(seed, "async"), (CheckOutcome::Undecided, true));
+        assert_eq!(run_plain_write(seed, "sync"), (CheckOutcome::Yes, false));
     }
 }

@@ -5,9 +5,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_core::evaluation;
-use netsplit_core::observer::Facts;
+use netsplit_core::observer::EvaluationContext;
 use netsplit_core::recording::{ClientRequest, Recording};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::{Observed, ReplicaRole, Verb};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::labs;
@@ -99,14 +99,15 @@ pub(super) fn add_auditor(scenario: &mut Value, key: u32) {
 }
 
 /// The recording of a run that ends at `end`, and its verdict.
-fn run_until(scenario: &Value, seed: u32, end: u32) -> (Recording, Holds) {
+fn run_until(scenario: &Value, seed: u32, end: u32) -> (Recording, CheckOutcome) {
     let mut scenario = scenario.clone();
     scenario["duration"] = millis(end);
     let document = labs::document(scenario);
     let plan = labs::plan(&document).expect("a valid scenario");
     let recording = labs::record(&document, seed);
-    let verdicts =
-        evaluation::check_only(&Facts::new(&plan, &recording), &|id| id == "nothing-lost");
+    let verdicts = evaluation::check_only(&EvaluationContext::new(&plan, &recording), &|id| {
+        id == "nothing-lost"
+    });
     (recording, verdicts[0].holds)
 }
 
@@ -124,7 +125,11 @@ fn may_restore_writes(judged: &Recording, audit: &Recording) -> bool {
     })
 }
 
-fn compare_with_audit(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Value) -> Agreement {
+fn compare_with_audit(
+    holds: CheckOutcome,
+    [judged, audit]: [&Recording; 2],
+    mode: &Value,
+) -> Agreement {
     let mut final_values = BTreeMap::<u32, BTreeSet<u32>>::new();
     for request in &audit.operations {
         let is_during_audit = request.arrived.0 >= u64::from(AUDIT_START_MS) * 1_000_000;
@@ -145,17 +150,17 @@ fn compare_with_audit(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Val
         }
     }
     match (holds, is_lost) {
-        (Holds::Undecided, _) => Agreement::Inconclusive,
+        (CheckOutcome::Undecided, _) => Agreement::Inconclusive,
         (_, false) if final_values.is_empty() => Agreement::Unverified,
-        (Holds::Yes, false) => Agreement::TruePass,
-        (Holds::Yes, true) => Agreement::FalsePass,
-        (Holds::No, true) => Agreement::TrueAlarm,
-        (Holds::No, false)
+        (CheckOutcome::Yes, false) => Agreement::TruePass,
+        (CheckOutcome::Yes, true) => Agreement::FalsePass,
+        (CheckOutcome::No, true) => Agreement::TrueAlarm,
+        (CheckOutcome::No, false)
             if is_unknown || mode == "leader-follower" && may_restore_writes(judged, audit) =>
         {
             Agreement::Unverified
         }
-        (Holds::No, false) => Agreement::FalseAlarm,
+        (CheckOutcome::No, false) => Agreement::FalseAlarm,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::scenario::Document;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 #[cfg(target_arch = "wasm32")]
@@ -19,12 +19,12 @@ fn assert_terminates(name: &str, document: Document) {
     let summary = with_timeout(name, move || {
         let plan = labs::plan(&document).unwrap_or_else(|issues| panic!("refused: {issues}"));
         let recording = labs::simulation(&document, 1).with_budget(EVENT_BUDGET).run();
-        experiment::judge(&plan, &recording)
+        experiment::evaluate_recording(&plan, &recording)
     });
     for verdict in &summary.verdicts {
         let is_undecidable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_undecidable { Holds::Undecided } else { Holds::Yes };
+        let expected = if is_undecidable { CheckOutcome::Undecided } else { CheckOutcome::Yes };
         assert_eq!(verdict.holds, expected, "{name}: {}", verdict.says);
         assert!(
             !verdict.says.contains("NaN") && !verdict.says.contains("inf"),
@@ -160,7 +160,7 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
     let run: Run = with_timeout("a circle in no time", move || labs::run(&document, 1));
     let message = run.summary.truncated.expect("it ends before its time");
     assert!(message.contains("truncated at 0.000 s"), "{message}");
-    assert!(run.summary.verdicts.iter().all(|verdict| verdict.holds == Holds::Undecided));
+    assert!(run.summary.verdicts.iter().all(|verdict| verdict.holds == CheckOutcome::Undecided));
 }
 
 /// A chain in which each service calls the next one twice: the calls of one request double at each step.

@@ -1,9 +1,9 @@
 //! Small histories with a known anomaly, with nothing to check, or with an option that decides the verdict.
 
 use netsplit_core::history::Keys;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, check, parse_and_check};
 use netsplit_core::verdicts::isolation::IsolationLevel;
-use netsplit_core::verdicts::judge::{Question, check, judge};
 use netsplit_core::verdicts::linearizability::{FailedCas, Nil};
 use netsplit_core::verdicts::workloads::WORKLOADS;
 
@@ -31,9 +31,9 @@ fn find_anomalies(transactions: &str, level: &str) -> String {
     });
     let text = edn_history(&operations.collect::<Vec<_>>().join(";"));
     let level = level.parse().expect("a known level");
-    let report = check(text.as_bytes(), &Question::default(), Some(level), |_| {});
+    let report = check(text.as_bytes(), &CheckOptions::default(), Some(level), |_| {});
     let report = report.expect("a well-formed history");
-    let expected = if report.anomalies.is_empty() { Holds::Yes } else { Holds::No };
+    let expected = if report.anomalies.is_empty() { CheckOutcome::Yes } else { CheckOutcome::No };
     assert_eq!(report.judged.holds(), expected, "{transactions}");
     report.anomalies.join(" ")
 }
@@ -136,11 +136,11 @@ fn every_level_is_parsed_from_its_name() {
 fn check_operations(
     model: &str,
     operations: &str,
-    configure: impl Fn(&mut Question),
-) -> Result<Holds, String> {
-    let mut question = Question { judge: Some(model.parse()?), ..Question::default() };
+    configure: impl Fn(&mut CheckOptions),
+) -> Result<CheckOutcome, String> {
+    let mut question = CheckOptions { judge: Some(model.parse()?), ..CheckOptions::default() };
     configure(&mut question);
-    let check_result = judge(edn_history(operations).as_bytes(), &question, |_| {});
+    let check_result = parse_and_check(edn_history(operations).as_bytes(), &question, |_| {});
     check_result.map(|judged| judged.holds()).map_err(|issue| issue.problem)
 }
 
@@ -166,7 +166,7 @@ fn no_model_passes_without_a_successful_read() {
         let second_read = if model == "cas-register" { "read 2" } else { read };
         assert_eq!(
             verdict(format!("ok {write}; ok {read}; ok {second_read}")),
-            Ok(Holds::Yes),
+            Ok(CheckOutcome::Yes),
             "{model}"
         );
         for operations in [
@@ -175,19 +175,24 @@ fn no_model_passes_without_a_successful_read() {
             format!("info {write}; info {read}"),
             format!("fail {write}; info {read}"),
         ] {
-            assert_eq!(verdict(operations.clone()), Ok(Holds::Undecided), "{model}: {operations}");
+            assert_eq!(
+                verdict(operations.clone()),
+                Ok(CheckOutcome::Undecided),
+                "{model}: {operations}"
+            );
         }
     }
-    assert_eq!(check_operations("mutex", "fail acquire nil", |_| {}), Ok(Holds::Undecided));
+    assert_eq!(check_operations("mutex", "fail acquire nil", |_| {}), Ok(CheckOutcome::Undecided));
 }
 
 #[test]
 fn no_workload_passes_an_empty_history() {
     for (_, model) in WORKLOADS {
         assert!(MODEL_EXAMPLES.iter().any(|(name, ..)| *name == model), "{model}");
-        let question = Question { judge: model.parse().ok(), ..Question::default() };
-        let check_result = judge(b"{:process :nemesis, :type :info, :f :start}", &question, |_| {});
-        assert_eq!(check_result.expect("well-formed").holds(), Holds::Undecided, "{model}");
+        let question = CheckOptions { judge: model.parse().ok(), ..CheckOptions::default() };
+        let check_result =
+            parse_and_check(b"{:process :nemesis, :type :info, :f :start}", &question, |_| {});
+        assert_eq!(check_result.expect("well-formed").holds(), CheckOutcome::Undecided, "{model}");
     }
 }
 
@@ -203,7 +208,7 @@ fn reads_that_could_not_have_failed_are_inconclusive() {
     ] {
         assert_eq!(
             check_operations(model, operations, |_| {}),
-            Ok(Holds::Undecided),
+            Ok(CheckOutcome::Undecided),
             "{operations}"
         );
     }
@@ -212,20 +217,28 @@ fn reads_that_could_not_have_failed_are_inconclusive() {
 #[test]
 fn a_long_fork_read_of_a_failed_write_fails() {
     let operations = "fail txn [[:w x 1]]; ok txn [[:r x 1] [:r y nil]]";
-    assert_eq!(check_operations("long-fork", operations, |_| {}), Ok(Holds::No));
+    assert_eq!(check_operations("long-fork", operations, |_| {}), Ok(CheckOutcome::No));
 }
 
 #[test]
 fn the_initial_value_is_honoured_or_refused() {
     let set_initial_five =
-        |question: &mut Question| question.options.initial = "5".parse().expect("a number");
+        |question: &mut CheckOptions| question.options.initial = "5".parse().expect("a number");
     for (model, valid, invalid) in [
         ("rw-register", "ok txn [[:r x 5]]", "ok txn [[:r x nil]]"),
         ("counter", "ok add 1; ok read 6", "ok add 1; ok read 1"),
         ("bank", "ok read {0 3, 1 7}", "ok read {0 3, 1 6}"),
     ] {
-        assert_eq!(check_operations(model, valid, set_initial_five), Ok(Holds::Yes), "{model}");
-        assert_eq!(check_operations(model, invalid, set_initial_five), Ok(Holds::No), "{model}");
+        assert_eq!(
+            check_operations(model, valid, set_initial_five),
+            Ok(CheckOutcome::Yes),
+            "{model}"
+        );
+        assert_eq!(
+            check_operations(model, invalid, set_initial_five),
+            Ok(CheckOutcome::No),
+            "{model}"
+        );
     }
     for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
         let error = check_operations(model, "ok read nil", set_initial_five).expect_err(model);
@@ -242,11 +255,12 @@ fn the_initial_value_is_honoured_or_refused() {
 
 #[test]
 fn other_options_are_honoured_or_refused() {
-    let nil_as_unknown = |question: &mut Question| question.options.nil = Nil::Unknown;
+    let nil_as_unknown = |question: &mut CheckOptions| question.options.nil = Nil::Unknown;
     for (model, write, read) in &MODEL_EXAMPLES[3..] {
         let operations = format!("ok {write}; ok {read}");
-        let is_refused =
-            |configure: fn(&mut Question)| check_operations(model, &operations, configure).is_err();
+        let is_refused = |configure: fn(&mut CheckOptions)| {
+            check_operations(model, &operations, configure).is_err()
+        };
         assert!(is_refused(|question| question.options.failed_cas = FailedCas::NoEffect));
         assert!(is_refused(|question| question.reading.keys = Keys::Tuples));
         assert!(is_refused(|question| question.reading.read_value = Some("result".into())));
@@ -255,12 +269,12 @@ fn other_options_are_honoured_or_refused() {
                 format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
             assert_eq!(
                 check_operations(model, &missed_own_write, |_| {}),
-                Ok(Holds::No),
+                Ok(CheckOutcome::No),
                 "{model}"
             );
             assert_eq!(
                 check_operations(model, &missed_own_write, nil_as_unknown),
-                Ok(Holds::Yes),
+                Ok(CheckOutcome::Yes),
                 "{model}"
             );
         }
@@ -270,8 +284,8 @@ fn other_options_are_honoured_or_refused() {
 #[test]
 fn a_completion_that_drops_the_operations_is_refused() {
     let text = b"{:type :invoke, :value [[:w x 1]]} {:type :ok, :value nil}";
-    let question = Question { judge: "rw-register".parse().ok(), ..Question::default() };
-    let error = judge(text, &question, |_| {}).expect_err("the write is missing");
+    let question = CheckOptions { judge: "rw-register".parse().ok(), ..CheckOptions::default() };
+    let error = parse_and_check(text, &question, |_| {}).expect_err("the write is missing");
     assert!(error.problem.contains("the same micro-operations as its invocation"));
 }
 
@@ -288,8 +302,11 @@ fn operations_that_touch_in_time_are_concurrent() {
             format!("{{:process {process}, :type :{kind}, :value [{operation}], :time {time}}}\n")
         });
         let level = "strict-serializable".parse().ok();
-        let report = check(events.concat().as_bytes(), &Question::default(), level, |_| {});
+        let report = check(events.concat().as_bytes(), &CheckOptions::default(), level, |_| {});
         report.expect("well-formed").judged.holds()
     };
-    assert_eq!([verdict_for_reader(1), verdict_for_reader(0)], [Holds::Yes, Holds::No]);
+    assert_eq!(
+        [verdict_for_reader(1), verdict_for_reader(0)],
+        [CheckOutcome::Yes, CheckOutcome::No]
+    );
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{Judged, Question, Report, check};
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, CheckedHistory, Report, check};
 use netsplit_tests::dice::Dice;
 
 /// A multi-version database under a random workload of transactions with 1 to 4 operations, half of them blind writes.
@@ -134,15 +134,15 @@ impl Database {
     }
 }
 
-fn check_history(history: &str, level: &str, question: &Question) -> Report {
+fn check_history(history: &str, level: &str, question: &CheckOptions) -> Report {
     let level = level.parse().expect("a known level");
     check(history.as_bytes(), question, Some(level), |_| {}).expect("a well-formed history")
 }
 
-fn assert_verdicts(database: Database, verdicts: &[(&str, Holds)]) {
+fn assert_verdicts(database: Database, verdicts: &[(&str, CheckOutcome)]) {
     let history = database.generate_history(1);
     for (level, expected) in verdicts {
-        let report = check_history(&history, level, &Question::default());
+        let report = check_history(&history, level, &CheckOptions::default());
         assert_eq!(report.judged.holds(), *expected, "{level}: {database:?}");
     }
 }
@@ -161,14 +161,14 @@ fn database_variants() -> [Database; 4] {
 fn a_strictly_serializable_database_passes() {
     let levels = ["strict-serializable", "serializable", "snapshot-isolation"];
     for database in database_variants() {
-        assert_verdicts(database, &levels.map(|level| (level, Holds::Yes)));
+        assert_verdicts(database, &levels.map(|level| (level, CheckOutcome::Yes)));
     }
 }
 
 #[test]
 fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
     let database = Database { process_count: 50, ..REGISTER_DATABASE };
-    assert_verdicts(database, &[("serializable", Holds::Yes)]);
+    assert_verdicts(database, &[("serializable", CheckOutcome::Yes)]);
 }
 
 #[test]
@@ -177,9 +177,9 @@ fn stale_reads_are_serializable_but_not_strictly() {
     for database in database_variants() {
         let stale_database = Database { max_missed_commits: 50, ..database };
         let verdicts = [
-            ("serializable", Holds::Yes),
-            ("strong-session-serializable", Holds::No),
-            ("strict-serializable", Holds::No),
+            ("serializable", CheckOutcome::Yes),
+            ("strong-session-serializable", CheckOutcome::No),
+            ("strict-serializable", CheckOutcome::No),
         ];
         assert_verdicts(stale_database, &verdicts);
     }
@@ -192,9 +192,9 @@ fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
         let database =
             Database { is_list, key_count: keys, uses_snapshots: true, ..REGISTER_DATABASE };
         let verdicts = [
-            ("strong-snapshot-isolation", Holds::Yes),
-            ("snapshot-isolation", Holds::Yes),
-            ("serializable", Holds::No),
+            ("strong-snapshot-isolation", CheckOutcome::Yes),
+            ("snapshot-isolation", CheckOutcome::Yes),
+            ("serializable", CheckOutcome::No),
         ];
         assert_verdicts(database, &verdicts);
     }
@@ -211,7 +211,7 @@ fn sequential_history(transactions: impl Iterator<Item = String>) -> String {
 
 /// The number of bytes of evidence.
 fn evidence_size(report: &Report) -> usize {
-    let Judged::Workload(judged) = &report.judged else {
+    let CheckedHistory::Workload(judged) = &report.judged else {
         panic!("transactions are a workload");
     };
     let evidence = judged.judgement.evidence.iter();
@@ -223,16 +223,16 @@ fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
     let fractured_read = ["[:w a 1] [:w b 1]", "[:w a 2] [:w b 2]", "[:r a 1] [:r b 2]"];
     let history = REGISTER_DATABASE.generate_history(1)
         + &sequential_history(fractured_read.map(String::from).into_iter());
-    let report = check_history(&history, "serializable", &Question::default());
+    let report = check_history(&history, "serializable", &CheckOptions::default());
     assert_eq!(report.anomalies, ["G-single"]);
 }
 
 #[test]
 fn an_exhausted_budget_is_inconclusive() {
-    let mut question = Question::default();
+    let mut question = CheckOptions::default();
     question.options.steps = 100;
     let report = check_history(&REGISTER_DATABASE.generate_history(1), "serializable", &question);
-    assert_eq!(report.judged.holds(), Holds::Undecided);
+    assert_eq!(report.judged.holds(), CheckOutcome::Undecided);
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn lost_updates_have_bounded_evidence() {
     for write in ["w", "append"] {
         let updates = (0..10_000).map(|value| format!("[:r 1 nil] [:{write} 1 {value}]"));
         let report =
-            check_history(&sequential_history(updates), "serializable", &Question::default());
+            check_history(&sequential_history(updates), "serializable", &CheckOptions::default());
         assert_eq!(report.anomalies, ["lost-update"]);
         assert!(evidence_size(&report) < 1_000);
     }
@@ -251,7 +251,8 @@ fn lost_updates_have_bounded_evidence() {
 #[ignore = "slow: cargo xtask test"]
 fn a_long_cycle_has_bounded_evidence() {
     let cycle = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
-    let report = check_history(&sequential_history(cycle), "serializable", &Question::default());
+    let report =
+        check_history(&sequential_history(cycle), "serializable", &CheckOptions::default());
     assert_eq!(report.anomalies, ["G2-item"]);
     assert!(evidence_size(&report) < 1_000);
 }

@@ -2,8 +2,8 @@
 
 use std::fmt;
 
-use netsplit_core::summary::Holds;
-use netsplit_core::verdicts::judge::{ConsistencyModel, Judged, Question, check};
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{CheckOptions, CheckedHistory, ConsistencyModel, check};
 
 /// Returns the number of histories to generate per model.
 pub(super) fn history_count() -> u64 {
@@ -49,7 +49,7 @@ impl CaseCounter {
 #[derive(Default)]
 pub(super) struct Tally {
     name: String,
-    question: Question,
+    question: CheckOptions,
     consistency: Option<ConsistencyModel>,
     total: u64,
     valid_count: u64,
@@ -68,8 +68,10 @@ impl Tally {
     /// Creates an empty tally. `model` and `level` use the same names as `netsplit check`.
     pub(super) fn new(model: &str, level: Option<&str>, initial: Option<u32>) -> Self {
         let mut name = level.map_or(model.to_owned(), |level| format!("{model} {level}"));
-        let mut question =
-            Question { judge: Some(model.parse().expect("a known model")), ..Question::default() };
+        let mut question = CheckOptions {
+            judge: Some(model.parse().expect("a known model")),
+            ..CheckOptions::default()
+        };
         if let Some(initial) = initial {
             question.options.initial = initial.to_string().parse().expect("a number");
             name = format!("{name} --initial {initial}");
@@ -95,25 +97,28 @@ impl Tally {
         self.invalid_count += u64::from(expected == OracleVerdict::Invalid);
         self.disputed_count += u64::from(expected == OracleVerdict::Disputed);
         let assert_no_problems = check(text.as_bytes(), &self.question, self.consistency, |_| {});
-        let (holds, message) =
-            match assert_no_problems.map(|assert_no_problems| assert_no_problems.judged) {
-                Ok(Judged::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
-                Ok(Judged::Keys(judged)) => (judged.finding.holds, judged.finding.says),
-                Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
-            };
+        let (holds, message) = match assert_no_problems
+            .map(|assert_no_problems| assert_no_problems.judged)
+        {
+            Ok(CheckedHistory::Workload(judged)) => (judged.judgement.holds, judged.judgement.says),
+            Ok(CheckedHistory::Keys(judged)) => (judged.finding.holds, judged.finding.says),
+            Err(issue) => return self.refused.add(seed, text, &issue.to_string()),
+        };
         let cases = match (expected, holds) {
-            (OracleVerdict::Valid | OracleVerdict::Disputed, Holds::Yes)
-            | (OracleVerdict::Invalid | OracleVerdict::Disputed, Holds::No) => return,
-            (OracleVerdict::Invalid, Holds::Yes) => &mut self.false_passes,
-            (OracleVerdict::NothingToCheck, Holds::Yes) => &mut self.empty_passes,
-            (OracleVerdict::Valid | OracleVerdict::NothingToCheck, Holds::No) => {
+            (OracleVerdict::Valid | OracleVerdict::Disputed, CheckOutcome::Yes)
+            | (OracleVerdict::Invalid | OracleVerdict::Disputed, CheckOutcome::No) => return,
+            (OracleVerdict::Invalid, CheckOutcome::Yes) => &mut self.false_passes,
+            (OracleVerdict::NothingToCheck, CheckOutcome::Yes) => &mut self.empty_passes,
+            (OracleVerdict::Valid | OracleVerdict::NothingToCheck, CheckOutcome::No) => {
                 &mut self.false_alarms
             }
-            (OracleVerdict::Invalid, Holds::Undecided) => &mut self.inconclusive,
-            (OracleVerdict::Valid | OracleVerdict::Disputed, Holds::Undecided) if has_evidence => {
+            (OracleVerdict::Invalid, CheckOutcome::Undecided) => &mut self.inconclusive,
+            (OracleVerdict::Valid | OracleVerdict::Disputed, CheckOutcome::Undecided)
+                if has_evidence =>
+            {
                 &mut self.inconclusive
             }
-            (_, Holds::Undecided) => return self.nothing_to_check += 1,
+            (_, CheckOutcome::Undecided) => return self.nothing_to_check += 1,
         };
         cases.add(seed, text, &format!("(oracle: {expected:?}) {message}"));
     }

@@ -3,7 +3,7 @@
 //! Most settings matter only under faults, so both runs get the same faults in the measurement window.
 
 use netsplit_core::params::Kind;
-use netsplit_core::scenario::{ControlState, Document, Editor, apply, parameters};
+use netsplit_core::scenario::{ControlState, Document, Widget, apply, parameters};
 use netsplit_tests::dice::Dice;
 use netsplit_tests::{intervention, labs};
 use rayon::prelude::*;
@@ -16,7 +16,7 @@ use crate::sample::{Sample, property_test};
 /// Picks a different value for a parameter. A number is either tripled or divided by three or more.
 fn pick_other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> {
     let mut values = match &parameter.editor {
-        &Editor::Slider { kind, min, max, magnitude, .. } => {
+        &Widget::Slider { kind, min, max, magnitude, .. } => {
             let typical_value = if matches!(kind, Kind::Time | Kind::Share) { 0.15 } else { 3.0 };
             let current = magnitude.filter(|value| *value > 0.0).unwrap_or(typical_value);
             let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
@@ -29,7 +29,7 @@ fn pick_other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> 
                 print(current / if is_integer { 1000.0 } else { 10.0 }),
             ]
         }
-        Editor::Choice { options } => options.clone(),
+        Widget::Choice { options } => options.clone(),
         _ => intervention::another(parameter).into_iter().collect(),
     };
     values.retain(|value| *value != parameter.text);

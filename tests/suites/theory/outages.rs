@@ -4,7 +4,7 @@
 //! availability is MTTF / (MTTF + MTTR). The probability that two processes are both down is the product of their downtime ratios.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::recording::What;
+use netsplit_core::recording::TraceEvent;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Span;
 use netsplit_core::vocabulary::Status;
@@ -39,7 +39,7 @@ fn outage_scenario(scope: &str) -> Document {
 fn status_changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
     let entries = run.recording.entries.iter();
     let transitions = entries.filter_map(|entry| match entry.what {
-        What::Status { process: subject, status } if subject == process => {
+        TraceEvent::Status { process: subject, status } if subject == process => {
             Some((entry.at.as_secs(), status))
         }
         _ => None,

@@ -1,7 +1,7 @@
 //! Every figure in a step's answer is a number that the step shows, or one of its settings.
 
 use netsplit_core::presets;
-use netsplit_core::scenario::{Document, Shown, Try};
+use netsplit_core::scenario::{Document, StepTarget, Try};
 use netsplit_core::summary::{Metric, Summary};
 
 use super::StepResult;
@@ -105,8 +105,8 @@ pub(super) fn quotes_metric(answer: &str, metric: &Metric) -> bool {
 
 /// The ids of the metrics beside the answer: the step's own, or else the lab's.
 fn shown_metrics(step: &Try, result: &StepResult<'_>) -> Vec<String> {
-    let metric_id = |shown: &Shown| match shown {
-        Shown::Metric(id) => Some(id.clone()),
+    let metric_id = |shown: &StepTarget| match shown {
+        StepTarget::Metric(id) => Some(id.clone()),
         _ => None,
     };
     let mut ids: Vec<_> = step.shows.iter().filter_map(metric_id).collect();

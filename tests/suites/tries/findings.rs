@@ -2,12 +2,14 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::drawing::{self, Drawing, Style};
-use netsplit_core::internal::{Brief, Finder, Finding, Lesson, measure_causes, step_comparison};
+use netsplit_core::internal::{
+    Finder, Finding, FindingOptions, Lesson, measure_causes, step_comparison,
+};
 use netsplit_core::link::Link;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Document, changed};
-use netsplit_core::session::{Opened, SpeedProfile};
+use netsplit_core::session::{OpenedLink, SpeedProfile};
 use netsplit_core::time::Instant;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -39,11 +41,11 @@ impl Screen {
     ) -> Self {
         let run = labs::run(document, 1);
         let finding = finder
-            .find(document, &run, before, &Brief { step, ..Brief::default() })
+            .find(document, &run, before, &FindingOptions { step, ..FindingOptions::default() })
             .expect("valid");
         let clip = &finding.clip;
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
-        let design = Opened::of(&Link::to(document.clone())).expect("valid").first.0;
+        let design = OpenedLink::of(&Link::to(document.clone())).expect("valid").first.0;
         measure_causes(&replay, &run);
         let mut cut_callouts = Vec::new();
         let mut draw = |at, is_playing| {
@@ -130,7 +132,8 @@ fn answered_problem(
 ) -> Option<String> {
     let settings = &lab.scenario().expect("a lab").story.tries.0[index as usize].set;
     let document = changed(lab, settings).expect("valid");
-    let brief = Brief { step: Some(index), is_answered: true, ..Brief::default() };
+    let brief =
+        FindingOptions { step: Some(index), is_answered: true, ..FindingOptions::default() };
     let answered = finder
         .find(&document, &screen.run, step_comparison(lab, index).as_ref(), &brief)
         .expect("valid");
@@ -289,7 +292,8 @@ fn a_loop_stops_short_of_the_next_steps_event() {
 fn a_failed_check_shows_its_counterexample() {
     let document = presets::find("quorum").unwrap().document();
     let run = labs::run(&document, 1);
-    let brief = Brief { check: Some("linearizable".to_owned()), ..Brief::default() };
+    let brief =
+        FindingOptions { check: Some("linearizable".to_owned()), ..FindingOptions::default() };
     let focus = Finding::of(&document, &run, &brief).unwrap().clip.focus.unwrap();
     let evidence = run.summary.verdict("linearizable").unwrap().evidence.as_ref().unwrap();
     assert!(evidence.requests.contains(&focus.request.unwrap()), "{focus:?}: {evidence:?}");
@@ -341,7 +345,7 @@ fn a_still_shows_an_inconsistent_order_on_any_seed() {
     let document = presets::find("saga-choreography").unwrap().document();
     for seed in 1..=4 {
         let run = labs::run(&document, seed);
-        let finding = Finding::of(&document, &run, &Brief::default()).unwrap();
+        let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
         let callout = still_callout(&run, &finding);
         assert!(callout.ends_with("no further step follows"), "{seed}: {callout}");
     }
@@ -379,7 +383,8 @@ fn three_phase_commit_blames_the_isolated_participant() {
         document.set("workload.users.mix", json!({ "reads": "0%", "keys": 10000 })).unwrap();
         document
             .intervene(json!({ "fault": "cut", "from": [isolated], "at": "2s", "duration": "6s" }));
-        let finding = Finding::of(&document, &labs::run(&document, 2), &Brief::default()).unwrap();
+        let finding =
+            Finding::of(&document, &labs::run(&document, 2), &FindingOptions::default()).unwrap();
         assert!(
             finding.says.contains(&format!("{isolated} decides without the coordinator")),
             "{finding:?}"

@@ -1,7 +1,7 @@
 //! The parameter editor: a slider with a number field, a choice, a switch, or a text field.
 
 use netsplit_base::params::Kind;
-use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_model::scenario::{ControlState, Widget};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -91,7 +91,7 @@ impl ControlProps {
 
 /// Appends `%` to a bare number typed in a percentage field. Without it, the number would be parsed as a ratio, as in files and links.
 pub(crate) fn with_percent_sign(control: &ControlState, typed: String) -> String {
-    let is_percentage = matches!(control.editor, Editor::Slider { kind: Kind::Share, .. });
+    let is_percentage = matches!(control.editor, Widget::Slider { kind: Kind::Share, .. });
     if is_percentage && typed.trim().parse::<f64>().is_ok() {
         format!("{}%", typed.trim())
     } else {
@@ -106,19 +106,19 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     let is_changed = control.is_changed();
     let original = control.label_of(&control.original);
     let field = match &control.editor {
-        Editor::Slider { .. } | Editor::Text => html! { <ValueField ..props.clone() /> },
-        Editor::Flag => flag_switch(props),
-        Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
+        Widget::Slider { .. } | Widget::Text => html! { <ValueField ..props.clone() /> },
+        Widget::Flag => flag_switch(props),
+        Widget::Choice { .. } | Widget::Several { .. } | Widget::Part => Html::default(),
     };
     let lower_editor = match &control.editor {
-        Editor::Slider { kind, min, max, magnitude, logarithmic, step } => {
+        Widget::Slider { kind, min, max, magnitude, logarithmic, step } => {
             let fine_scale = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
             let scale = props.curve.as_ref().map_or_else(fine_scale, |(scale, _)| scale.clone());
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
-        Editor::Choice { options } => choice_field(props, options),
-        Editor::Several { options } => multi_select(props, options),
-        Editor::Flag | Editor::Text | Editor::Part => Html::default(),
+        Widget::Choice { options } => choice_field(props, options),
+        Widget::Several { options } => multi_select(props, options),
+        Widget::Flag | Widget::Text | Widget::Part => Html::default(),
     };
     html! {
         <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
@@ -169,7 +169,7 @@ fn ValueField(props: &ControlProps) -> Html {
             draft.set(None);
         }
     });
-    let is_wide = matches!(props.control.editor, Editor::Text);
+    let is_wide = matches!(props.control.editor, Widget::Text);
     let is_invalid = props.input_error().is_some();
     html! {
         <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}

@@ -1,8 +1,8 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Scale, WantedPoints, coarse_scale};
-use netsplit_session::session::{Hint, Intention};
+use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_session::internal::{CurveQuery, Scale, coarse_scale};
+use netsplit_session::session::{EditCommand, Hint};
 
 use crate::store::target::Target;
 use crate::store::{ActiveSlider, State};
@@ -22,7 +22,7 @@ const MIN_POINTS: usize = 5;
 impl ActiveSlider {
     /// Creates a stationary slider for a control, or returns `None` if the control has no slider.
     fn for_control(control: &ControlState) -> Option<Self> {
-        let Editor::Slider { kind, min, max, magnitude, logarithmic, step } = control.editor else {
+        let Widget::Slider { kind, min, max, magnitude, logarithmic, step } = control.editor else {
             return None;
         };
         let scale = Scale::new(kind, (min, max), logarithmic, step);
@@ -36,10 +36,10 @@ impl ActiveSlider {
     }
 
     /// Returns up to `count` moves to nearby positions, most likely first.
-    fn likely_moves(&self, count: usize) -> Vec<Intention> {
+    fn likely_moves(&self, count: usize) -> Vec<EditCommand> {
         let positions = positions_by_likelihood(self.position, self.scale.last(), self.last_move);
         let text = |position| self.kind.print(self.scale.value(position));
-        let change = |position| Intention::Set(self.name.clone(), text(position));
+        let change = |position| EditCommand::Set(self.name.clone(), text(position));
         positions.take(count).map(change).collect()
     }
 }
@@ -84,30 +84,30 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
     hint
 }
 
-fn resolved(state: &State, changes: Vec<Intention>) -> Vec<Intention> {
+fn resolved(state: &State, changes: Vec<EditCommand>) -> Vec<EditCommand> {
     let resolve = |change| state.settings.resolve_fault_slider(&change).unwrap_or(change);
     changes.into_iter().map(resolve).collect()
 }
 
 /// Returns the active slider's nearest positions, and after the user's first action the lesson step's target.
-fn simple_changes(state: &State) -> Vec<Intention> {
+fn simple_changes(state: &State) -> Vec<EditCommand> {
     let active = state.sliders.active();
     let mut changes = active.map_or_else(Vec::new, |slider| slider.likely_moves(SIMPLE_POSITIONS));
     if let Some(Target::Control(control)) =
         state.pending_target().filter(|_| state.view.has_acted())
     {
-        changes.push(Intention::Set(control.name, control.text));
+        changes.push(EditCommand::Set(control.name, control.text));
     }
     changes
 }
 
 /// Returns the points that the simple view's one curve lacks, from coarse to fine; `None` in the Explore view.
-pub(crate) fn wanted_points(state: &State) -> Option<WantedPoints> {
+pub(crate) fn wanted_points(state: &State) -> Option<CurveQuery> {
     let run = state.view.is_simple().then_some(state.runs.newest_id())?;
-    Some(WantedPoints { run, changes: resolved(state, missing_points(state).unwrap_or_default()) })
+    Some(CurveQuery { run, changes: resolved(state, missing_points(state).unwrap_or_default()) })
 }
 
-fn missing_points(state: &State) -> Option<Vec<Intention>> {
+fn missing_points(state: &State) -> Option<Vec<EditCommand>> {
     let max_points = (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize;
     let is_wanted = state.view.has_acted() || state.sliders.active().is_some();
     let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
@@ -122,7 +122,7 @@ fn missing_points(state: &State) -> Option<Vec<Intention>> {
         if !point
             .is_some_and(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()))
         {
-            changes.push(Intention::Set(name.clone(), text));
+            changes.push(EditCommand::Set(name.clone(), text));
         }
     }
     Some(changes)
@@ -130,7 +130,7 @@ fn missing_points(state: &State) -> Option<Vec<Intention>> {
 
 /// Returns moves near the active slider. A newly opened lab has no active slider, so moves of all its sliders are interleaved instead. These early
 /// runs also make the browser optimise the WebAssembly code.
-fn likely_changes(state: &State, limit: usize) -> Vec<Intention> {
+fn likely_changes(state: &State, limit: usize) -> Vec<EditCommand> {
     if let Some(slider) = state.sliders.active() {
         return slider.likely_moves(limit);
     }

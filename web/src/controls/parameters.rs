@@ -1,8 +1,8 @@
 //! The form for all parameters under a path. Optional groups can be added and removed.
 
 use js_sys::futures::spawn_local;
-use netsplit_base::luck::Distribution;
-use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_base::random::Distribution;
+use netsplit_model::scenario::{ControlState, Widget};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use wasm_bindgen::JsValue;
@@ -158,7 +158,7 @@ fn parameter_list(form: &FormContext<'_>, mut states: &[ControlState]) -> Html {
         let is_outside = |state: &ControlState| !state.name.starts_with(&child_prefix);
         let child_count = rest.iter().position(is_outside).unwrap_or(rest.len());
         states = &rest[child_count..];
-        if first.editor != Editor::Part {
+        if first.editor != Widget::Part {
             required_fields.push(parameter_field(form, first));
         } else if first.text == "none" {
             optional_groups.push(add_group_button(form, first));
@@ -202,7 +202,7 @@ fn provenance_badge(form: &FormContext<'_>, state: &ControlState) -> Html {
 /// Renders the importer of measured latencies below a distribution field. Its custom element, from `static/products.js`, loads when the user expands
 /// it.
 fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
-    if state.editor != Editor::Text || state.text.parse::<Distribution>().is_err() {
+    if state.editor != Widget::Text || state.text.parse::<Distribution>().is_err() {
         return Html::default();
     }
     let dispatch = form.props.dispatch.clone();

@@ -1,7 +1,7 @@
 //! Connects an embed to its `<netsplit-lab>` element: applies the element's attribute changes and reports results to it.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::{is_tracking_name, is_view_name};
 use netsplit_model::link::RESERVED_NAMES;
@@ -100,7 +100,7 @@ fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Cav
         result["objectives"][slo.want.as_str()] = outcome_word(slo.holds).into();
         let warnings = caveats
             .iter()
-            .filter(|caveat| slo.holds == Holds::Yes && caveat.is_about(Some(&slo.want)));
+            .filter(|caveat| slo.holds == CheckOutcome::Yes && caveat.is_about(Some(&slo.want)));
         result["warnings"][slo.want.as_str()] =
             warnings.map(|caveat| caveat.text.clone()).collect();
     }

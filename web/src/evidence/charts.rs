@@ -1,7 +1,7 @@
 //! Time series charts and the latency distribution.
 
 use gloo_timers::callback::Timeout;
-use netsplit_analysis::views::WantedRequests;
+use netsplit_analysis::views::RequestQuery;
 use netsplit_base::summary::{Chart, Histogram, Metric, Summary};
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_picture::time_axis::TimeAxis;
@@ -148,7 +148,7 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
     };
     let at = props.cursor;
     let explain_latency =
-        props.dispatch.callback(move |_| Action::TraceRequests(WantedRequests::At(at)));
+        props.dispatch.callback(move |_| Action::TraceRequests(RequestQuery::At(at)));
     let chart_link = {
         let id = chart.id.clone();
         Callback::from(move |()| address::current_with("chart", &id))
@@ -344,9 +344,9 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
 }
 
 /// Selects the requests in the histogram column that a DOM event targets.
-fn requests_in_column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
+fn requests_in_column(event: &Event, latencies: &Histogram) -> Option<RequestQuery> {
     let index: usize = pointer::closest_attribute(event, "data-column")?.parse().ok()?;
     let from = *latencies.bounds.get(index)?;
     let to = *latencies.bounds.get(index + 1)?;
-    Some(WantedRequests::Took { from, to })
+    Some(RequestQuery::Took { from, to })
 }

@@ -1,10 +1,10 @@
 //! The latency breakdown: slow and typical requests compared, request waterfalls, failure causes and event delays.
 
 use netsplit_analysis::experiment::RequestGoal;
-use netsplit_analysis::views::{self, WantedRequests, Waterfall};
+use netsplit_analysis::views::{self, RequestQuery, Waterfall};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_picture::why;
+use netsplit_picture::latency_breakdown;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -19,7 +19,7 @@ pub(crate) struct LatencyBreakdownProps {
     /// The latency breakdown; `None` until the worker responds.
     pub why: Option<Shared<views::Explanation>>,
     /// Selects the requests that are shown as waterfalls.
-    pub wanted: WantedRequests,
+    pub wanted: RequestQuery,
     pub dispatch: Dispatch,
 }
 
@@ -34,7 +34,7 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
             selected_index.set(0);
             // Scroll into view, because the requests may have been selected further down the page or in another tab.
             if let Some(view) =
-                node_ref.cast::<Element>().filter(|_| *wanted != WantedRequests::Slowest)
+                node_ref.cast::<Element>().filter(|_| *wanted != RequestQuery::Slowest)
             {
                 browser::scroll_into_view(&view);
             }
@@ -46,11 +46,11 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
             <h3>{ "Latency breakdown of slow requests" }</h3>
             if let Some(why) = breakdown.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
-                { scene::draw(&why::bars(why, width), Vec::new()) }
+                { scene::draw(&latency_breakdown::bars(why, width), Vec::new()) }
                 { request_selector(why, &selected_index, props.wanted, &props.dispatch) }
                 if let Some(request) = why.shown.get(*selected_index).or(why.shown.first()) {
                     <p class="hint">{ &request.says }{ " " }{ inevitability_button(why, request, &props.dispatch) }</p>
-                    { scene::draw(&why::waterfall(request, width), Vec::new()) }
+                    { scene::draw(&latency_breakdown::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
                         <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
                     }
@@ -72,8 +72,7 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
 fn failure_causes_section(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
         let example = cause.example;
-        let onclick =
-            dispatch.callback(move |_| Action::TraceRequests(WantedRequests::One(example)));
+        let onclick = dispatch.callback(move |_| Action::TraceRequests(RequestQuery::One(example)));
         html! {
             <tr>
                 <th scope="row">{ &cause.says }</th>
@@ -118,9 +117,9 @@ fn section(heading: &str, summary: &str, columns: [&str; 3], rows: Vec<Html>) ->
 
 /// The request selector. Selecting a request shows its waterfall and seeks to its start.
 fn request_selector(
-    breakdown: &views::Why,
+    breakdown: &views::LatencyBreakdown,
     selected_index: &UseStateHandle<usize>,
-    selection: WantedRequests,
+    selection: RequestQuery,
     dispatch: &Dispatch,
 ) -> Html {
     let button = |(index, request): (usize, &Waterfall)| {
@@ -138,12 +137,12 @@ fn request_selector(
             </button>
         }
     };
-    let show_slowest = dispatch.callback(|_| Action::TraceRequests(WantedRequests::Slowest));
+    let show_slowest = dispatch.callback(|_| Action::TraceRequests(RequestQuery::Slowest));
     html! {
         <>
         <div class="row">
             <h4 id="shown">{ &breakdown.shows }</h4>
-            if selection != WantedRequests::Slowest {
+            if selection != RequestQuery::Slowest {
                 <button type="button" class="tiny" onclick={show_slowest}>{ "Show the slowest requests" }</button>
             }
         </div>
@@ -156,7 +155,11 @@ fn request_selector(
 
 /// A button that finds when a request's failure or slowness became inevitable. The latency threshold is midway between
 /// its latency and the typical mean.
-fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch) -> Html {
+fn inevitability_button(
+    why: &views::LatencyBreakdown,
+    trace: &Waterfall,
+    dispatch: &Dispatch,
+) -> Html {
     let latency = trace.to - trace.from;
     if !trace.failed && latency < 2.0 * why.usual.mean {
         return Html::default();

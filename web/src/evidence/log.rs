@@ -1,10 +1,10 @@
 //! The log: events around the cursor, as sentences.
 
-use netsplit_analysis::views::WantedRequests;
-use netsplit_base::panel::{EventKind, LogLine, Sought};
+use netsplit_analysis::views::RequestQuery;
+use netsplit_base::panel::{EventKind, LogFilter, LogLine};
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::NodeShape;
-use netsplit_formats::run_export::account;
+use netsplit_formats::run_export::notable_events;
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -21,7 +21,7 @@ pub(crate) struct LogProps {
     /// The cursor, in seconds.
     pub cursor: f64,
     /// The log filter.
-    pub sought: Sought,
+    pub sought: LogFilter,
     pub dispatch: Dispatch,
 }
 
@@ -33,7 +33,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
     });
     // The current line is the last one at or before the cursor.
     let current = props.lines.iter().rposition(|line| line.at <= props.cursor + 1e-9);
-    let empty_message = if props.sought == Sought::default() {
+    let empty_message = if props.sought == LogFilter::default() {
         "No events occurred near the current time on the timeline."
     } else {
         "No log lines match the filter."
@@ -63,7 +63,7 @@ fn run_summary(props: &LogProps) -> Html {
         let seek = props.dispatch.callback(move |_| Action::Seek(at));
         html! { <li key={index}><button type="button" class="link" onclick={seek}>{ format_time(at) }</button>{ " " }{ text }</li> }
     };
-    let summary_lines = account(&props.summary);
+    let summary_lines = notable_events(&props.summary);
     html! {
         <details class="account">
             <summary>{ "Run summary" }</summary>
@@ -74,7 +74,7 @@ fn run_summary(props: &LogProps) -> Html {
 
 /// The filter controls: text, node and event kind.
 fn filter_controls(props: &LogProps) -> Html {
-    let update_filter = |change: fn(&mut Sought, &str)| {
+    let update_filter = |change: fn(&mut LogFilter, &str)| {
         let dispatch = props.dispatch.clone();
         let filter = props.sought.clone();
         move |text: String| {
@@ -124,7 +124,7 @@ fn draw_line(line: &LogLine, current: bool, index: usize, props: &LogProps) -> H
     let at = line.at;
     let seek = props.dispatch.callback(move |_| Action::Seek(at));
     let trace_request = |request| {
-        props.dispatch.callback(move |_| Action::TraceRequests(WantedRequests::One(request)))
+        props.dispatch.callback(move |_| Action::TraceRequests(RequestQuery::One(request)))
     };
     html! {
         <tr key={index} class={classes!(line.bad.then_some("bad"), current.then_some("here"))} aria-current={current.then_some("time")}>

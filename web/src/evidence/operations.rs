@@ -2,7 +2,7 @@
 
 use netsplit_analysis::views::{Bar, Operations as Seen, Source};
 use netsplit_picture::operations::{self, Highlight};
-use netsplit_picture::stretch::StretchOptions;
+use netsplit_picture::time_range::TimeRangeOptions;
 use yew::prelude::*;
 
 use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
@@ -33,7 +33,7 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
                 evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
                 chosen: *request,
             };
-            let options = StretchOptions {
+            let options = TimeRangeOptions {
                 width,
                 from,
                 to,

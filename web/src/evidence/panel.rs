@@ -1,7 +1,7 @@
 //! The tabbed panel below the diagram.
 
-use netsplit_analysis::views::{self, WantedRequests};
-use netsplit_base::panel::{LogLine, Sought};
+use netsplit_analysis::views::{self, RequestQuery};
+use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::summary::Summary;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -30,7 +30,7 @@ pub(crate) struct PanelProps {
     /// Log around the cursor.
     pub log: Shared<Vec<LogLine>>,
     /// The log filter.
-    pub sought: Sought,
+    pub sought: LogFilter,
     /// Id of the chart that the link points to.
     pub chart: Option<String>,
     /// View state of the Operations and Space-time tabs.
@@ -40,7 +40,7 @@ pub(crate) struct PanelProps {
     /// The latency breakdown; `None` until the worker responds.
     pub why: Option<Shared<views::Explanation>>,
     /// Selects the requests that are shown as waterfalls.
-    pub requests: WantedRequests,
+    pub requests: RequestQuery,
     /// True while a slider is dragged.
     #[prop_or_default]
     pub is_sliding: bool,

@@ -1,7 +1,7 @@
 //! The space-time diagram. Selecting an event highlights its causes and effects.
 
 use netsplit_picture::space_time;
-use netsplit_picture::stretch::StretchOptions;
+use netsplit_picture::time_range::TimeRangeOptions;
 use yew::prelude::*;
 
 use super::operations::verdict_evidence;
@@ -21,7 +21,7 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
             let data = data.as_ref()?;
             let (from, to) = (*stretch)?;
             let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
-            let options = StretchOptions {
+            let options = TimeRangeOptions {
                 width,
                 from,
                 to,

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use netsplit_base::summary::Summary;
 use netsplit_picture::scene::Scene;
-use netsplit_picture::stretch::{self, StretchOptions};
+use netsplit_picture::time_range::{self, TimeRangeOptions};
 use wasm_bindgen::JsCast;
 use wasm_bindgen::prelude::Closure;
 use web_sys::{AddEventListenerOptions, Element, WheelEvent};
@@ -179,8 +179,8 @@ fn Picture(props: &PictureProps) -> Html {
 }
 
 fn cursor_overlay(props: &TimeRangeViewProps, axis: Axis) -> Html {
-    let options = StretchOptions { cursor: Some(props.cursor), ..axis.options() };
-    let overlay = stretch::cursor(&options, props.picture.height, props.below);
+    let options = TimeRangeOptions { cursor: Some(props.cursor), ..axis.options() };
+    let overlay = time_range::cursor(&options, props.picture.height, props.below);
     scene::draw(&overlay, vec![("aria-hidden", "true".to_owned())])
 }
 
@@ -192,8 +192,8 @@ struct Axis {
 }
 
 impl Axis {
-    fn options(self) -> StretchOptions<'static> {
-        StretchOptions {
+    fn options(self) -> TimeRangeOptions<'static> {
+        TimeRangeOptions {
             width: self.width,
             from: self.from,
             to: self.to,

@@ -1,8 +1,8 @@
 //! SLOs and verdicts as badges that open their evidence.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::{Holds, Summary};
-use netsplit_model::scenario::Editor;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_model::scenario::Widget;
 use netsplit_session::internal::{Check, checks, outcome_word};
 use yew::prelude::*;
 
@@ -43,7 +43,7 @@ struct Badge<'a> {
     key: String,
     check: Check<'a>,
     /// The baseline's outcome, if it differs.
-    baseline_status: Option<Holds>,
+    baseline_status: Option<CheckOutcome>,
     is_highlighted: bool,
 }
 
@@ -79,7 +79,7 @@ fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let baseline = props.baseline.as_ref();
     let baseline_badges =
         baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary, &pinned.caveats));
-    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.check.holds != Holds::No);
+    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.check.holds != CheckOutcome::No);
     let mut result = Vec::new();
     for mut badge in badges(&props.summary, &props.caveats) {
         let id = badge.check.id;
@@ -117,7 +117,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     };
     let passed_label = if collapsed_count == badges.len() {
         format!("All {collapsed_count} passed")
-    } else if badges.iter().filter(is_visible).all(|badge| badge.check.holds != Holds::Yes) {
+    } else if badges.iter().filter(is_visible).all(|badge| badge.check.holds != CheckOutcome::Yes) {
         format!("{collapsed_count} passed")
     } else {
         format!("{collapsed_count} more passed")
@@ -186,7 +186,7 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
     let index = props.summary.objectives.iter().position(|slo| slo.want == slo_text)?;
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
-    let mut control = plain_control(name, "Edit SLO", Editor::Text, slo_text.to_owned());
+    let mut control = plain_control(name, "Edit SLO", Widget::Text, slo_text.to_owned());
     "Enter a metric and a bound, such as p99 <= 250ms, or a verdict. An empty field removes the SLO."
         .clone_into(&mut control.help);
     Some(
@@ -203,9 +203,9 @@ pub(crate) fn slo_badge_name(summary: &Summary, slo_text: &str) -> Option<String
 fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Html {
     let check = &badge.check;
     let (class, icon) = match check.holds {
-        Holds::Yes if check.warnings.is_empty() => ("badge ok", Icon::Good),
-        Holds::No => ("badge bad", Icon::Bad),
-        Holds::Yes | Holds::Undecided => ("badge warn", Icon::Unknown),
+        CheckOutcome::Yes if check.warnings.is_empty() => ("badge ok", Icon::Good),
+        CheckOutcome::No => ("badge bad", Icon::Bad),
+        CheckOutcome::Yes | CheckOutcome::Undecided => ("badge warn", Icon::Unknown),
     };
     let expanded = open_key == Some(badge.key.as_str());
     let open_verdict = OpenVerdict { badge: badge.key.clone(), evidence: check.evidence.cloned() };
@@ -218,7 +218,7 @@ fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) 
                 { icon.draw() }
                 <span>
                     { &check.name }{ ": " }{ check.outcome() }
-                    if let Some(evidence) = check.evidence.filter(|_| check.holds == Holds::No) {
+                    if let Some(evidence) = check.evidence.filter(|_| check.holds == CheckOutcome::No) {
                         { " " }<u>{ "at " }{ format_time(evidence.at) }</u>
                     }
                 </span>

@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_model::presets::{
-    LEARNING_PATHS, LearningPath, Listed, QUESTIONS, family_title, search_with_keywords,
+    GalleryEntry, LEARNING_PATHS, LearningPath, QUESTIONS, family_title, search_with_keywords,
 };
 use yew::prelude::*;
 
@@ -139,12 +139,12 @@ fn featured_lab((id, question): &(String, String), dispatch: &Dispatch) -> Html 
 
 /// Lists the labs of a learning path in order. Each lab is labelled with the part of its title before the colon, or with its whole title if that part
 /// is ambiguous.
-fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps) -> Html {
+fn learning_path(path: &LearningPath, all_labs: &[GalleryEntry], props: &GalleryProps) -> Html {
     let step = |id: &&str| {
         let lab = all_labs.iter().find(|lab| lab.id == *id)?;
         let aria_current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
         let short_title = lab.title.split(':').next();
-        let shares_short_title = |other: &Listed| {
+        let shares_short_title = |other: &GalleryEntry| {
             other.id != lab.id
                 && path.labs.contains(&&*other.id)
                 && other.title.split(':').next() == short_title
@@ -181,7 +181,7 @@ fn search_results(index: &loading::LabIndex, query: &str, props: &GalleryProps) 
     }
 }
 
-fn lab_section(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html {
+fn lab_section(title: String, labs: Vec<&GalleryEntry>, props: &GalleryProps) -> Html {
     html! {
         <section class="family">
             <h3>{ title }{ " " }<small>{ labs.len() }</small></h3>
@@ -190,7 +190,7 @@ fn lab_section(title: String, labs: Vec<&Listed>, props: &GalleryProps) -> Html 
     }
 }
 
-fn lab_card(lab: &Listed, props: &GalleryProps) -> Html {
+fn lab_card(lab: &GalleryEntry, props: &GalleryProps) -> Html {
     let aria_current = (props.lab.as_ref() == Some(&lab.id)).then_some("page");
     html! {
         <li key={lab.id.clone()}>

@@ -5,8 +5,10 @@ use std::cell::Cell;
 use js_sys::futures::spawn_local;
 use netsplit_base::params::shorten;
 use netsplit_model::link::{DEFAULT_LAB, Link};
-use netsplit_model::presets::{self, Listed};
-use netsplit_session::session::{self, Amended, Intention, Opened, Reading, Request, Source};
+use netsplit_model::presets::{self, GalleryEntry};
+use netsplit_session::session::{
+    self, EditCommand, EditResult, OpenedLink, Request, ScenarioRequest, Source,
+};
 use web_sys::Worker;
 use yew::Callback;
 
@@ -22,7 +24,7 @@ pub(crate) struct InitialLink {
     /// The client of the worker that parsed the link.
     pub client: SessionClient,
     /// The parsed link, or the default lab if loading failed.
-    pub link: Shared<Opened>,
+    pub link: Shared<OpenedLink>,
     /// The lab that could not be fetched.
     pub missing: Option<LoadError>,
 }
@@ -49,12 +51,12 @@ fn open_source(
         source.unwrap_or(Source::Link { query: String::new(), fragment: String::new(), lab: None });
     let listener_client = client.clone();
     client.set_listener(Callback::from(move |report| match edit_result(report) {
-        Some(Amended::Opened(link)) => show.emit(InitialLink {
+        Some(EditResult::Opened(link)) => show.emit(InitialLink {
             link: Shared::new(*link),
             missing: load_error.clone(),
             client: listener_client.clone(),
         }),
-        Some(Amended::Refused(issues)) => {
+        Some(EditResult::Refused(issues)) => {
             let (query, fragment) = address::parts();
             open_source(
                 &listener_client,
@@ -65,15 +67,15 @@ fn open_source(
         // A worker failure can be ignored here, because the first run request detects it again.
         _ => {}
     }));
-    client.request(Request::Read(Reading::Amend {
-        intention: Intention::Open(source),
+    client.request(Request::Read(ScenarioRequest::Amend {
+        intention: EditCommand::Open(source),
         scenario: String::new(),
         original: String::new(),
         seed: 0,
     }));
 }
 
-fn edit_result(report: Report) -> Option<Amended> {
+fn edit_result(report: Report) -> Option<EditResult> {
     let Report::Response(response) = report else {
         return None;
     };
@@ -168,7 +170,7 @@ fn load_failure_message(id: &str, cause: &str) -> String {
 /// The labs of a site, and the search terms of each.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct LabIndex {
-    pub(crate) labs: Vec<Listed>,
+    pub(crate) labs: Vec<GalleryEntry>,
     pub(crate) keywords: Vec<Vec<String>>,
     /// The id and question of each lab that is featured at the top of the gallery.
     pub(crate) featured: Vec<(String, String)>,

@@ -1,6 +1,6 @@
 //! The step card: one short text at a time, with its controls, and Back and Next.
 
-use netsplit_model::scenario::{Editor, Shown};
+use netsplit_model::scenario::{StepTarget, Widget};
 use netsplit_picture::internal::colored_names;
 use netsplit_session::internal::{INTRODUCTION_HEADLINE, all_controls, question};
 use netsplit_session::session::introduction_pages;
@@ -142,8 +142,8 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     let replacement = match changed_controls[..] {
         [control] if state.design().fault_list == settings.original().fault_list => {
             let value = match (&control.editor, control.text.as_str()) {
-                (Editor::Flag, "true") => "on",
-                (Editor::Flag, _) => "off",
+                (Widget::Flag, "true") => "on",
+                (Widget::Flag, _) => "off",
                 (_, text) => control.label_of(text),
             };
             format!("{}: {value}. What happens?", control.label)
@@ -196,7 +196,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
         None if question(state.design()).is_empty() => return Html::default(),
         None => (state.outline().claim.as_str(), &[][..]),
     };
-    let link = |shown: &Shown| {
+    let link = |shown: &StepTarget| {
         let label = view_label(state, shown).filter(|_| !state.view.is_simple())?;
         let shown = shown.clone();
         let onclick = state.dispatcher().callback(move |_| Action::Show(shown.clone()));
@@ -243,12 +243,12 @@ fn hides_statement() -> bool {
 }
 
 /// The label of the link that opens a view. Metrics and verdicts have no link, because they are highlighted above the figure.
-fn view_label(state: &State, shown: &Shown) -> Option<String> {
+fn view_label(state: &State, shown: &StepTarget) -> Option<String> {
     match shown {
-        Shown::Metric(_) | Shown::Verdict(_) => None,
-        Shown::Tab(tab) => Some(format!("Open {}", tab.word())),
-        Shown::Select(name) if name.contains("->") => Some("Inspect the call".to_owned()),
-        Shown::Select(name) => {
+        StepTarget::Metric(_) | StepTarget::Verdict(_) => None,
+        StepTarget::Tab(tab) => Some(format!("Open {}", tab.word())),
+        StepTarget::Select(name) if name.contains("->") => Some("Inspect the call".to_owned()),
+        StepTarget::Select(name) => {
             let (node, instance) = name.split_once('/').unwrap_or((name, ""));
             let (_, label) = state.design().nodes.iter().find(|(name, _)| name == node)?;
             Some(format!("Inspect {label} {instance}"))

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_model::link::DEFAULT_LAB;
-use netsplit_session::session::{Offer, Outline, WELCOME};
+use netsplit_session::session::{LabStep, Outline, WELCOME};
 use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
@@ -101,7 +101,7 @@ fn collapsed_section(title: &'static str, length: usize, content: Html) -> Html 
 }
 
 fn all_steps(props: &NotesProps) -> Html {
-    let item = |(index, step): (u32, &Offer)| {
+    let item = |(index, step): (u32, &LabStep)| {
         let onclick = props.dispatch.callback(move |_| Action::Step(Step::Try(index)));
         let aria_current = (props.current == Some(index)).then_some("step");
         html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }

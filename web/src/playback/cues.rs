@@ -45,7 +45,7 @@ mod tests {
     use netsplit_analysis::experiment;
     use netsplit_base::frame::Frame;
     use netsplit_model::link::Link;
-    use netsplit_session::session::{Opened, Response};
+    use netsplit_session::session::{OpenedLink, Response};
     use yew::Reducible;
 
     use super::*;
@@ -53,7 +53,7 @@ mod tests {
 
     fn narration_at(query: &str, cursor: f64) -> String {
         let link = Link::open(query, "");
-        let state = State::open(&Opened::of(&link).unwrap());
+        let state = State::open(&OpenedLink::of(&link).unwrap());
         let mut run = experiment::run(&link.document, link.seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
         let response = Response::Ran {

@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 use netsplit_model::internal::drawing::{self, Delivery, Drawing, Message};
 use netsplit_session::internal::MessageTiming;
-use netsplit_session::session::Intention;
+use netsplit_session::session::EditCommand;
 use serde_json::{Value, json};
 
 use super::fault_menu::DisplayedRun;
@@ -151,7 +151,7 @@ pub(super) fn recovery_rows(run: &DisplayedRun, part: &str) -> Vec<MenuRow> {
     let faults = FaultList::of(&run.design);
     let is_up = run.process_status(part) == Some("up") || part.contains("->");
     let end_faults = |settings| Intervention {
-        edit: Intention::Change(settings),
+        edit: EditCommand::Change(settings),
         cursor: run.cursor,
         request_to_trace: None,
     };

@@ -8,7 +8,9 @@ use netsplit_base::internal::Caveat;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_model::internal::Query;
 use netsplit_session::internal::{FindingKey, FindingRequest, Update};
-use netsplit_session::session::{Amended, Design, Intention, Reading, Request, Response};
+use netsplit_session::session::{
+    Design, EditCommand, EditResult, Request, Response, ScenarioRequest,
+};
 use yew::prelude::*;
 
 use crate::store::race::{Variant, VariantResult};
@@ -110,8 +112,10 @@ fn handle_report(
         Report::Update(_) => return (None, None),
     };
     match response {
-        Response::Amended(Amended::Changed(design)) => worker.variant_design = Some(design.into()),
-        Response::Amended(Amended::Refused(issues)) | Response::Refused { issues, .. } => {
+        Response::Amended(EditResult::Changed(design)) => {
+            worker.variant_design = Some(design.into())
+        }
+        Response::Amended(EditResult::Refused(issues)) | Response::Refused { issues, .. } => {
             return (worker.finish_job(Err(issues.to_string())), None);
         }
         Response::Ran { run, summary, frame } => {
@@ -179,8 +183,8 @@ impl WorkerState {
             return None;
         }
         self.current_job = Some(shared.clone());
-        Some(Request::Read(Reading::Amend {
-            intention: Intention::Change(variant.settings.clone()),
+        Some(Request::Read(ScenarioRequest::Amend {
+            intention: EditCommand::Change(variant.settings.clone()),
             scenario: shared.0.text().to_owned(),
             original: shared.0.text().to_owned(),
             seed: shared.1,

@@ -12,7 +12,7 @@ use netsplit_picture::internal::{Diagram, Sheet, draw_figure};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::svg;
 use netsplit_session::internal::{
-    Brief, Clip, FindingKey, FindingRequest, Update, region_latencies,
+    Clip, FindingKey, FindingOptions, FindingRequest, Update, region_latencies,
 };
 use netsplit_session::session::{Design, Request, Response, SpeedProfile};
 use web_sys::Blob;
@@ -161,7 +161,7 @@ impl ExportJob {
                         run: RUN_ID,
                         before: None,
                         variant: None,
-                        brief: Brief::default(),
+                        brief: FindingOptions::default(),
                     },
                     run: (self.props.design.text().to_owned(), self.props.seed),
                     before: None,

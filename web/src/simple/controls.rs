@@ -3,7 +3,7 @@
 use js_sys::futures::spawn_local;
 use netsplit_base::params::Kind;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
+use netsplit_model::scenario::{ControlState, StandardSlider, Widget};
 use netsplit_session::internal::{Curve, Scale, coarse_scale, is_immune, is_slider, slider_paths};
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -77,7 +77,7 @@ fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scal
         SliderSamples::of(curves.iter().find(|curve| curve.control == control.name), kind, scale)
     });
     let position = match control.editor {
-        Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
+        Widget::Slider { magnitude: Some(value), .. } => scale.position(value),
         _ => scale.last(),
     };
     let is_immune = is_immune(&props.original, control);

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_picture::number::trimmed;
 use yew::prelude::*;
@@ -20,9 +20,9 @@ pub(super) struct ValueRange(pub(super) f64, pub(super) f64);
 impl ValueRange {
     /// A range with round ends that covers both series. It normally starts at zero. For a ratio such as availability, it ends at 100 % instead, so
     /// that small drops are visible.
-    pub(super) fn covering(unit: Unit, better: Better, series: [&Series; 2]) -> Self {
+    pub(super) fn covering(unit: Unit, better: Polarity, series: [&Series; 2]) -> Self {
         let values = || series.into_iter().flatten().map(|(_, value)| *value);
-        if unit == Unit::Share && better == Better::Higher {
+        if unit == Unit::Share && better == Polarity::Higher {
             let max_drop = 1.0 - values().fold(0.99, f64::min);
             return Self((1.0 - round_up(max_drop, &AXIS_MANTISSAS)).max(0.0), 1.0);
         }
@@ -114,13 +114,13 @@ mod tests {
     #[test]
     fn a_scale_has_round_ends_that_include_every_value() {
         for (unit, better, value, ends) in [
-            (Unit::Share, Better::Higher, 0.929, ["92 %", "100 %"]),
-            (Unit::Share, Better::Higher, 1.0, ["99 %", "100 %"]),
-            (Unit::Share, Better::Higher, 0.1, ["0", "100 %"]),
-            (Unit::Seconds, Better::Lower, 0.282, ["0", "300 ms"]),
-            (Unit::Seconds, Better::Lower, 990.0, ["0", "1,000 s"]),
-            (Unit::Seconds, Better::Lower, 0.9, ["0", "1 s"]),
-            (Unit::PerSecond, Better::Lower, 50_350.0, ["0", "60k /s"]),
+            (Unit::Share, Polarity::Higher, 0.929, ["92 %", "100 %"]),
+            (Unit::Share, Polarity::Higher, 1.0, ["99 %", "100 %"]),
+            (Unit::Share, Polarity::Higher, 0.1, ["0", "100 %"]),
+            (Unit::Seconds, Polarity::Lower, 0.282, ["0", "300 ms"]),
+            (Unit::Seconds, Polarity::Lower, 990.0, ["0", "1,000 s"]),
+            (Unit::Seconds, Polarity::Lower, 0.9, ["0", "1 s"]),
+            (Unit::PerSecond, Polarity::Lower, 50_350.0, ["0", "60k /s"]),
         ] {
             let range = ValueRange::covering(unit, better, [&vec![(0.0, value)], &Series::new()]);
             assert_eq!([range.0, range.1].map(|end| format_axis_value(unit, end)), ends);
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn a_missing_value_leaves_a_gap() {
         let series = vec![(0.0, 1.0), (0.25, 2.0), (0.5, f64::NAN), (1.0, 4.0)];
-        let range = ValueRange::covering(Unit::Count, Better::Lower, [&series, &Series::new()]);
+        let range = ValueRange::covering(Unit::Count, Polarity::Lower, [&series, &Series::new()]);
         assert_eq!(svg_path_data(&series, range, false), "M0 750L250 500h0M1000 0h0");
     }
 }

@@ -1,6 +1,6 @@
 //! A race: the designs of an embedded block side by side, each with its metric and its figure at the shared playback cursor.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_session::internal::{FindingKey, checks};
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -59,7 +59,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
     };
     let mut failed_checks = checks(summary, &[]);
     failed_checks
-        .retain(|check| check.holds == Holds::No && !state.is_decided_later(summary, check));
+        .retain(|check| check.holds == CheckOutcome::No && !state.is_decided_later(summary, check));
     let tiles = metrics.into_iter().map(|metric| {
         let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);
         results::metric_tile(metric, value_with_previous(metric, None, metric.value), is_failing)

@@ -2,10 +2,10 @@
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::sort;
-use netsplit_base::summary::{Holds, Metric, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::cause::Harm;
-use netsplit_model::scenario::Editor;
+use netsplit_model::scenario::Widget;
 use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
 
@@ -99,8 +99,9 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
             .and_then(|point| point.metric(&metric.id))
             .map_or(metric.value, |value| *value);
         let fails = |check: &Check<'_>| {
-            preview_point
-                .map_or(check.holds == Holds::No, |point| point.failed.contains(&check.failure))
+            preview_point.map_or(check.holds == CheckOutcome::No, |point| {
+                point.failed.contains(&check.failure)
+            })
         };
         let is_failing = checks.iter().any(|check| {
             let counts_violations =
@@ -130,10 +131,10 @@ fn initial_prompt(state: &State) -> Html {
             let label = &control.label;
             let value = control.label_of(&control.text);
             match control.editor {
-                Editor::Flag => {
+                Widget::Flag => {
                     html! { <>{ "Your turn: switch " }<b>{ label }</b>{ if control.text == "true" { " on." } else { " off." } }</> }
                 }
-                Editor::Slider { .. } if control.text != "none" => {
+                Widget::Slider { .. } if control.text != "none" => {
                     html! { <>{ "Your turn: drag " }<b>{ label }</b>{ " to " }{ value }{ "." }</> }
                 }
                 _ => {
@@ -178,7 +179,7 @@ fn initial_prompt(state: &State) -> Html {
 /// The button that shows an occurrence of a failed check in the figure. A metric without a measured cause, such as cost, has none.
 fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     let has_witness = check.evidence.is_some() || Harm::of(check.subject()).is_some();
-    if check.holds != Holds::No || !has_witness || state.race.is_active() {
+    if check.holds != CheckOutcome::No || !has_witness || state.race.is_active() {
         return Html::default();
     }
     let subject = check.subject().to_owned();
@@ -216,12 +217,12 @@ pub(super) fn check_summary(
     };
     sort::by_key(&mut decided_checks, |check| is_off_topic(check));
     let find_outcome = |holds| decided_checks.iter().find(|check| check.holds == holds);
-    let worst = find_outcome(Holds::No)
-        .or_else(|| find_outcome(Holds::Undecided))
+    let worst = find_outcome(CheckOutcome::No)
+        .or_else(|| find_outcome(CheckOutcome::Undecided))
         .or_else(|| decided_checks.iter().find(|check| !check.is_plain_pass()));
     let has_later_checks = decided_checks.len() < current_checks.len();
     let (class, icon) = match worst.map(|check| check.holds) {
-        Some(Holds::No) => ("c-failed", Icon::Bad),
+        Some(CheckOutcome::No) => ("c-failed", Icon::Bad),
         None if has_later_checks => ("c-later", Icon::Unknown),
         None if !current_checks.is_empty() => ("c-passed", Icon::Good),
         None if notices.is_empty() => return Html::default(),
@@ -236,7 +237,7 @@ pub(super) fn check_summary(
     });
     let count_only = count_label.take_if(|_| worst.is_some_and(|check| is_off_topic(check)));
     let text = match worst {
-        Some(worst) if worst.holds == Holds::No => worst.failure.as_str(),
+        Some(worst) if worst.holds == CheckOutcome::No => worst.failure.as_str(),
         Some(worst) => &worst.name,
         None if has_later_checks => "Checks are decided later",
         None if current_checks.is_empty() => "No checks",

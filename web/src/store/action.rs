@@ -1,13 +1,13 @@
 //! The actions that the reducer handles.
 
-use netsplit_analysis::views::WantedRequests;
+use netsplit_analysis::views::RequestQuery;
 use netsplit_base::frame::Frame;
-use netsplit_base::panel::Sought;
+use netsplit_base::panel::LogFilter;
 use netsplit_model::internal::Focus;
-use netsplit_model::scenario::{ControlState, Shown};
+use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_session::editor::Edit;
 use netsplit_session::internal::{DefaultCurves, Update};
-use netsplit_session::session::{Design, Intention, Response, Source};
+use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::{
     ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Step, Tab,
@@ -19,7 +19,7 @@ use crate::ui::shared::Shared;
 /// An edit that starts or ends a fault at the instant on screen.
 #[derive(Clone, Debug)]
 pub struct Intervention {
-    pub(crate) edit: Intention,
+    pub(crate) edit: EditCommand,
     /// The time from which playback continues, in seconds.
     pub(crate) cursor: f64,
     /// The request to trace afterwards, if it differs from the request that the figure shows now.
@@ -29,7 +29,7 @@ pub struct Intervention {
 impl Intervention {
     /// Starts a fault, given as JSON without `at`.
     pub(crate) fn start_fault(fault: String, cursor: f64) -> Self {
-        Self { edit: Intention::Intervene(fault, cursor), cursor, request_to_trace: None }
+        Self { edit: EditCommand::Intervene(fault, cursor), cursor, request_to_trace: None }
     }
 }
 
@@ -78,7 +78,7 @@ pub enum Action {
     /// Shows the page of the lab's introduction with this index, or the question after the last page.
     Introduce(usize),
     /// Opens a view that a step refers to.
-    Show(Shown),
+    Show(StepTarget),
     /// Opens Explore, or returns to the simple view.
     Explore(bool),
     /// Injects a fault at the cursor. The fault is JSON without `at`.
@@ -130,9 +130,9 @@ pub enum Action {
     /// Activates a tab.
     Tab(Tab),
     /// Sets the log filter.
-    FilterLog(Sought),
+    FilterLog(LogFilter),
     /// Opens the latency breakdown for these requests.
-    TraceRequests(WantedRequests),
+    TraceRequests(RequestQuery),
     /// Updates the evidence view.
     Evidence(EvidenceAction),
     /// Clears the innermost selection.

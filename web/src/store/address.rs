@@ -1,8 +1,8 @@
 //! The encoded settings for the address bar and for links.
 
 use netsplit_model::internal::take_baseline;
-use netsplit_model::link::Stem;
-use netsplit_session::session::Opened;
+use netsplit_model::link::LinkPrefix;
+use netsplit_session::session::OpenedLink;
 
 use super::comparison::Comparison;
 use super::runs::Runs;
@@ -12,7 +12,7 @@ use crate::ui::shared::Shared;
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Address {
     /// The link prefix that encodes the current settings.
-    link_prefix: Shared<Stem>,
+    link_prefix: Shared<LinkPrefix>,
     /// The number of the run that `link_prefix` encodes.
     encoded_run: u32,
     /// The run that the encoded settings are compared with.
@@ -25,11 +25,11 @@ pub(crate) struct Address {
 
 pub(super) enum AddressMessage {
     /// The worker has encoded the settings of this run.
-    Encoded(u32, Stem),
+    Encoded(u32, LinkPrefix),
 }
 
 impl Address {
-    pub(super) fn for_opened_link(link: &Opened, mode: HistoryMode) -> Self {
+    pub(super) fn for_opened_link(link: &OpenedLink, mode: HistoryMode) -> Self {
         Self {
             history_url: (mode == HistoryMode::Push).then(|| Shared::new(link.address.clone())),
             ..Self::default()
@@ -43,7 +43,7 @@ impl Address {
         self.reference = comparison.reference_run().cloned();
     }
 
-    pub(crate) fn link_prefix(&self) -> &Shared<Stem> {
+    pub(crate) fn link_prefix(&self) -> &Shared<LinkPrefix> {
         &self.link_prefix
     }
 

@@ -1,6 +1,6 @@
 //! A step's written answer. It quotes the results of one run, so it is shown only with that run.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_session::internal::{Check, checks};
 
 use super::State;
@@ -62,6 +62,6 @@ fn decision_time(summary: &Summary, check: &Check<'_>) -> Option<f64> {
     // Ignore evidence near the end of the run, which belongs to a verdict on the final state, such as recovery.
     let violation = check
         .evidence
-        .filter(|evidence| check.holds == Holds::No && evidence.at < 0.9 * summary.duration);
+        .filter(|evidence| check.holds == CheckOutcome::No && evidence.at < 0.9 * summary.duration);
     violation.map(|evidence| evidence.at).or_else(first_fault)
 }

@@ -1,7 +1,7 @@
 //! A change to the settings that waits in the queue.
 
 use netsplit_session::editor::Edit;
-use netsplit_session::session::{Amended, Design, Intention};
+use netsplit_session::session::{Design, EditCommand, EditResult};
 
 use super::target::preparation_edit;
 use super::{Ownership, Step, Topic};
@@ -11,7 +11,7 @@ use crate::ui::shared::Shared;
 #[derive(Debug)]
 pub(super) enum PendingChange {
     /// A change that the worker applies.
-    Amend(Intention, HistoryMode),
+    Amend(EditCommand, HistoryMode),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     SetOwnership(Ownership),
@@ -26,10 +26,10 @@ pub(super) enum PendingChange {
     /// Computes the design of the lesson step with this index, and then enters the step while keeping the current settings.
     Resume(u32),
     /// Applies this edit to the base design, and uses the result as the run to compare with.
-    CompareWith(Intention),
+    CompareWith(EditCommand),
     /// Enters a step whose main change is left to the user. The fields are the step, its final design, and the edit that applies its other settings to
     /// the base design.
-    Prepare(Step, Shared<Design>, Intention),
+    Prepare(Step, Shared<Design>, EditCommand),
     Rerun,
     Undo,
     Redo,
@@ -51,28 +51,28 @@ pub enum HistoryMode {
 impl PendingChange {
     pub(super) fn set(name: String, text: String, is_dragging: bool) -> Self {
         let mode = if is_dragging { HistoryMode::Replace } else { HistoryMode::Push };
-        Self::Amend(Intention::Set(name, text), mode)
+        Self::Amend(EditCommand::Set(name, text), mode)
     }
 
     /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
     pub(super) fn go_to_step(step: Step, design: &Design) -> Self {
         match step {
             Step::Try(index) if step.has_settings(design) => {
-                Self::Amend(Intention::Try(index), HistoryMode::Push)
+                Self::Amend(EditCommand::Try(index), HistoryMode::Push)
             }
             _ => Self::Step(step),
         }
     }
 
     /// The change to queue after the worker has computed a step's design for [`Self::Approach`].
-    pub(super) fn after_approach(index: u32, result: Amended) -> Self {
+    pub(super) fn after_approach(index: u32, result: EditResult) -> Self {
         let step = Step::Try(index);
-        if let Amended::Changed(step_design) = result
+        if let EditResult::Changed(step_design) = result
             && let Some(intention) = preparation_edit(&step_design, step)
         {
             return Self::Prepare(step, step_design.into(), intention);
         }
-        Self::Amend(Intention::Try(index), HistoryMode::Push)
+        Self::Amend(EditCommand::Try(index), HistoryMode::Push)
     }
 
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
@@ -85,13 +85,13 @@ impl PendingChange {
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
-        matches!(self, Self::Amend(Intention::Open(_), _) | Self::SetOwnership(_))
+        matches!(self, Self::Amend(EditCommand::Open(_), _) | Self::SetOwnership(_))
     }
 
     /// The control and the value that this change sets.
     pub(super) fn setting(&self) -> Option<(&str, &str)> {
         match self {
-            Self::Amend(Intention::Set(name, text), _) => Some((name, text)),
+            Self::Amend(EditCommand::Set(name, text), _) => Some((name, text)),
             _ => None,
         }
     }
@@ -99,7 +99,7 @@ impl PendingChange {
     /// Name of the gesture that this change belongs to.
     pub(super) fn gesture_name(&self) -> Option<&str> {
         match self {
-            Self::Amend(Intention::Set(name, _), HistoryMode::Replace) => Some(name),
+            Self::Amend(EditCommand::Set(name, _), HistoryMode::Replace) => Some(name),
             Self::Write(..) => Some(TYPING_GESTURE),
             _ => None,
         }
@@ -123,19 +123,19 @@ impl NodeRename {
         *name = ends.join("->");
     }
 
-    pub(super) fn applied_to(&self, mut intention: Intention) -> Intention {
+    pub(super) fn applied_to(&self, mut intention: EditCommand) -> EditCommand {
         match &mut intention {
-            Intention::Edit(
+            EditCommand::Edit(
                 Edit::Add { at: Some(name), .. }
                 | Edit::Duplicate(name)
                 | Edit::Remove(name)
                 | Edit::Zone { node: name, .. },
             ) => self.apply(name),
-            Intention::Edit(Edit::Connect { from, to }) => {
+            EditCommand::Edit(Edit::Connect { from, to }) => {
                 self.apply(from);
                 self.apply(to);
             }
-            Intention::Set(name, _) => {
+            EditCommand::Set(name, _) => {
                 *name = name.replacen(&format!(".{}.", self.old), &format!(".{}.", self.new), 1);
             }
             _ => {}

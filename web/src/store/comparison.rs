@@ -5,7 +5,7 @@ use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::session::{Design, Intention, Opened};
+use netsplit_session::session::{Design, EditCommand, OpenedLink};
 
 use super::change::PendingChange;
 use super::message::{
@@ -88,7 +88,7 @@ pub(super) enum ComparisonMessage {
     /// Simulates a comparison run in the background, unless its results are already available. A change to the settings cancels it.
     Fetch(PendingReference),
     /// The reader has completed a step. This edit of the base design gives the run to compare with.
-    StepDone(Intention),
+    StepDone(EditCommand),
     Fetched(Result<(Shared<Summary>, Shared<Frame>), Issues>),
     /// Sent before new settings run. If the change starts a gesture, `gesture_start` holds the previous design and seed.
     SettingsChanged {
@@ -102,7 +102,7 @@ fn run_name(text: &str) -> String {
 }
 
 impl Comparison {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         let name = |param| run_name(view_param(link, param).unwrap_or_default());
         Self {
             run_names: Shared::new(NAME_PARAMS.map(name)),

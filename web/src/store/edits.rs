@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
 use netsplit_session::internal::NAMED;
-use netsplit_session::session::{Amended, Design, Intention, Reading, Source};
+use netsplit_session::session::{Design, EditCommand, EditResult, ScenarioRequest, Source};
 
 use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
@@ -53,7 +53,7 @@ pub(super) enum EditsMessage {
     /// Applies queued changes until one needs the worker.
     Advance,
     /// The worker's response to the change in flight.
-    Amended(Amended),
+    Amended(EditResult),
     ClearInputs,
 }
 
@@ -141,14 +141,14 @@ impl PendingEdits {
     fn complete_change(
         &mut self,
         change: &PendingChange,
-        amended: Amended,
+        amended: EditResult,
         settings: &Settings,
     ) -> Effects {
         match (change, amended) {
-            (PendingChange::Amend(intention, _), Amended::Refused(issues)) => {
+            (PendingChange::Amend(intention, _), EditResult::Refused(issues)) => {
                 self.report_refusal(intention, &issues)
             }
-            (PendingChange::Amend(_, mode), Amended::Opened(link)) => {
+            (PendingChange::Amend(_, mode), EditResult::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
             }
             (PendingChange::Amend(intention, _), amended) => {
@@ -159,13 +159,13 @@ impl PendingEdits {
                 effects.extend(self.accept_change(change, intention, amended));
                 effects
             }
-            (PendingChange::Write(text, _), Amended::Changed(design)) => {
+            (PendingChange::Write(text, _), EditResult::Changed(design)) => {
                 effects![SettingsMessage::Write(text.clone(), Ok(design.into()))]
             }
-            (PendingChange::Write(text, _), Amended::Refused(issues)) => {
+            (PendingChange::Write(text, _), EditResult::Refused(issues)) => {
                 effects![SettingsMessage::Write(text.clone(), Err(issues))]
             }
-            (PendingChange::Seed(seed), Amended::Changed(design)) => {
+            (PendingChange::Seed(seed), EditResult::Changed(design)) => {
                 effects![SettingsMessage::Replace(design.into(), *seed)]
             }
             (PendingChange::Seed(seed), _) => {
@@ -174,16 +174,16 @@ impl PendingEdits {
             (PendingChange::Approach(index), amended) => {
                 effects![EditsMessage::Prepend(PendingChange::after_approach(*index, amended))]
             }
-            (PendingChange::Prepare(step, goal, _), Amended::Changed(design)) => {
+            (PendingChange::Prepare(step, goal, _), EditResult::Changed(design)) => {
                 effects![LessonMessage::Enter(*step, design.into(), Some(goal.clone()))]
             }
-            (PendingChange::Resume(index), Amended::Changed(step_design)) => {
+            (PendingChange::Resume(index), EditResult::Changed(step_design)) => {
                 effects![LessonMessage::Resume(Step::Try(*index), step_design.into())]
             }
-            (PendingChange::Resume(index), Amended::Refused(issues)) => {
-                self.report_refusal(&Intention::Try(*index), &issues)
+            (PendingChange::Resume(index), EditResult::Refused(issues)) => {
+                self.report_refusal(&EditCommand::Try(*index), &issues)
             }
-            (PendingChange::CompareWith(_), Amended::Changed(design)) => {
+            (PendingChange::CompareWith(_), EditResult::Changed(design)) => {
                 let reference = PendingReference {
                     design: design.into(),
                     seed: settings.seed(),
@@ -202,35 +202,37 @@ impl PendingEdits {
     fn accept_change(
         &mut self,
         change: &PendingChange,
-        intention: &Intention,
-        amended: Amended,
+        intention: &EditCommand,
+        amended: EditResult,
     ) -> Effects {
         let input = EditInput {
             control: change.setting().map(|(name, _)| name.to_owned()),
             gesture: change.gesture_name().map(str::to_owned),
         };
         match (amended, intention) {
-            (Amended::Compared(a, b), _) => {
+            (EditResult::Compared(a, b), _) => {
                 effects![ComparisonMessage::Compare(a.into(), b.into())]
             }
-            (Amended::Edited { design, new, .. }, Intention::Set(name, _)) => {
+            (EditResult::Edited { design, new, .. }, EditCommand::Set(name, _)) => {
                 self.apply_rename(name, design.into(), new)
             }
-            (Amended::Edited { design, new, dropped }, _) => {
+            (EditResult::Edited { design, new, dropped }, _) => {
                 let mut effects = effects![
                     SettingsMessage::Edit(design.into(), input),
                     WorkspaceMessage::Edited(dropped)
                 ];
-                if new.is_some() || matches!(intention, Intention::Edit(Edit::Remove(_))) {
+                if new.is_some() || matches!(intention, EditCommand::Edit(Edit::Remove(_))) {
                     effects.push(InspectorMessage::Select(new.map(Selection::Node)).into());
                 }
                 effects
             }
-            (Amended::Changed(design), Intention::Try(index)) => {
+            (EditResult::Changed(design), EditCommand::Try(index)) => {
                 effects![LessonMessage::Enter(Step::Try(*index), design.into(), None)]
             }
-            (Amended::Changed(design), _) => effects![SettingsMessage::Edit(design.into(), input)],
-            (Amended::Opened(_) | Amended::Refused(_), _) => Effects::new(),
+            (EditResult::Changed(design), _) => {
+                effects![SettingsMessage::Edit(design.into(), input)]
+            }
+            (EditResult::Opened(_) | EditResult::Refused(_), _) => Effects::new(),
         }
     }
 
@@ -258,7 +260,7 @@ impl PendingEdits {
     }
 
     /// Reports a rejected change in the view that requested it.
-    fn report_refusal(&mut self, intention: &Intention, issues: &Issues) -> Effects {
+    fn report_refusal(&mut self, intention: &EditCommand, issues: &Issues) -> Effects {
         if let Some(PendingChange::SetOwnership(_)) = self.in_flight() {
             self.queue.remove(0);
         }
@@ -268,18 +270,18 @@ impl PendingEdits {
             issues.0.iter().map(message).collect()
         };
         match intention {
-            Intention::Set(name, text) => {
+            EditCommand::Set(name, text) => {
                 self.record_input(name, text, problems.next());
                 Effects::new()
             }
-            Intention::Edit(_) => effects![WorkspaceMessage::EditRefused(problems.collect())],
-            Intention::Open(
+            EditCommand::Edit(_) => effects![WorkspaceMessage::EditRefused(problems.collect())],
+            EditCommand::Open(
                 Source::Link { query, fragment, .. }
                 | Source::LinkWithRevisions { query, fragment, .. },
             ) => {
                 effects![ErrorsMessage::LoadFailed(LoadError::unreadable(query, fragment, issues))]
             }
-            Intention::Open(Source::File { name, .. }) => {
+            EditCommand::Open(Source::File { name, .. }) => {
                 let mut effects = report(&format!("{name}: "));
                 effects.push(ViewMessage::ShowDialog(None).into());
                 effects
@@ -313,18 +315,20 @@ impl PendingEdits {
     }
 
     /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
-    pub(crate) fn next_request(&self, settings: &Settings) -> Option<Reading> {
+    pub(crate) fn next_request(&self, settings: &Settings) -> Option<ScenarioRequest> {
         let mut seed = settings.seed();
         let intention = match &**self.queue.first()? {
             PendingChange::Seed(new_seed) => {
                 seed = *new_seed;
-                Intention::Change(Vec::new())
+                EditCommand::Change(Vec::new())
             }
             PendingChange::Amend(intention, _) => {
                 settings.resolve_fault_slider(intention).unwrap_or_else(|| intention.clone())
             }
-            PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
-            PendingChange::Approach(index) | PendingChange::Resume(index) => Intention::Try(*index),
+            PendingChange::Write(_, Ok(json)) => EditCommand::Write(json.clone()),
+            PendingChange::Approach(index) | PendingChange::Resume(index) => {
+                EditCommand::Try(*index)
+            }
             PendingChange::Prepare(_, _, intention) | PendingChange::CompareWith(intention) => {
                 intention.clone()
             }
@@ -333,10 +337,10 @@ impl PendingEdits {
         let base = &settings.lesson_position().base;
         let (scenario, original) = match (&*self.queue[0], &intention) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => (base, base),
-            (_, Intention::Try(_)) => (settings.design(), base),
+            (_, EditCommand::Try(_)) => (settings.design(), base),
             _ => (settings.design(), settings.original()),
         };
-        Some(Reading::Amend {
+        Some(ScenarioRequest::Amend {
             intention,
             scenario: scenario.text().to_owned(),
             original: original.text().to_owned(),

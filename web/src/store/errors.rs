@@ -1,7 +1,7 @@
 //! The error banner.
 
 use netsplit_base::params::Issues;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::message::{Effects, ViewMessage, effects};
 use crate::ui::shared::Shared;
@@ -46,7 +46,7 @@ pub(super) enum ErrorsMessage {
 }
 
 impl Errors {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         Self { problems: Shared::new(link.problems.clone()), load_error: None }
     }
 

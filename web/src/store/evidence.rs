@@ -1,6 +1,6 @@
 //! State of the evidence tabs: time range, filters, selection and open verdict.
 
-use netsplit_analysis::views::{Operations, SpaceTime, Stretch, WantedOperations, WantedSpaceTime};
+use netsplit_analysis::views::{Operations, OperationsQuery, SpaceTime, SpaceTimeQuery, TimeRange};
 use netsplit_base::summary::{Evidence, Summary};
 
 use crate::ui::shared::Shared;
@@ -120,11 +120,11 @@ impl Default for Window {
 }
 
 impl Window {
-    fn time_range_query(&self, approximate_count: u32) -> Stretch {
+    fn time_range_query(&self, approximate_count: u32) -> TimeRange {
         match self {
-            Self::Around(at) => Stretch::Around { at: *at, about: approximate_count },
-            Self::Of(requests) => Stretch::Of { requests: requests.clone() },
-            Self::Between(from, to) => Stretch::Between { from: *from, to: *to },
+            Self::Around(at) => TimeRange::Around { at: *at, about: approximate_count },
+            Self::Of(requests) => TimeRange::Of { requests: requests.clone() },
+            Self::Between(from, to) => TimeRange::Between { from: *from, to: *to },
         }
     }
 }
@@ -141,9 +141,9 @@ impl EvidenceView {
     }
 
     /// The worker query for the Operations tab.
-    pub fn wanted_operations(&self) -> WantedOperations {
+    pub fn wanted_operations(&self) -> OperationsQuery {
         let (bars, rows) = MAX_BARS_AND_ROWS;
-        WantedOperations {
+        OperationsQuery {
             stretch: self.window.time_range_query(INITIAL_OPERATIONS),
             store: self.store,
             key: self.key,
@@ -155,8 +155,8 @@ impl EvidenceView {
     }
 
     /// The worker query for the Space-time tab.
-    pub fn wanted_space_time(&self) -> WantedSpaceTime {
-        WantedSpaceTime {
+    pub fn wanted_space_time(&self) -> SpaceTimeQuery {
+        SpaceTimeQuery {
             stretch: self.window.time_range_query(INITIAL_MESSAGES),
             chosen: self.event,
             messages: MAX_ARROWS,

@@ -2,11 +2,11 @@
 //!
 //! Each of these sliders edits a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
-use netsplit_base::params::{Kind, capital};
+use netsplit_base::params::{Kind, capitalize};
 use netsplit_base::summary::{FaultSpan, Summary};
-use netsplit_model::scenario::{ControlState, Editor, read_json};
+use netsplit_model::scenario::{ControlState, Widget, read_json};
 use netsplit_session::internal::{is_message_fault, readers_fault};
-use netsplit_session::session::{Design, Intention};
+use netsplit_session::session::{Design, EditCommand};
 use serde_json::{Value, json};
 
 use super::State;
@@ -16,7 +16,7 @@ impl State {
     pub(crate) fn action_label(&self) -> Option<String> {
         let (at, _) = self.playback.injected_fault()?;
         let span = FaultList::of(self.design()).started_at(at, self.runs.summary()?)?;
-        Some(capital(&span.label))
+        Some(capitalize(&span.label))
     }
 }
 
@@ -183,7 +183,7 @@ impl PartSlider {
         let enabled_index = index.filter(|index| faults.is_enabled(*index));
         let value = enabled_index.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
         let value = value.unwrap_or(0.0);
-        let editor = Editor::Slider {
+        let editor = Widget::Slider {
             kind: self.kind,
             min: 0.0,
             max: SLIDER_MAX,
@@ -200,18 +200,18 @@ impl PartSlider {
     }
 
     /// The change that gives the slider a value: it adds, edits or removes the fault.
-    pub(crate) fn edit_for_value(&self, part: &str, text: &str, faults: &FaultList) -> Intention {
+    pub(crate) fn edit_for_value(&self, part: &str, text: &str, faults: &FaultList) -> EditCommand {
         let name = self.fault_name(part);
         let magnitude = self.kind.parse(text);
         match (faults.index_of(&name), magnitude == Ok(0.0)) {
-            (None, true) => Intention::Change(Vec::new()),
-            (Some(index), true) => Intention::Remove(index as u32),
+            (None, true) => EditCommand::Change(Vec::new()),
+            (Some(index), true) => EditCommand::Remove(index as u32),
             (Some(index), false) => {
                 let mut settings = vec![(format!("faults.{name}.{}", self.key), text.to_owned())];
                 if !faults.is_enabled(index) {
                     settings.push((format!("faults.{name}.enabled"), "true".to_owned()));
                 }
-                Intention::Change(settings)
+                EditCommand::Change(settings)
             }
             (None, false) => {
                 let mut fault = match part.split_once("->") {
@@ -223,14 +223,14 @@ impl PartSlider {
                 fault["name"] = name.into();
                 fault[self.key] =
                     magnitude.map_or_else(|_| text.into(), |value| self.kind.value(value));
-                Intention::Intervene(fault.to_string(), 0.0)
+                EditCommand::Intervene(fault.to_string(), 0.0)
             }
         }
     }
 }
 
 /// A control that the page defines itself.
-pub fn plain_control(name: String, label: &str, editor: Editor, text: String) -> ControlState {
+pub fn plain_control(name: String, label: &str, editor: Widget, text: String) -> ControlState {
     ControlState {
         name,
         label: label.to_owned(),

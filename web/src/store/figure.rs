@@ -1,9 +1,9 @@
 //! Selects the figure to show, and keeps the worker's responses to figure requests.
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{join_names, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_session::internal::simple_figure;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::comparison::Comparison;
 use super::finding::Findings;
@@ -73,7 +73,7 @@ pub(super) enum FiguresMessage {
 }
 
 impl Figures {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         let implied_figure = view_param(link, "select").and(Some(DIAGRAM));
         Self {
             chosen_id: view_param(link, "figure").or(implied_figure).map(str::to_owned),
@@ -137,7 +137,7 @@ impl Figures {
         };
         let mut known_ids = vec![DIAGRAM];
         known_ids.extend(self.names.iter().map(|name| name.id.as_str()));
-        let expected = listed(known_ids);
+        let expected = join_names(known_ids);
         let found = shorten(id);
         let problem = format!("figure: expected one of {expected}, found \"{found}\"");
         self.chosen_id = None;

@@ -2,9 +2,9 @@
 //! playback loop.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_session::internal::{
-    Brief, Finding, FindingKey, FindingRequest, opening_metrics, worst_run,
+    Finding, FindingKey, FindingOptions, FindingRequest, opening_metrics, worst_run,
 };
 
 use super::message::{Effects, PlaybackMessage, effects};
@@ -126,7 +126,8 @@ pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
 /// True if a custom design misses an SLO.
 pub(crate) fn misses_own_slo(state: &State) -> bool {
     let summary = state.runs.summary().filter(|_| state.settings.lab().is_none());
-    summary.is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == Holds::No))
+    summary
+        .is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == CheckOutcome::No))
 }
 
 /// True if the sentence is the diagnosis of the run on screen: when a custom design opens, and after an edit of its diagram or text that leaves an SLO
@@ -223,7 +224,8 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     let figure =
         state.figures.chosen_id().or(findings.suggested_figure(settings).filter(|_| keeps_figure));
     let is_answered = state.stated_answer().is_some();
-    let brief = Brief { metrics, figure: figure.map(str::to_owned), is_answered, ..constraints };
+    let brief =
+        FindingOptions { metrics, figure: figure.map(str::to_owned), is_answered, ..constraints };
     Some(FindingKey { run, before: reference.map(|baseline| baseline.run), variant, brief })
 }
 

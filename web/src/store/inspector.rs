@@ -1,7 +1,7 @@
 //! The selected part of the system, and its state tables.
 
 use netsplit_base::panel::StateTable;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::change::NodeRename;
 use super::opening::view_param;
@@ -73,7 +73,7 @@ pub(super) enum InspectorMessage {
 }
 
 impl Inspector {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         Self { selection: view_param(link, "select").map(Selection::named), state_tables: None }
     }
 

@@ -3,7 +3,7 @@
 use netsplit_model::internal::FOLLOW;
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_session::internal::{Clip, introduction};
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::message::PlaybackMessage;
 use super::{State, Step};
@@ -37,7 +37,7 @@ fn page_at_cursor(state: &State) -> Option<usize> {
 
 /// The message that opens the introduction for a link. A link that names only a lab opens the first page; a link with a playback time opens the page
 /// that covers that time.
-pub(super) fn opening_message(state: &State, link: &Opened) -> Option<PlaybackMessage> {
+pub(super) fn opening_message(state: &State, link: &OpenedLink) -> Option<PlaybackMessage> {
     let has_default_view = link.second.is_none()
         && link.window.is_none()
         && link.view.iter().all(|(name, _)| name == FOLLOW || name == "theme");

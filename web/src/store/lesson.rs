@@ -3,9 +3,9 @@
 use netsplit_model::internal::IN_STEP;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::replay::narration;
-use netsplit_model::scenario::Shown;
+use netsplit_model::scenario::StepTarget;
 use netsplit_session::internal::question;
-use netsplit_session::session::{Design, Intention, Offer, Opened, Outline};
+use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink, Outline};
 
 use super::change::PendingChange;
 use super::message::{
@@ -74,7 +74,7 @@ pub(super) enum LessonMessage {
     /// Enters a step that describes this design, and keeps the link's settings.
     Resume(Step, Shared<Design>),
     /// Opens a view that a step refers to, without changing the figure.
-    Show(Shown),
+    Show(StepTarget),
     /// Updates the outline after a change of the settings.
     Refresh,
     RunArrived,
@@ -83,7 +83,7 @@ pub(super) enum LessonMessage {
 }
 
 impl Lesson {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
             highlighted: Shared::default(),
@@ -100,7 +100,7 @@ impl Lesson {
         }
     }
 
-    pub(super) fn reopened(&self, link: &Opened) -> Self {
+    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
         let mut lesson = Self::for_link(link);
         lesson.scroll_request.0 = self.scroll_request.0 + 1;
         lesson.embeds_steps = self.embeds_steps;
@@ -181,7 +181,7 @@ impl Lesson {
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
             return Some(if entry.step_replaces_settings && view.options().tried.is_some() {
-                PendingChange::Amend(Intention::Try(index), HistoryMode::Push)
+                PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
             } else {
                 PendingChange::Resume(index)
             });
@@ -200,7 +200,7 @@ impl Lesson {
         // The home page is the first lab without its first fault, which the reader then causes.
         let base = settings.lesson_position().base.clone();
         (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB))
-            .then_some(PendingChange::Prepare(Step::Introduction(0), base, Intention::Remove(0)))
+            .then_some(PendingChange::Prepare(Step::Introduction(0), base, EditCommand::Remove(0)))
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
@@ -260,10 +260,10 @@ impl Lesson {
         ]
     }
 
-    fn set_highlights(&mut self, step: Option<&Offer>) {
+    fn set_highlights(&mut self, step: Option<&LabStep>) {
         let mut ids = Vec::new();
         for shown in step.iter().flat_map(|step| &step.shows) {
-            if let Shown::Metric(id) | Shown::Verdict(id) = shown {
+            if let StepTarget::Metric(id) | StepTarget::Verdict(id) = shown {
                 ids.push(id.clone());
             }
         }
@@ -339,7 +339,7 @@ fn is_story_run(settings: &Settings) -> bool {
 }
 
 /// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.
-fn open_views(step: Offer, view: &View) -> Effects {
+fn open_views(step: LabStep, view: &View) -> Effects {
     let (figure_message, other_views): (fn(_) -> _, _) = if view.is_embed() {
         (FiguresMessage::Choose, step.shows)
     } else {
@@ -349,13 +349,15 @@ fn open_views(step: Offer, view: &View) -> Effects {
     figure.into_iter().chain(other_views.into_iter().flat_map(effects_to_show)).collect()
 }
 
-fn effects_to_show(shown: Shown) -> Effects {
+fn effects_to_show(shown: StepTarget) -> Effects {
     match shown {
-        Shown::Metric(_) => Effects::new(),
-        Shown::Verdict(id) => effects![PanelMessage::AwaitVerdict(Some(id))],
-        Shown::Tab(tab) => {
+        StepTarget::Metric(_) => Effects::new(),
+        StepTarget::Verdict(id) => effects![PanelMessage::AwaitVerdict(Some(id))],
+        StepTarget::Tab(tab) => {
             effects![PanelMessage::OpenTab(tab), LessonMessage::Reveal(Reveal::Panel)]
         }
-        Shown::Select(name) => effects![InspectorMessage::Select(Some(Selection::named(&name)))],
+        StepTarget::Select(name) => {
+            effects![InspectorMessage::Select(Some(Selection::named(&name)))]
+        }
     }
 }

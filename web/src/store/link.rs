@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{ACTED, CHANGED_FROM, FOLLOW, IN_STEP, write_acted, write_follow};
-use netsplit_session::session::{Reading, WantedLink};
+use netsplit_session::session::{LinkRequest, ScenarioRequest};
 
 use super::{Baseline, Selection, State, Tab, Window};
 use crate::browser::address;
@@ -135,20 +135,20 @@ impl<'a> Links<'a> {
     }
 
     /// The worker request that encodes the current settings.
-    pub(crate) fn encode_request(self) -> Reading {
-        Reading::Link {
+    pub(crate) fn encode_request(self) -> ScenarioRequest {
+        ScenarioRequest::Link {
             run: self.state.runs.newest_id(),
             wanted: self.link_request(self.state.comparison.reference_run()),
         }
     }
 
     /// A link request for the current design and its pinned baseline.
-    pub(crate) fn baseline_link_request(self) -> WantedLink {
+    pub(crate) fn baseline_link_request(self) -> LinkRequest {
         self.link_request(self.state.comparison.baseline())
     }
 
-    fn link_request(self, baseline: Option<&Shared<Baseline>>) -> WantedLink {
-        WantedLink {
+    fn link_request(self, baseline: Option<&Shared<Baseline>>) -> LinkRequest {
+        LinkRequest {
             baseline: baseline.map(|run| (run.design.text().to_owned(), run.seed)),
             ..self.state.settings.link_request()
         }

@@ -1,6 +1,6 @@
 //! The messages that the store's features (the parts of the page's state) send each other.
 
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::HistoryMode;
 pub(super) use super::address::AddressMessage;
@@ -37,7 +37,7 @@ macro_rules! recipients {
         /// A message with its recipient.
         pub(super) enum Message {
             /// Restarts every feature with another scenario.
-            Open(Box<Opened>, HistoryMode),
+            Open(Box<OpenedLink>, HistoryMode),
             $($feature($message),)+
         }
 

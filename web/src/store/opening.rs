@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_session::session::{Design, Opened};
+use netsplit_session::session::{Design, OpenedLink};
 
 use super::address::Address;
 use super::comparison::Comparison;
@@ -36,23 +36,23 @@ pub(crate) struct Environment {
 }
 
 /// The value of a link's view parameter.
-pub(super) fn view_param<'a>(link: &'a Opened, name: &str) -> Option<&'a str> {
+pub(super) fn view_param<'a>(link: &'a OpenedLink, name: &str) -> Option<&'a str> {
     let pair = link.view.iter().find(|(key, _)| key == name);
     pair.map(|(_, value)| value.as_str())
 }
 
 /// The design and seed of the link's main run, not of its baseline.
-pub(super) fn linked_run(link: &Opened) -> &(Arc<Design>, u32) {
+pub(super) fn linked_run(link: &OpenedLink) -> &(Arc<Design>, u32) {
     link.second.as_ref().unwrap_or(&link.first)
 }
 
 impl State {
     /// The initial state for a link, with default preferences.
-    pub fn open(link: &Opened) -> Self {
+    pub fn open(link: &OpenedLink) -> Self {
         Self::start(link, Environment::default())
     }
 
-    pub(crate) fn start(link: &Opened, environment: Environment) -> Self {
+    pub(crate) fn start(link: &OpenedLink, environment: Environment) -> Self {
         let mut state = Self { race: environment.race, ..Self::new(link, environment.preferences) };
         let mut effects = state.start_features(link, environment.entry);
         effects.extend(environment.missing.map(|error| ErrorsMessage::LoadFailed(error).into()));
@@ -63,7 +63,7 @@ impl State {
         state
     }
 
-    fn new(link: &Opened, preferences: Preferences) -> Self {
+    fn new(link: &OpenedLink, preferences: Preferences) -> Self {
         Self {
             address: Address::default(),
             comparison: Comparison::for_link(link),
@@ -86,7 +86,7 @@ impl State {
     }
 
     /// Opens another scenario. Each feature decides what it keeps.
-    pub(super) fn reopen(&mut self, link: &Opened, mode: HistoryMode) -> Effects {
+    pub(super) fn reopen(&mut self, link: &OpenedLink, mode: HistoryMode) -> Effects {
         let first_run = self.runs.newest_id() + 1;
         *self = Self {
             address: Address::for_opened_link(link, mode),
@@ -104,7 +104,7 @@ impl State {
     }
 
     /// Chooses between the simple view and Explore, and then returns the start-up effects, which depend on that choice.
-    fn start_features(&mut self, link: &Opened, entry: EntryContext) -> Effects {
+    fn start_features(&mut self, link: &OpenedLink, entry: EntryContext) -> Effects {
         let needs_panel = self.needs_panel();
         let needs_explore =
             needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();

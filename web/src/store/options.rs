@@ -6,7 +6,7 @@ use netsplit_model::scenario::ControlState;
 use netsplit_session::internal::{
     all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
 };
-use netsplit_session::session::{Design, Opened};
+use netsplit_session::session::{Design, OpenedLink};
 
 use super::opening::{linked_run, view_param};
 use crate::browser::theme::Theme;
@@ -54,7 +54,7 @@ pub(crate) enum PictureLayout {
 
 impl ViewOptions {
     /// Reads the options from a link's view parameters.
-    pub(crate) fn read(link: &Opened) -> Self {
+    pub(crate) fn read(link: &OpenedLink) -> Self {
         let value = |name| view_param(link, name);
         let parse_names = |names: &str| {
             let names = names.split(',').filter(|name| !name.is_empty());
@@ -174,7 +174,7 @@ mod tests {
     use netsplit_model::link::Link;
 
     fn shown_controls(query: &str) -> Vec<String> {
-        let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
+        let link = OpenedLink::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
         let controls =
             ViewOptions::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
         controls.iter().map(|control| control.name.clone()).collect()
@@ -209,7 +209,7 @@ mod tests {
             "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
             "",
         );
-        let embed = ViewOptions::read(&Opened::of(&link).unwrap());
+        let embed = ViewOptions::read(&OpenedLink::of(&link).unwrap());
         assert!(embed.is_embed && embed.autoplay.is_none());
         assert_eq!(embed.pictures, PictureLayout::Charts);
         assert_eq!(embed.theme, Some(Theme::Dark));

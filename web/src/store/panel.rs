@@ -1,10 +1,10 @@
 //! The tabs below the figure, and the open verdict.
 
-use netsplit_analysis::views::{Explanation, Operations, SpaceTime, WantedRequests};
-use netsplit_base::panel::{LogLine, Sought};
+use netsplit_analysis::views::{Explanation, Operations, RequestQuery, SpaceTime};
+use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::params::shorten;
 use netsplit_base::summary::Summary;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::message::{
     Effects, ErrorsMessage, InspectorMessage, LessonMessage, Message, PlaybackMessage, effects,
@@ -30,14 +30,14 @@ pub(crate) struct Panel {
     linked_chart: Option<String>,
     /// The event log lines around the playback cursor.
     log: Shared<Vec<LogLine>>,
-    log_filter: Sought,
+    log_filter: LogFilter,
     evidence: EvidenceView,
     /// The verdict to open when the run completes.
     pending_verdict: Option<String>,
     /// The latency breakdown, with its run number.
     breakdown: Option<(u32, Shared<Explanation>)>,
     /// Selects the requests that are shown as waterfalls.
-    traced_requests: WantedRequests,
+    traced_requests: RequestQuery,
 }
 
 /// The run and the cursor that the tabs show.
@@ -53,8 +53,8 @@ pub(super) enum PanelMessage {
     /// Returns to the charts, and closes the verdict.
     Close,
     ForgetChart,
-    FilterLog(Sought),
-    TraceRequests(WantedRequests),
+    FilterLog(LogFilter),
+    TraceRequests(RequestQuery),
     Evidence(EvidenceAction),
     /// Activates the tab that shows the open verdict's evidence.
     ShowEvidence,
@@ -76,24 +76,24 @@ pub(super) enum PanelMessage {
 }
 
 impl Panel {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         let window = link.stretch.map(|(from, to)| Window::Between(from, to));
         Self {
             tab: Self::linked_tab(link),
             linked_chart: view_param(link, "chart").map(str::to_owned),
             log: Shared::default(),
-            log_filter: Sought::default(),
+            log_filter: LogFilter::default(),
             evidence: EvidenceView {
                 window: window.unwrap_or_default(),
                 ..EvidenceView::default()
             },
             pending_verdict: view_param(link, "proof").map(str::to_owned),
             breakdown: None,
-            traced_requests: WantedRequests::default(),
+            traced_requests: RequestQuery::default(),
         }
     }
 
-    pub(super) fn linked_tab(link: &Opened) -> Tab {
+    pub(super) fn linked_tab(link: &OpenedLink) -> Tab {
         view_param(link, "tab").and_then(Tab::named).unwrap_or(Tab::Charts)
     }
 
@@ -298,7 +298,7 @@ impl Panel {
         &self.log
     }
 
-    pub(crate) fn log_filter(&self) -> &Sought {
+    pub(crate) fn log_filter(&self) -> &LogFilter {
         &self.log_filter
     }
 
@@ -306,7 +306,7 @@ impl Panel {
         &self.evidence
     }
 
-    pub(crate) fn traced_requests(&self) -> WantedRequests {
+    pub(crate) fn traced_requests(&self) -> RequestQuery {
         self.traced_requests
     }
 

@@ -4,7 +4,7 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::ControlState;
 use netsplit_session::internal::Move;
-use netsplit_session::session::{Design, Intention, Outline};
+use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
 
 use super::change::PendingChange;
@@ -84,14 +84,16 @@ impl State {
             PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
-            | PendingChange::Amend(Intention::Open(_) | Intention::Compare(..), _) => return None,
+            | PendingChange::Amend(EditCommand::Open(_) | EditCommand::Compare(..), _) => {
+                return None;
+            }
             PendingChange::Prepare(step, ..) => start_of(*step),
-            PendingChange::Amend(Intention::Try(index), _)
+            PendingChange::Amend(EditCommand::Try(index), _)
                 if !(self.lesson.has_linked_step() && playback.is_held()) =>
             {
                 start_of(Step::Try(*index))
             }
-            PendingChange::Amend(Intention::Set(..), _) => playback.result_time(&self.view),
+            PendingChange::Amend(EditCommand::Set(..), _) => playback.result_time(&self.view),
             _ => playback.cursor(),
         };
         let is_drag = change.setting().and(change.gesture_name()).is_some();

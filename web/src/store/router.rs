@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use netsplit_model::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Curve, Update};
-use netsplit_session::session::{Intention, Response};
+use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;
 use super::comparison::PendingReference;
@@ -115,21 +115,21 @@ impl State {
         let amend = |intention| enqueue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
             Action::Open(source, mode) => {
-                enqueue(PendingChange::Amend(Intention::Open(source), mode))
+                enqueue(PendingChange::Amend(EditCommand::Open(source), mode))
             }
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
             Action::Set { name, text, dragging } => {
                 enqueue(PendingChange::set(name, text, dragging))
             }
-            Action::Change(settings) => amend(Intention::Change(settings)),
-            Action::ApplyFix(design) => amend(Intention::Write(design)),
+            Action::Change(settings) => amend(EditCommand::Change(settings)),
+            Action::ApplyFix(design) => amend(EditCommand::Write(design)),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
             Action::ShowExtraSliders(is_shown) => effects![ViewMessage::ShowExtraSliders(is_shown)],
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
-            Action::Edit(edit) => amend(Intention::Edit(edit)),
+            Action::Edit(edit) => amend(EditCommand::Edit(edit)),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
@@ -139,7 +139,7 @@ impl State {
             Action::Explore(is_open) => effects![ViewMessage::Explore(is_open)],
             Action::InjectFault(fault) => self.intervene(Intervention::start_fault(fault, cursor)),
             Action::Intervene(intervention) => self.intervene(intervention),
-            Action::RemoveFault(index) => amend(Intention::Remove(index)),
+            Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
             Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
             Action::Reset => enqueue_revert(PendingChange::Reset),
             Action::ResetStep => self.reset_step(),
@@ -170,7 +170,7 @@ impl State {
             Action::Unpin => effects![ComparisonMessage::Unpin],
             Action::Name(run, name) => effects![ComparisonMessage::Name(run, name)],
             Action::Swap => enqueue(PendingChange::Swap),
-            Action::Compare(a, b) => amend(Intention::Compare(a, b)),
+            Action::Compare(a, b) => amend(EditCommand::Compare(a, b)),
             Action::Raced(index, result) => effects![RaceMessage::Finished(index, result)],
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
@@ -184,7 +184,7 @@ impl State {
         if !self.view.is_embed() {
             return effects![LessonMessage::Approach(self.settings.lesson_position().step)];
         }
-        let restore_edit = Intention::Write(self.settings.step_start().text().to_owned());
+        let restore_edit = EditCommand::Write(self.settings.step_start().text().to_owned());
         enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
     }
 

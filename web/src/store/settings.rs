@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::session::{Design, Intention, Offer, Opened, WantedLink};
+use netsplit_session::session::{Design, EditCommand, LabStep, LinkRequest, OpenedLink};
 
 use super::change::TYPING_GESTURE;
 use super::faults::PartSlider;
@@ -56,7 +56,7 @@ pub(super) enum SettingsMessage {
 
 impl Settings {
     /// The initial settings for a link. `number` distinguishes this scenario from the other scenarios that the page has opened.
-    pub(super) fn for_link(link: &Opened, number: u32) -> Self {
+    pub(super) fn for_link(link: &OpenedLink, number: u32) -> Self {
         let origin = DesignOrigin {
             lab: link.lab.clone(),
             original: link.original.clone().into(),
@@ -68,7 +68,7 @@ impl Settings {
         Self { history: UndoHistory::new(design.into(), seed, origin) }
     }
 
-    pub(super) fn reopened(&self, link: &Opened, number: u32, mode: HistoryMode) -> Self {
+    pub(super) fn reopened(&self, link: &OpenedLink, number: u32, mode: HistoryMode) -> Self {
         let new_settings = Self::for_link(link, number);
         if mode != HistoryMode::Undoable {
             return new_settings;
@@ -304,7 +304,7 @@ impl Settings {
         self.lesson_position().step.step_index()
     }
 
-    pub(crate) fn current_step(&self) -> Option<&Offer> {
+    pub(crate) fn current_step(&self) -> Option<&LabStep> {
         self.design().outline.tries.get(self.step_index()? as usize)
     }
 
@@ -334,8 +334,8 @@ impl Settings {
     }
 
     /// Translates a value for the slider of a node or call into an edit of that slider's fault; `None` for any other command.
-    pub(crate) fn resolve_fault_slider(&self, intention: &Intention) -> Option<Intention> {
-        let Intention::Set(name, text) = intention else {
+    pub(crate) fn resolve_fault_slider(&self, intention: &EditCommand) -> Option<EditCommand> {
+        let EditCommand::Set(name, text) = intention else {
             return None;
         };
         let (slider, part) = PartSlider::parse_control_name(name)?;
@@ -343,8 +343,8 @@ impl Settings {
     }
 
     /// The link request for the design, without a baseline.
-    pub(super) fn link_request(&self) -> WantedLink {
-        WantedLink {
+    pub(super) fn link_request(&self) -> LinkRequest {
+        LinkRequest {
             lab: self.origin().lab.clone(),
             original: self.original().text().to_owned(),
             scenario: self.design().text().to_owned(),

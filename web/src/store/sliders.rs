@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
-use netsplit_model::scenario::{ControlState, Editor};
+use netsplit_model::scenario::{ControlState, Widget};
 use netsplit_session::internal::{
     Curve, DefaultCurves, HOME_CURVES, Point, Scale, missing_sliders,
 };
@@ -192,7 +192,7 @@ impl State {
 /// The same control with another value.
 pub(super) fn with_value(control: &ControlState, text: String) -> ControlState {
     let mut control = ControlState { text, ..control.clone() };
-    if let Editor::Slider { kind, magnitude, .. } = &mut control.editor {
+    if let Widget::Slider { kind, magnitude, .. } = &mut control.editor {
         *magnitude = kind.parse(&control.text).ok();
     }
     control

@@ -1,7 +1,7 @@
 //! Studies: analyses that need many runs.
 
 use netsplit_analysis::experiment::RequestGoal;
-use netsplit_session::session::{Design, WantedLink};
+use netsplit_session::session::{Design, LinkRequest};
 
 use super::comparison::Comparison;
 use super::panel::Panel;
@@ -60,7 +60,7 @@ pub struct Study {
     /// The scenario of the baseline (A), if a run was pinned.
     pub baseline: Option<Shared<Design>>,
     /// The link to the scenario.
-    pub(crate) link: WantedLink,
+    pub(crate) link: LinkRequest,
     pub(crate) seed: u32,
     /// SLOs and verdicts that the run violates.
     pub violated: Vec<String>,

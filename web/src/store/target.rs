@@ -1,7 +1,7 @@
 //! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
 
-use netsplit_model::scenario::{ControlState, Editor, read_json};
-use netsplit_session::session::{Design, Intention, TrySetting};
+use netsplit_model::scenario::{ControlState, Widget, read_json};
+use netsplit_session::session::{Design, EditCommand, TrySetting};
 
 use super::settings::Settings;
 use super::view::View;
@@ -30,7 +30,7 @@ impl Target {
 pub(crate) fn find_control<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
     let setting = || design.try_settings().iter().find(|setting| setting.name == name);
     let control = design.control(name).or_else(|| setting()?.parameter.as_ref());
-    control.filter(|control| control.editor != Editor::Part)
+    control.filter(|control| control.editor != Widget::Part)
 }
 
 pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &TrySetting> {
@@ -63,10 +63,10 @@ fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Targ
 }
 
 /// The edit that applies all of a step's settings except its target, which gives the run to compare the step with. `None` if the step has no target.
-pub(crate) fn preparation_edit(step_design: &Design, step: Step) -> Option<Intention> {
+pub(crate) fn preparation_edit(step_design: &Design, step: Step) -> Option<EditCommand> {
     let (target, _) = target_setting(step_design, step)?;
     let other_settings = settings(step_design, step).filter(|setting| setting.name != target.name);
-    Some(Intention::Change(
+    Some(EditCommand::Change(
         other_settings
             .map(|setting| (setting.name.clone(), setting.value.clone()))
             .chain(target.from.clone().map(|value| (target.name.clone(), value)))

@@ -1,6 +1,6 @@
 //! The choice between the simple view and Explore, the open dialog and the reader's preferences.
 
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::message::{
     Effects, InspectorMessage, PanelMessage, PlaybackMessage, StudiesMessage, WorkspaceMessage,
@@ -73,7 +73,7 @@ pub(super) enum ViewMessage {
 }
 
 impl View {
-    pub(super) fn for_link(link: &Opened, mut preferences: Preferences) -> Self {
+    pub(super) fn for_link(link: &OpenedLink, mut preferences: Preferences) -> Self {
         let options = Shared::new(ViewOptions::read(link));
         preferences.theme = options.theme.unwrap_or(preferences.theme);
         Self {
@@ -87,7 +87,7 @@ impl View {
     }
 
     /// Keeps the preferences, and an embed's options.
-    pub(super) fn reopened(&self, link: &Opened) -> Self {
+    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
         let mut view = Self::for_link(link, self.preferences);
         view.preferences = self.preferences;
         if self.is_embed() {

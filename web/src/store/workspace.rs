@@ -1,7 +1,7 @@
 //! The workspace, in which a design is edited as a diagram or as text.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_session::session::Opened;
+use netsplit_session::session::OpenedLink;
 
 use super::message::{Effects, ErrorsMessage, FiguresMessage, ViewMessage, effects};
 use crate::ui::shared::Shared;
@@ -38,7 +38,7 @@ pub(super) enum WorkspaceMessage {
 
 impl Workspace {
     /// The state after another scenario opens. Opening a lab closes the workspace.
-    pub(super) fn reopened(&self, link: &Opened) -> Self {
+    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
         Self { notes: (self.is_open() && link.lab.is_none()).then(Shared::default), ..*self }
     }
 

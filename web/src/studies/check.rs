@@ -1,7 +1,7 @@
 //! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
-use netsplit_analysis::experiment::seeds::{self, Answers, Compared, Domain, Estimate};
-use netsplit_base::summary::Holds;
+use netsplit_analysis::experiment::seeds::{self, Domain, Estimate, PairedComparison, RunResults};
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use yew::prelude::*;
 
@@ -56,7 +56,7 @@ fn validation_errors(samples: &Samples) -> Html {
 }
 
 /// Renders the results table for one or two designs: SLOs and verdicts first, then metrics.
-fn results_table(answers: &[Vec<Answers>]) -> Html {
+fn results_table(answers: &[Vec<RunResults>]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
     };
@@ -85,7 +85,7 @@ fn results_table(answers: &[Vec<Answers>]) -> Html {
                 </thead>
                 <tbody>
                     { heading("Runs passed", has_baseline) }
-                    { for seeds::judged(b).into_iter().map(|name| pass_count_row(name, answers)) }
+                    { for seeds::check_names(b).into_iter().map(|name| pass_count_row(name, answers)) }
                 </tbody>
                 <tbody>
                     { heading("Means", has_baseline) }
@@ -100,7 +100,7 @@ fn heading(title: &'static str, has_baseline: bool) -> Html {
     html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ title }</th></tr> }
 }
 
-fn metric_row(row: &Compared, has_baseline: bool) -> Html {
+fn metric_row(row: &PairedComparison, has_baseline: bool) -> Html {
     html! {
         <tr key={row.id.clone()} data-compared={row.id.clone()}>
             <th scope="row">{ &row.name }</th>
@@ -115,7 +115,7 @@ fn metric_row(row: &Compared, has_baseline: bool) -> Html {
     }
 }
 
-fn mean_cell(row: &Compared, estimate: Estimate) -> Html {
+fn mean_cell(row: &PairedComparison, estimate: Estimate) -> Html {
     let uncertainty = format_uncertainty(row.unit, row.domain(), estimate);
     html! { <td>{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
 }
@@ -132,7 +132,7 @@ fn format_uncertainty(unit: Unit, domain: Domain, estimate: Estimate) -> String 
     }
 }
 
-fn difference_cell(row: &Compared) -> Html {
+fn difference_cell(row: &PairedComparison) -> Html {
     let difference = row.difference;
     let size = format_difference(row.unit, difference.mean.abs());
     // Treat a difference that rounds to zero as no difference.
@@ -152,13 +152,13 @@ fn difference_cell(row: &Compared) -> Html {
 }
 
 /// The row that counts the runs in which a check passed.
-fn pass_count_row(name: &str, answers: &[Vec<Answers>]) -> Html {
-    let pass_count_cell = |answers: &Vec<Answers>| {
+fn pass_count_row(name: &str, answers: &[Vec<RunResults>]) -> Html {
+    let pass_count_cell = |answers: &Vec<RunResults>| {
         let count = |outcome| seeds::count(answers, name, outcome);
-        let passes = count(Holds::Yes);
-        let failures = count(Holds::No);
+        let passes = count(CheckOutcome::Yes);
+        let failures = count(CheckOutcome::No);
         let runs = answers.len();
-        let text = match count(Holds::Undecided) {
+        let text = match count(CheckOutcome::Undecided) {
             0 if passes + failures == 0 => "not checked".to_owned(),
             0 => format!("{passes} of {runs}"),
             _ if passes + failures == 0 => "inconclusive".to_owned(),

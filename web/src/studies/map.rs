@@ -1,7 +1,7 @@
 //! A two-parameter sweep, drawn as a heatmap. Clicking a cell sets both controls.
 
 use netsplit_analysis::experiment::seeds::Estimate;
-use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
@@ -65,7 +65,7 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
             { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
                 <Heatmap pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    limits={Limit::on(&metric.id, first_run)} here={pairs.fractional_indices(&props.design)} dispatch={props.dispatch.clone()} />
+                    limits={Threshold::on(&metric.id, first_run)} here={pairs.fractional_indices(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>
     }
@@ -76,7 +76,7 @@ struct HeatmapProps {
     pairs: crate::studies::state::HeatmapAxes,
     metric: Metric,
     means: Vec<Option<Estimate>>,
-    limits: Vec<Limit>,
+    limits: Vec<Threshold>,
     /// Fractional indices of the design's values on both axes.
     here: (Option<f64>, Option<f64>),
     dispatch: Dispatch,

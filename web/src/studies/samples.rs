@@ -1,7 +1,7 @@
 //! Collects the results of running designs on many seeds.
 
-use netsplit_analysis::experiment::seeds::Answers;
-use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_analysis::experiment::seeds::RunResults;
+use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::summary::Metric;
 
 use crate::workers::pool::Task;
@@ -14,7 +14,7 @@ pub(crate) struct Samples {
     /// The runs not yet assigned to a worker, in reverse order.
     queued_runs: Vec<RunId>,
     /// Results, indexed by design and then by seed.
-    results: Vec<Vec<Option<Answers>>>,
+    results: Vec<Vec<Option<RunResults>>>,
     /// The validation error of each design, if any.
     validation_errors: Vec<Option<String>>,
     /// Number of runs that have ended.
@@ -71,7 +71,7 @@ impl Samples {
     }
 
     /// The seed 1 result of the first design that has one. This result contains every metric.
-    pub(crate) fn first_result(&self) -> Option<&Answers> {
+    pub(crate) fn first_result(&self) -> Option<&RunResults> {
         self.results.iter().find_map(|seeds| seeds.first()?.as_ref())
     }
 
@@ -82,7 +82,7 @@ impl Samples {
             answers.metrics.iter().find(|metric| predicate(metric))
         };
         let selected_metric = find(&|metric| Some(&metric.id) == self.selected_metric_id.as_ref());
-        let first_with_slo = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
+        let first_with_slo = || find(&|metric| !Threshold::on(&metric.id, answers).is_empty());
         selected_metric.or_else(first_with_slo).or(answers.metrics.first())
     }
 
@@ -101,7 +101,7 @@ impl Samples {
     }
 
     /// The results received so far for a design.
-    pub(crate) fn results_for(&self, design: usize) -> impl Iterator<Item = &Answers> {
+    pub(crate) fn results_for(&self, design: usize) -> impl Iterator<Item = &RunResults> {
         self.results[design].iter().flatten()
     }
 
@@ -112,12 +112,12 @@ impl Samples {
     }
 
     /// Each design's results on the seeds that all designs have completed.
-    pub(crate) fn paired_results(&self) -> Vec<Vec<Answers>> {
+    pub(crate) fn paired_results(&self) -> Vec<Vec<RunResults>> {
         let seed_count = self.results.first().map_or(0, Vec::len);
         let is_complete =
             |seed: &usize| self.results.iter().all(|answers| answers[*seed].is_some());
         let complete_seeds: Vec<_> = (0..seed_count).filter(is_complete).collect();
-        let paired_results = |answers: &Vec<Option<Answers>>| {
+        let paired_results = |answers: &Vec<Option<RunResults>>| {
             let results = complete_seeds.iter().filter_map(|seed| answers[*seed].clone());
             results.collect()
         };
@@ -198,9 +198,9 @@ mod tests {
     }
 
     fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
-        let answers = Answers {
+        let answers = RunResults {
             metrics: Vec::new(),
-            holds: vec![(seed.to_string(), netsplit_base::summary::Holds::Yes)],
+            holds: vec![(seed.to_string(), netsplit_base::summary::CheckOutcome::Yes)],
         };
         SamplerResponse::Sample(Box::new(Sample {
             run_id: RunId { design, seed },

@@ -1,7 +1,7 @@
 //! Lists the designs that a study runs.
 
-use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::session::{Design, WantedLink};
+use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_session::session::{Design, LinkRequest};
 
 use crate::store::{Range, Study};
 use crate::ui::shared::Shared;
@@ -27,8 +27,10 @@ impl Study {
 
     /// Builds the worker query for the links to the study's designs.
     pub(crate) fn links_query(&self) -> Addresses {
-        let link =
-            |variant: DesignVariant| WantedLink { scenario: variant.scenario, ..self.link.clone() };
+        let link = |variant: DesignVariant| LinkRequest {
+            scenario: variant.scenario,
+            ..self.link.clone()
+        };
         Addresses { links: self.designs().into_iter().map(link).collect(), seed: self.seed }
     }
 
@@ -64,7 +66,7 @@ pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
     let mut controls = design.controls.clone();
     let standard = design.standard.iter();
     controls.extend(standard.filter(|slider| !design.controls.contains(slider)).cloned());
-    controls.retain(|control| matches!(control.editor, Editor::Slider { .. }));
+    controls.retain(|control| matches!(control.editor, Widget::Slider { .. }));
     controls
 }
 
@@ -89,7 +91,7 @@ impl Sweep {
         let name = range.control.as_deref();
         let mut candidates = sliders(design).into_iter();
         let control = candidates.find(|control| name.is_none_or(|name| control.name == name))?;
-        let Editor::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
+        let Widget::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
             return None;
         };
         let parse_bound = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
@@ -110,7 +112,7 @@ impl Sweep {
     /// # Errors
     /// The value cannot be parsed or is outside the slider's range.
     pub(crate) fn validate_bound(&self, text: &str) -> Result<(), String> {
-        let Editor::Slider { kind, min, max, .. } = self.control.editor else {
+        let Widget::Slider { kind, min, max, .. } = self.control.editor else {
             return Ok(());
         };
         let value = kind.parse(text)?;
@@ -135,7 +137,7 @@ impl Sweep {
     pub(crate) fn fractional_index(&self, design: &Design) -> Option<f64> {
         let mut candidates = sliders(design).into_iter();
         let control = candidates.find(|control| control.name == self.control.name)?;
-        let Editor::Slider { magnitude, .. } = control.editor else {
+        let Widget::Slider { magnitude, .. } = control.editor else {
             return None;
         };
         let position = self.scale.position(magnitude?);

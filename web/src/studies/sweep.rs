@@ -1,7 +1,7 @@
 //! A parameter sweep: one metric over a control's range. Clicking a point sets the control.
 
-use netsplit_analysis::experiment::seeds::{Answers, Estimate};
-use netsplit_analysis::experiment::sweep::Limit;
+use netsplit_analysis::experiment::seeds::{Estimate, RunResults};
+use netsplit_analysis::experiment::sweep::Threshold;
 use netsplit_base::summary::Metric;
 use netsplit_picture::chart;
 use yew::prelude::*;
@@ -67,8 +67,8 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
             { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
                 <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
-                    findings={describe_passing_values(&samples, &swept.values, &metric.id, &Limit::on(&metric.id, first_run))}
-                    limits={Limit::on(&metric.id, first_run)} here={swept.fractional_index(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
+                    findings={describe_passing_values(&samples, &swept.values, &metric.id, &Threshold::on(&metric.id, first_run))}
+                    limits={Threshold::on(&metric.id, first_run)} here={swept.fractional_index(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }
             if let (Some(link), Some(metric)) = (links.last(), metric) {
                 <Snippet name="CLI command" text={cli_command(link, swept, metric, range.seeds())} />
@@ -97,7 +97,7 @@ pub(crate) fn use_sweep(
     (task_handle, choose)
 }
 
-pub(crate) fn metric_options(answers: &Answers) -> Vec<(String, String)> {
+pub(crate) fn metric_options(answers: &RunResults) -> Vec<(String, String)> {
     let metrics = answers.metrics.iter();
     metrics.map(|metric| (metric.id.clone(), metric.name.clone())).collect()
 }
@@ -113,9 +113,9 @@ fn describe_passing_values(
     samples: &Samples,
     values: &[String],
     id: &str,
-    limits: &[Limit],
+    limits: &[Threshold],
 ) -> Vec<String> {
-    let describe = |limit: &Limit| {
+    let describe = |limit: &Threshold| {
         let mut means = means(samples, id);
         for (design, mean) in means.iter_mut().enumerate() {
             let is_inconclusive = samples.results_for(design).any(|run| limit.is_inconclusive(run));
@@ -246,7 +246,7 @@ struct SweepChartProps {
     swept: crate::studies::state::Sweep,
     metric: Metric,
     means: Vec<Option<Estimate>>,
-    limits: Vec<Limit>,
+    limits: Vec<Threshold>,
     findings: Vec<String>,
     /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     here: Option<f64>,

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::mem::take;
 
-use netsplit_analysis::experiment::TrialNumber;
+use netsplit_analysis::experiment::TrialId;
 
 use crate::workers::experiment::{ExperimentSpec, Report, TRIAL_BACKLOG};
 use crate::workers::pool::Task;
@@ -18,9 +18,9 @@ pub(crate) struct Trials {
     /// The specification, until it is sent to the coordinator.
     spec: Option<ExperimentSpec>,
     /// The trials not yet assigned to a sampler.
-    queued: VecDeque<(TrialNumber, Packed)>,
+    queued: VecDeque<(TrialId, Packed)>,
     /// Results not yet sent to the coordinator.
-    unsent_results: Vec<(TrialNumber, Packed)>,
+    unsent_results: Vec<(TrialId, Packed)>,
     start_error: Option<String>,
     worker_error: Option<String>,
     cancelled: bool,
@@ -125,7 +125,7 @@ impl Task for Trials {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_session::session::WantedLink;
+    use netsplit_session::session::LinkRequest;
 
     use super::*;
     use crate::workers::experiment::ExperimentKind;
@@ -143,7 +143,7 @@ mod tests {
 
     /// Runs an experiment on `samplers` samplers, delivering their responses in reverse order.
     fn run_experiment(scenario: &str, kind: ExperimentKind, samplers: usize) -> Trials {
-        let link = WantedLink {
+        let link = LinkRequest {
             lab: None,
             original: scenario.to_owned(),
             scenario: scenario.to_owned(),

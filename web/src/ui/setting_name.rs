@@ -1,6 +1,6 @@
 //! Converts scenario paths to readable setting names.
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_session::session::Design;
 
 /// Returns a readable name for `path`. For example, `calls.orders->stock.retry.attempts` becomes `Orders → Stock: retry attempts`.
@@ -19,7 +19,7 @@ pub(crate) fn setting_name(design: &Design, path: &str) -> String {
         (Some("nodes"), _) if name == "*" => "Every node".to_owned(),
         (Some("nodes" | "workload"), _) => label(name),
         (Some("faults"), _) => format!("Fault {}", name.replace('-', " ")),
-        _ => return capital(&words(path)),
+        _ => return capitalize(&words(path)),
     };
     match parts.next() {
         Some(keys) => format!("{subject}: {}", words(keys)),

@@ -10,11 +10,11 @@ pub mod tools;
 pub use netsplit_worker::protocol;
 pub(crate) use netsplit_worker::{experiment, optimization, sampler, server};
 
-use netsplit_session::session::{Documents, WantedLink};
+use netsplit_session::session::{Documents, LinkRequest};
 
 /// Builds the YAML of an embed block from a link, a seed and view settings. Runs on the main thread, because it needs no simulation.
 pub(crate) fn block_text(
-    link_request: &WantedLink,
+    link_request: &LinkRequest,
     seed: u32,
     view: impl Iterator<Item = (String, String)>,
 ) -> String {

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use std::rc::Rc;
 
 use js_sys::{Function, Promise};
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use wasm_bindgen::JsValue;
 
 use super::client::{Client, Event, Failure, Service};
@@ -99,7 +99,7 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
                 let reason = failure.explain(&name).await;
                 let message = JsValue::from(match failure {
                     Failure::Reported(_) => reason,
-                    Failure::NotLoaded => format!("{}.", capital(&reason)),
+                    Failure::NotLoaded => format!("{}.", capitalize(&reason)),
                     _ => format!("The analysis was stopped: {reason}."),
                 });
                 for pending in pending_requests {

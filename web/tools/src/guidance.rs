@@ -6,7 +6,7 @@ use netsplit_core::experiment;
 use netsplit_core::guidance::advisor;
 use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
-    self, Assessment, Difference, Failure, Job, Rating, Simulator, Trial,
+    self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator,
 };
 use netsplit_core::internal::{Answer, Diagnosis, apply_fix};
 use netsplit_core::params::{Field, Issue, Issues};
@@ -27,7 +27,7 @@ fn with_simulator(
 ) -> Result<String, String> {
     let try_measure = || {
         let document = Document::parse(scenario)?;
-        let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
+        let seeds = guidance::affordable_seeds(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
     };
@@ -88,11 +88,12 @@ pub fn advise(scenario: &str) -> Result<String, String> {
     with_simulator(scenario, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
         let failures: Value = failures.map(|diagnosis| failure_json(document, diagnosis)).collect();
-        let advice = advisor::grouped(document)?.into_iter().map(|(representative, similar)| {
-            let mut value = json!(representative);
-            value["alike"] = similar.into_iter().map(|advice| advice.path).collect();
-            value
-        });
+        let advice =
+            advisor::group_by_rule(document)?.into_iter().map(|(representative, similar)| {
+                let mut value = json!(representative);
+                value["alike"] = similar.into_iter().map(|advice| advice.path).collect();
+                value
+            });
         Ok(json!({
             "seeds": simulator.seeds(),
             "failures": failures,
@@ -109,7 +110,7 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 #[wasm_bindgen(skip_typescript)]
 pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
     with_simulator(scenario, |document, simulator| {
-        let advice = advisor::grouped(document)?;
+        let advice = advisor::group_by_rule(document)?;
         let result =
             advice.get(index).map(|(advice, _)| guidance::assess(document, advice, simulator));
         Ok(result.map_or(Value::Null, |rated_fix| assessment_json(document, rated_fix)))
@@ -143,7 +144,7 @@ fn assessment_json(document: &Document, assessment: Assessment) -> Value {
     })
 }
 
-fn trial_json((trial, difference): (Trial, Difference)) -> Value {
+fn trial_json((trial, difference): (FixTrial, Difference)) -> Value {
     let [before, after] = trial.scenarios.map(|scenario| scenario.text());
     json!({ "says": difference.to_string(), "condition": difference.condition, "before": before, "after": after })
 }

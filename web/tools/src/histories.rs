@@ -10,10 +10,12 @@ use js_sys::{Function, Uint8Array};
 use netsplit_core::history::workload::{End, Tree};
 use netsplit_core::history::{Completion, History, ReadOptions, Value};
 use netsplit_core::input;
-use netsplit_core::params::capital;
-use netsplit_core::summary::Holds;
+use netsplit_core::params::capitalize;
+use netsplit_core::summary::CheckOutcome;
+use netsplit_core::verdicts::checker::{
+    self, CheckOptions, CheckedHistory, CheckedWorkload, Report,
+};
 use netsplit_core::verdicts::evidence::{self, HEADINGS};
-use netsplit_core::verdicts::judge::{self, Judged, JudgedWorkload, Question, Report};
 use netsplit_core::verdicts::linearizability::Options;
 use netsplit_core::verdicts::workloads::Workload;
 use netsplit_core::views::{self, Excerpt};
@@ -56,7 +58,7 @@ fn check_report_json(
 ) -> Result<Json, String> {
     let request = serde_json::from_str(question).map_err(|cause| cause.to_string())?;
     let text = input::decode(bytes).map_err(|refusal| refusal.problem)?;
-    let report = judge::check(
+    let report = checker::check(
         text.as_bytes(),
         &parse_options(&request)?,
         parse_option(&request, "consistency")?,
@@ -68,18 +70,18 @@ fn check_report_json(
     let rows: Vec<Json> =
         rows.map(|row| json!({ "cells": row.cells, "last": row.is_last })).collect();
     let mut response = match result {
-        Judged::Keys(checked) => json!({
-            "says": capital(after_colon(&checked.finding.says)),
+        CheckedHistory::Keys(checked) => json!({
+            "says": capitalize(after_colon(&checked.finding.says)),
             "counts": history_counts(&checked.history),
-            "remarks": evidence::remarks(checked),
+            "remarks": evidence::parser_notes(checked),
             "minimal": checked.finding.violation.as_ref().is_none_or(|violation| violation.minimal),
         }),
-        Judged::Workload(checked) => workload_json(checked),
+        CheckedHistory::Workload(checked) => workload_json(checked),
     };
     response["holds"] = match result.holds() {
-        Holds::Yes => true.into(),
-        Holds::No => false.into(),
-        Holds::Undecided => Json::Null,
+        CheckOutcome::Yes => true.into(),
+        CheckOutcome::No => false.into(),
+        CheckOutcome::Undecided => Json::Null,
     };
     response["verdict"] = verdict_headline(&report).into();
     response["anomalies"] = report.anomalies.as_slice().into();
@@ -100,9 +102,9 @@ where
     option.map_err(|problem| format!("{name}: {problem}"))
 }
 
-fn parse_options(request: &Json) -> Result<Question, String> {
+fn parse_options(request: &Json) -> Result<CheckOptions, String> {
     let defaults = Options::default();
-    Ok(Question {
+    Ok(CheckOptions {
         judge: parse_option(request, "model")?,
         consistency: None,
         reading: ReadOptions {
@@ -122,18 +124,18 @@ fn parse_options(request: &Json) -> Result<Question, String> {
 fn verdict_headline(report: &Report) -> String {
     let result = &report.judged;
     let passed = match result.holds() {
-        Holds::Yes => true,
-        Holds::No => false,
-        Holds::Undecided => return "Inconclusive".to_owned(),
+        CheckOutcome::Yes => true,
+        CheckOutcome::No => false,
+        CheckOutcome::Undecided => return "Inconclusive".to_owned(),
     };
     let pick_text =
         |if_passed: &str, if_failed: &str| if passed { if_passed } else { if_failed }.to_owned();
     match result {
-        Judged::Keys(checked) => checked.guarantee.verdict(passed).to_owned(),
-        Judged::Workload(checked) => match checked.workload {
+        CheckedHistory::Keys(checked) => checked.guarantee.verdict(passed).to_owned(),
+        CheckedHistory::Workload(checked) => match checked.workload {
             Workload::ListAppend | Workload::RwRegister => {
                 let level = report.level.unwrap_or_default().name().replace('-', " ");
-                pick_text(&capital(&level), &format!("Not {level}"))
+                pick_text(&capitalize(&level), &format!("Not {level}"))
             }
             Workload::MultiRegister => pick_text("Linearizable", "Not linearizable"),
             Workload::LongFork => pick_text("No long fork", "Long fork found"),
@@ -147,7 +149,7 @@ fn verdict_headline(report: &Report) -> String {
     }
 }
 
-fn workload_json(result: &JudgedWorkload) -> Json {
+fn workload_json(result: &CheckedWorkload) -> Json {
     let judgement = &result.judgement;
     let cycle = judgement.evidence.first().map(|fault| &fault.circle);
     let cycle = cycle.into_iter().flatten();
@@ -155,7 +157,7 @@ fn workload_json(result: &JudgedWorkload) -> Json {
         cycle.map(|link| json!({ "code": link.code, "says": link.says })).collect();
     let mut anomalies = judgement.evidence.iter().map(|fault| fault.says.as_str());
     let is_transactional = matches!(result.workload, Workload::ListAppend | Workload::RwRegister);
-    let summary = if judgement.holds == Holds::Yes && is_transactional {
+    let summary = if judgement.holds == CheckOutcome::Yes && is_transactional {
         "Every read is valid, and the writes can be ordered without any dependency cycle that the isolation level forbids."
     } else {
         &judgement.says
@@ -192,7 +194,7 @@ fn history_counts(history: &History) -> [usize; 4] {
 }
 
 /// Counts a workload's operations, processes, keys accessed by transactions, and operations with an unknown outcome.
-fn workload_counts(result: &JudgedWorkload) -> [usize; 4] {
+fn workload_counts(result: &CheckedWorkload) -> [usize; 4] {
     let steps = &result.steps;
     let processes: BTreeSet<&str> = steps.iter().map(|step| step.process.as_str()).collect();
     let transactions = steps.iter().filter(|step| step.function == "txn");

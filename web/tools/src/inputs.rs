@@ -5,7 +5,7 @@
 use std::io::BufReader;
 
 use netsplit_core::config_import::{self, ImportOptions};
-use netsplit_core::input::{self, Decoder, Refusal};
+use netsplit_core::input::{self, Decoder, InputError};
 use netsplit_core::internal::{WholeCall, merge};
 use netsplit_core::latency_import::{self, LatencyOptions};
 use netsplit_core::params::Issues;
@@ -63,7 +63,7 @@ fn import_configuration(
     existing: &WholeCall,
     bytes: &[u8],
     user_options: &Options,
-) -> Result<Value, Refusal> {
+) -> Result<Value, InputError> {
     let text = input::decode(bytes)?;
     let format = match user_options.get("as") {
         Some(product) => product.parse()?,
@@ -84,7 +84,7 @@ fn import_configuration(
     }))
 }
 
-fn import_latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, Refusal> {
+fn import_latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<Value, InputError> {
     let mut options = LatencyOptions::default();
     options.column = user_options.get("column");
     options.series = user_options.get("series");
@@ -98,8 +98,8 @@ fn import_latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<
     }))
 }
 
-fn result_json(result: Result<Value, Refusal>) -> String {
-    let error_json = |refusal: Refusal| {
+fn result_json(result: Result<Value, InputError>) -> String {
+    let error_json = |refusal: InputError| {
         let choice = refusal.choice;
         let choice =
             choice.map(|choice| json!({ "option": choice.option, "values": choice.values }));

@@ -1,14 +1,14 @@
 //! The experiment coordinator. It runs in a worker and chooses trials, which the page distributes.
 
-use netsplit_analysis::experiment::inevitable::{Extent, Inquest, Turn};
+use netsplit_analysis::experiment::causality::{BranchPoint, CausalityAnalysis, CausalityOptions};
 use netsplit_analysis::experiment::optimize::DesignTrial;
-use netsplit_analysis::experiment::search::{Bounds, Finding, Search};
+use netsplit_analysis::experiment::search::{Counterexample, Search, SearchOptions};
 use netsplit_analysis::experiment::seeds::Estimate;
-use netsplit_analysis::experiment::{Experiment, Trial, TrialNumber};
+use netsplit_analysis::experiment::{Experiment, Trial, TrialId};
 use netsplit_base::params::Issues;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::link::Link;
-use netsplit_session::session::{Documents, Source, WantedLink};
+use netsplit_session::session::{Documents, LinkRequest, Source};
 use serde::{Deserialize, Serialize};
 
 use super::optimization::{Optimization, Optimum, Request};
@@ -18,16 +18,16 @@ use super::protocol::Packed;
 pub const TRIAL_BACKLOG: u32 = 8;
 
 /// Limits of a failure search.
-const SEARCH_BOUNDS: Bounds = Bounds { runs: 1000, faults: (0, 3), want: None };
+const SEARCH_BOUNDS: SearchOptions = SearchOptions { runs: 1000, faults: (0, 3), want: None };
 
 /// The number of branch points, and of seeds per branch point, in an inevitability analysis.
-const ANALYSIS_EXTENT: Extent = Extent { moments: 12, lucks: 20, want: None };
+const ANALYSIS_EXTENT: CausalityOptions = CausalityOptions { moments: 12, lucks: 20, want: None };
 
 /// The specification of an experiment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ExperimentSpec {
     /// The scenario.
-    pub link: WantedLink,
+    pub link: LinkRequest,
     /// The seed of the run that the experiment starts from.
     pub seed: u32,
     /// The kind of experiment.
@@ -65,7 +65,7 @@ impl Job {
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Report {
     /// Further trials to run.
-    pub trials: Vec<(TrialNumber, Packed)>,
+    pub trials: Vec<(TrialId, Packed)>,
     /// A status message without the final full stop.
     pub stage: String,
     /// The completed and maximum numbers of steps.
@@ -103,9 +103,9 @@ pub struct Coordinator(Box<dyn Reporting>);
 /// The interface through which the coordinator drives an experiment.
 pub(crate) trait Reporting {
     /// The next run, if one can start now.
-    fn next_job(&mut self) -> Option<(TrialNumber, Job)>;
+    fn next_job(&mut self) -> Option<(TrialId, Job)>;
     /// Takes the result of [`Job::run`].
-    fn accept(&mut self, number: TrialNumber, result: &Packed);
+    fn accept(&mut self, number: TrialId, result: &Packed);
     /// The experiment's stage, progress and outcome so far.
     fn report(&self) -> Report;
 }
@@ -116,12 +116,12 @@ trait CheckExperiment: Experiment {
 }
 
 impl<T: CheckExperiment> Reporting for T {
-    fn next_job(&mut self) -> Option<(TrialNumber, Job)> {
+    fn next_job(&mut self) -> Option<(TrialId, Job)> {
         let (number, trial) = self.next_trial()?;
         Some((number, Job::Check(trial)))
     }
 
-    fn accept(&mut self, number: TrialNumber, result: &Packed) {
+    fn accept(&mut self, number: TrialId, result: &Packed) {
         if let Some(result) = result.unpack() {
             self.record(number, result);
         }
@@ -142,17 +142,20 @@ impl Coordinator {
         link.seed = spec.seed;
         Ok(Self(match spec.kind.clone() {
             ExperimentKind::Failure(want) => {
-                Box::new(Search::new(link, Bounds { want, ..SEARCH_BOUNDS })?)
+                Box::new(Search::new(link, SearchOptions { want, ..SEARCH_BOUNDS })?)
             }
-            ExperimentKind::Inevitability(want, shown) => {
-                Box::new(Inquest::of(&link.document, link.seed, (want, shown), ANALYSIS_EXTENT)?)
-            }
+            ExperimentKind::Inevitability(want, shown) => Box::new(CausalityAnalysis::of(
+                &link.document,
+                link.seed,
+                (want, shown),
+                ANALYSIS_EXTENT,
+            )?),
             ExperimentKind::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
         }))
     }
 
     /// Records trial results, and returns a report with up to `max_trials` new trials.
-    pub fn advance(&mut self, results: Vec<(TrialNumber, Packed)>, max_trials: u32) -> Box<Report> {
+    pub fn advance(&mut self, results: Vec<(TrialId, Packed)>, max_trials: u32) -> Box<Report> {
         for (number, result) in results {
             self.0.accept(number, &result);
         }
@@ -190,7 +193,7 @@ impl CheckExperiment for Search {
 /// The status message of a search that has found no violation.
 fn no_finding_status(search: &Search) -> String {
     let mut sentences = Vec::new();
-    if search.outcome() == Holds::No {
+    if search.outcome() == CheckOutcome::No {
         let failing_checks = search.violated_before().join(", ");
         sentences.push(format!(
             "These checks already fail without injected faults, so the search excludes them: {failing_checks}"
@@ -202,7 +205,9 @@ fn no_finding_status(search: &Search) -> String {
         sentences.push(format!("Inconclusive: {inconclusive} of {runs} runs could not be checked"));
     }
     sentences.push(match search.bound() {
-        Some(bound) if search.outcome() == Holds::No => format!("Other checks fail in {bound}"),
+        Some(bound) if search.outcome() == CheckOutcome::No => {
+            format!("Other checks fail in {bound}")
+        }
         Some(bound) => format!("Checks fail in {bound}"),
         None if search.is_over() => {
             "No run passed, so there is no confidence bound on the failure rate".to_owned()
@@ -212,7 +217,7 @@ fn no_finding_status(search: &Search) -> String {
     sentences.join(". ")
 }
 
-fn failure_report(finding: &Finding) -> Found {
+fn failure_report(finding: &Counterexample) -> Found {
     let link = Link {
         at: finding.moment(),
         view: vec![("proof".to_owned(), finding.want.clone())],
@@ -232,7 +237,7 @@ fn failure_report(finding: &Finding) -> Found {
     }
 }
 
-impl CheckExperiment for Inquest {
+impl CheckExperiment for CausalityAnalysis {
     fn progress(&self) -> Report {
         let point_count = self.turns().len();
         let measured_points = self.turns().iter().filter(|turn| turn.chance().runs > 0);
@@ -254,7 +259,7 @@ impl CheckExperiment for Inquest {
     }
 }
 
-fn branch_point_estimate(turn: &Turn) -> (String, Estimate) {
+fn branch_point_estimate(turn: &BranchPoint) -> (String, Estimate) {
     let failure_rate = turn.chance();
     let (lower, upper) = failure_rate.interval();
     let mean = failure_rate.share();

@@ -1,6 +1,6 @@
 //! "Find the cheapest": the page's request, and the optimizer that runs in the coordinator.
 
-use netsplit_analysis::experiment::TrialNumber;
+use netsplit_analysis::experiment::TrialId;
 use netsplit_analysis::experiment::optimize::{
     Axis, DesignResult, Optimizer, Options, Outcome, Phase, Space,
 };
@@ -103,12 +103,12 @@ impl Optimization {
 }
 
 impl Reporting for Optimization {
-    fn next_job(&mut self) -> Option<(TrialNumber, Job)> {
+    fn next_job(&mut self) -> Option<(TrialId, Job)> {
         let (number, trial) = self.optimizer.next_trial()?;
         Some((number, Job::Measure(trial)))
     }
 
-    fn accept(&mut self, number: TrialNumber, result: &Packed) {
+    fn accept(&mut self, number: TrialId, result: &Packed) {
         if let Some(measurement) = result.unpack() {
             self.optimizer.record(number, measurement);
         }

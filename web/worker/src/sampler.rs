@@ -1,8 +1,8 @@
 //! The sampler: a worker that runs designs and trials for studies, and returns only their results. It receives the
 //! designs first, then one run request at a time. It runs in the tools binary; the page uses only the message types.
 
-use netsplit_analysis::experiment::TrialNumber;
-use netsplit_analysis::experiment::seeds::{Answers, Design};
+use netsplit_analysis::experiment::TrialId;
+use netsplit_analysis::experiment::seeds::{Design, RunResults};
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -27,11 +27,11 @@ pub enum SamplerRequest {
     /// Runs one design. With a metric id, computes only that metric and those of the SLOs.
     Run(RunId, Option<String>),
     /// A trial of an experiment.
-    Trial(TrialNumber, Packed),
+    Trial(TrialId, Packed),
     /// Makes this sampler the coordinator of an experiment.
     Begin(Box<ExperimentSpec>),
     /// Trial results for the coordinator, and the number of new trials requested.
-    Advance(Vec<(TrialNumber, Packed)>, u32),
+    Advance(Vec<(TrialId, Packed)>, u32),
 }
 
 /// A message from a sampler.
@@ -40,7 +40,7 @@ pub enum SamplerResponse {
     /// The result of running a design.
     Sample(Box<Sample>),
     /// The result of a trial.
-    Trial(TrialNumber, Packed),
+    Trial(TrialId, Packed),
     /// The experiment's progress, or the error that prevented it from starting.
     Progress(Result<Box<Report>, String>),
 }
@@ -60,7 +60,7 @@ pub struct Sample {
     /// The run.
     pub run_id: RunId,
     /// The results, or the design's validation error.
-    pub answers: Result<Answers, String>,
+    pub answers: Result<RunResults, String>,
 }
 
 /// The entry point of the worker.

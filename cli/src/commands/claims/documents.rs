@@ -7,7 +7,7 @@ use netsplit_core::internal::{
 };
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
-use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
+use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary};
 use rayon::prelude::*;
 use serde::Serialize;
 
@@ -31,7 +31,7 @@ struct ExpectationReport<'a> {
     design: Option<&'a str>,
     says: String,
     holds: bool,
-    outcome: Holds,
+    outcome: CheckOutcome,
     seeds: usize,
     passed: usize,
     /// The first seed with this outcome.
@@ -128,7 +128,7 @@ fn unchecked_report(file: &str, line: usize) -> ExpectationReport<'_> {
         design: None,
         says: "this looks like a block with an `expect`, but was not checked".to_owned(),
         holds: false,
-        outcome: Holds::Undecided,
+        outcome: CheckOutcome::Undecided,
         seeds: 0,
         passed: 0,
         seed: 0,
@@ -169,21 +169,24 @@ fn check_case<'a>(
             step: case.step,
             design: case.design.as_deref(),
             says: results[worst_index].want.clone(),
-            holds: results[worst_index].holds == Holds::Yes,
+            holds: results[worst_index].holds == CheckOutcome::Yes,
             outcome: results[worst_index].holds,
             seeds: results.len(),
-            passed: results.iter().filter(|result| result.holds == Holds::Yes).count(),
+            passed: results.iter().filter(|result| result.holds == CheckOutcome::Yes).count(),
             seed: block.link.seed.wrapping_add(worst_index as u32),
             found: results[worst_index].says.clone(),
             caveats: match results[worst_index].holds {
-                Holds::Yes => ClaimCaveats::for_passed_slo(&results[worst_index].want, &caveats),
-                Holds::No | Holds::Undecided => ClaimCaveats::default(),
+                CheckOutcome::Yes => {
+                    ClaimCaveats::for_passed_slo(&results[worst_index].want, &caveats)
+                }
+                CheckOutcome::No | CheckOutcome::Undecided => ClaimCaveats::default(),
             },
         }
     };
     let completion_check =
         check_completion(&first_summary, block.link.shown("chart").filter(|_| case.step.is_none()));
-    let lists_completion = case.expectations.is_empty() || completion_check.holds != Holds::Yes;
+    let lists_completion =
+        case.expectations.is_empty() || completion_check.holds != CheckOutcome::Yes;
     let completed =
         lists_completion.then(|| combine_seeds(case.line, vec![&completion_check], Vec::new()));
     let expectations = case.expectations.iter().enumerate();
@@ -202,7 +205,7 @@ fn check_case<'a>(
 /// The index of the first failed result, or else of the first inconclusive result, or else 0.
 fn worst_result_index(results: &[&ObjectiveResult]) -> usize {
     let index_of = |holds| results.iter().position(|result| result.holds == holds);
-    index_of(Holds::No).or(index_of(Holds::Undecided)).unwrap_or(0)
+    index_of(CheckOutcome::No).or(index_of(CheckOutcome::Undecided)).unwrap_or(0)
 }
 
 /// Checks that the run was not truncated and produced the chart that the block names.
@@ -210,9 +213,9 @@ fn check_completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
     let chart_ids = || summary.charts.iter().map(|chart| chart.id.as_str());
     let missing_chart = chart.filter(|id| chart_ids().all(|chart_id| chart_id != *id));
     let (holds, says) = match (&summary.truncated, missing_chart) {
-        (Some(reason), _) => (Holds::Undecided, reason.clone()),
-        (None, Some(id)) => (Holds::No, unknown("chart", id, chart_ids())),
-        (None, None) => (Holds::Yes, String::new()),
+        (Some(reason), _) => (CheckOutcome::Undecided, reason.clone()),
+        (None, Some(id)) => (CheckOutcome::No, unknown("chart", id, chart_ids())),
+        (None, None) => (CheckOutcome::Yes, String::new()),
     };
     let expectation = "runs without errors".to_owned();
     ObjectiveResult { want: expectation, holds, says }

@@ -10,7 +10,7 @@ use netsplit_core::experiment::seeds::Design;
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario;
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_picture::chart::frontier;
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
@@ -31,7 +31,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 ///
 /// # Errors
 /// If the scenario, the search space or an option is invalid.
-pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
+pub(super) fn optimize(arguments: &Optimize) -> Result<CheckOutcome, Issues> {
     files::check_outputs(&arguments.selection.source, &[("--svg", arguments.svg.as_deref())])?;
     let link = arguments.selection.load()?;
     let space = Space::for_optimizer(arguments.over.clone())?;

@@ -1,7 +1,7 @@
 //! The result of `optimize` as text.
 
 use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::unit::Unit;
 
 use super::chart;
@@ -39,8 +39,10 @@ pub(super) fn format_report(outcome: &Outcome, command: Option<&str>) -> String 
 fn conclusion_lines(outcome: &Outcome) -> Vec<String> {
     let (Some(winner), Some(confirmation)) = (&outcome.winner, &outcome.confirmation) else {
         let headline = match outcome.holds {
-            Holds::No => "No design meets the SLOs.",
-            Holds::Yes | Holds::Undecided => "Inconclusive: no design is known to meet the SLOs.",
+            CheckOutcome::No => "No design meets the SLOs.",
+            CheckOutcome::Yes | CheckOutcome::Undecided => {
+                "Inconclusive: no design is known to meet the SLOs."
+            }
         };
         let closest_design_lines = outcome.closest.iter().flat_map(|design| {
             [

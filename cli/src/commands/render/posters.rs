@@ -5,7 +5,7 @@ use std::fs;
 use std::path::Path;
 
 use netsplit_core::params::{Issue, Issues};
-use netsplit_core::summary::Holds;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_picture::internal::Poster;
 use rayon::prelude::*;
 
@@ -24,7 +24,7 @@ pub(super) fn is_document(name: &str) -> bool {
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
-pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
+pub(super) fn write_posters(args: &Render) -> Result<CheckOutcome, Issues> {
     let documents = [std::slice::from_ref(&args.selection.source), &args.documents].concat();
     let folder = runtime_folder(args, &documents).map_err(Issue::whole)?.join("posters");
     let blocks = markdown::load_blocks(&documents)?.blocks;
@@ -69,7 +69,7 @@ pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
         counted(written_count, "poster"),
         folder.display()
     ));
-    Ok(if written_count == blocks.len() { Holds::Yes } else { Holds::Undecided })
+    Ok(if written_count == blocks.len() { CheckOutcome::Yes } else { CheckOutcome::Undecided })
 }
 
 fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path, String> {

@@ -5,7 +5,7 @@ use std::slice::from_ref;
 use netsplit_base::params::{Field, Issue, Issues, Path};
 use netsplit_model::internal::has_service_time;
 use netsplit_model::scenario::{
-    ControlState, Document, Editor, Fault, FaultKind, apply, parameters,
+    ControlState, Document, Fault, FaultKind, Widget, apply, parameters,
 };
 use serde_json::{Value, json};
 
@@ -13,8 +13,7 @@ use super::plan;
 
 /// Lists the faults that can be injected into `part`, which names a node, a process or a call. Each fault is scenario JSON
 /// with default settings and a start time of 0 s.
-#[doc(alias = "applicable_faults")]
-pub fn mishaps(document: &Document, part: &str) -> Vec<Value> {
+pub fn applicable_faults(document: &Document, part: &str) -> Vec<Value> {
     let mut faults = candidate_faults(document, part);
     let compatible_faults = compatible_subset(document, faults.clone());
     faults.retain(|fault| {
@@ -97,7 +96,7 @@ fn first_live_parameter(document: &Document, part: &str) -> Option<ControlState>
     let section = if part.contains("->") { "calls" } else { "nodes" };
     let controls = parameters(document, document, &format!("{section}.{node}"));
     let is_live_number = |state: &ControlState| {
-        state.live && state.text != "none" && matches!(state.editor, Editor::Slider { .. })
+        state.live && state.text != "none" && matches!(state.editor, Widget::Slider { .. })
     };
     controls.into_iter().find(is_live_number)
 }
@@ -107,7 +106,7 @@ mod tests {
     use super::*;
 
     fn fault_kinds(part: &str) -> Vec<String> {
-        let faults = mishaps(&netsplit_model::presets::first().document(), part);
+        let faults = applicable_faults(&netsplit_model::presets::first().document(), part);
         let kind = |fault: &Value| fault["fault"].as_str().unwrap_or_default().to_owned();
         faults.iter().map(kind).collect()
     }

@@ -1,15 +1,15 @@
 //! Grades the solution of a challenge.
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_base::summary::Holds;
-use netsplit_engine::plan::Goal;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::plan::Slo;
 use netsplit_model::internal::{Caveats, pooled_warnings};
 use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 use serde::Serialize;
 
 use super::optimize::validate::require_fault_targets;
-use super::seeds::{Answers, Design};
+use super::seeds::{Design, RunResults};
 use super::violated::bounded_metric;
 
 /// The result of grading a solution to a challenge (a design exercise) on all of the challenge's seeds.
@@ -29,7 +29,7 @@ pub struct Requirement {
     /// The SLO as written in the scenario, or a validity condition such as `The run completes`.
     pub name: String,
     /// One entry per seed, starting at seed 1: the outcome, and the formatted value of the SLO's metric, if any.
-    pub runs: Vec<(Holds, Option<String>)>,
+    pub runs: Vec<(CheckOutcome, Option<String>)>,
     /// The reasons why a pass on every seed may mislead, such as too few requests in all seeds together.
     pub warnings: Vec<String>,
 }
@@ -59,24 +59,24 @@ pub fn grade(
     let slos = design.plan().goals.iter().enumerate();
     let requirements: Vec<_> = slos
         .map(|(index, (name, goal))| slo_requirement(index, name, goal, &runs, &caveats))
-        .chain(unmet_condition("The run completes", Answers::is_truncated, &runs))
-        .chain(unmet_condition("Every fault hits an instance", Answers::missed_a_fault, &runs))
+        .chain(unmet_condition("The run completes", RunResults::is_truncated, &runs))
+        .chain(unmet_condition("Every fault hits an instance", RunResults::missed_a_fault, &runs))
         .collect();
     let mut outcomes = requirements.iter().flat_map(|requirement| &requirement.runs);
-    Ok(Grade { passed: outcomes.all(|(holds, _)| *holds == Holds::Yes), requirements })
+    Ok(Grade { passed: outcomes.all(|(holds, _)| *holds == CheckOutcome::Yes), requirements })
 }
 
 fn slo_requirement(
     index: usize,
     name: &str,
-    goal: &Goal,
-    runs: &[Answers],
+    goal: &Slo,
+    runs: &[RunResults],
     caveats: &[Vec<Caveats>],
 ) -> Requirement {
-    let has_passed = runs.iter().all(|run| run.holds[index].1 == Holds::Yes);
+    let has_passed = runs.iter().all(|run| run.holds[index].1 == CheckOutcome::Yes);
     let caveats = caveats.iter().filter(|_| has_passed);
     let caveats: Vec<_> = caveats.map(|run| &run[index]).collect();
-    let formatted_value = |run: &Answers| {
+    let formatted_value = |run: &RunResults| {
         let id = bounded_metric(goal)?;
         let metric = run.metrics.iter().find(|metric| metric.id == id)?;
         Some(metric.unit.print(metric.value?))
@@ -91,11 +91,11 @@ fn slo_requirement(
 /// Returns a requirement for the validity condition `name` if any run violates the condition.
 fn unmet_condition(
     name: &str,
-    violates: fn(&Answers) -> bool,
-    runs: &[Answers],
+    violates: fn(&RunResults) -> bool,
+    runs: &[RunResults],
 ) -> Option<Requirement> {
     let outcome = |run| {
-        if violates(run) { Holds::Undecided } else { Holds::Yes }
+        if violates(run) { CheckOutcome::Undecided } else { CheckOutcome::Yes }
     };
     runs.iter().any(violates).then(|| Requirement {
         name: name.to_owned(),

@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{Issue, Issues, Path};
-use netsplit_base::summary::Holds;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Catalogue, Goal, Plan};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Catalogue, Plan, Slo};
 use netsplit_engine::recording::Level;
 use netsplit_model::internal::{Caveats, RunCaveats, evaluate};
 use netsplit_model::runner::objective_of;
@@ -63,7 +63,7 @@ struct GroupedClaim {
 #[derive(Clone, Debug)]
 enum Assertion {
     /// An objective, as written and as parsed.
-    Objective(String, Goal),
+    Objective(String, Slo),
     /// A comparison with a baseline.
     Improvement(Improvement),
 }
@@ -76,7 +76,7 @@ pub struct ClaimRun {
     /// Seed of the run.
     pub seed: u32,
     /// Whether the claim's SLO passed in this run, even for a `violates` claim, which expects the SLO to fail.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
 }
 
 impl ClaimGroup {
@@ -118,10 +118,10 @@ impl ClaimGroup {
     /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
     pub fn run(&self, seed: u32) -> Vec<ClaimRun> {
         let recording = record(&self.plan, seed, Level::Totals);
-        self.check_claims(&Facts::new(&self.plan, &recording), seed)
+        self.check_claims(&EvaluationContext::new(&self.plan, &recording), seed)
     }
 
-    fn check_claims(&self, facts: &Facts<'_>, seed: u32) -> Vec<ClaimRun> {
+    fn check_claims(&self, facts: &EvaluationContext<'_>, seed: u32) -> Vec<ClaimRun> {
         let compares_incident = |member: &GroupedClaim| matches!(&member.assertion, Assertion::Improvement(claim) if claim.needs_incident_cost());
         let results = RunResults::evaluate(facts, self.members.iter().any(compares_incident));
         let check_member = |member: &GroupedClaim| match &member.assertion {
@@ -147,7 +147,7 @@ impl ClaimGroup {
         };
         let recording = record(&self.plan, run.seed, Level::Totals);
         improvement.failure_reasons(
-            &RunResults::evaluate(&Facts::new(&self.plan, &recording), true),
+            &RunResults::evaluate(&EvaluationContext::new(&self.plan, &recording), true),
             run.seed,
         )
     }
@@ -156,7 +156,7 @@ impl ClaimGroup {
 /// Like [`ClaimGroup::run`], but also returns each claim's index and caveats. Notices are collected only on seed 1.
 pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
     let recording = Arc::new(record(&group.plan, seed, Level::Totals));
-    let facts = Facts::new(&group.plan, &recording);
+    let facts = EvaluationContext::new(&group.plan, &recording);
     let runs = group.check_claims(&facts, seed);
     let run_caveats = RunCaveats::of(&facts);
     let slo_caveats = if seed == 1 {
@@ -185,7 +185,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
 impl Assertion {
     fn parse(lab: &Document, claim: &Claim, catalogue: &Catalogue) -> Result<Self, Issues> {
         if let Some(want) = claim.holds.as_ref().or(claim.violates.as_ref()) {
-            let goal = Goal::parse(want, catalogue).map_err(Issue::whole)?;
+            let goal = Slo::parse(want, catalogue).map_err(Issue::whole)?;
             return Ok(Self::Objective(want.clone(), goal));
         }
         if claim.improves.is_empty() {
@@ -231,22 +231,24 @@ pub fn claim_results(claims: &[Claim], runs: &[ClaimRun]) -> Vec<ClaimResult> {
 impl ClaimResult {
     /// The claim's outcome: passed, failed or inconclusive. A claim that did not pass is inconclusive if it has inconclusive seeds, and
     /// counting them as true would reach `needed`.
-    pub fn outcome(&self) -> Holds {
+    pub fn outcome(&self) -> CheckOutcome {
         let undecided_ratio = f64::from(self.undecided) / f64::from(self.seeds.max(1));
         if self.holds {
-            Holds::Yes
+            CheckOutcome::Yes
         } else if self.undecided > 0 && self.share + undecided_ratio >= self.needed - 1e-9 {
-            Holds::Undecided
+            CheckOutcome::Undecided
         } else {
-            Holds::No
+            CheckOutcome::No
         }
     }
 
     fn from_runs(claim: &Claim, runs: &[&ClaimRun]) -> Self {
-        let expected_outcome = if claim.violates.is_some() { Holds::No } else { Holds::Yes };
-        let count = |holds: Holds| runs.iter().filter(|run| run.holds == holds).count() as u32;
+        let expected_outcome =
+            if claim.violates.is_some() { CheckOutcome::No } else { CheckOutcome::Yes };
+        let count =
+            |holds: CheckOutcome| runs.iter().filter(|run| run.holds == holds).count() as u32;
         let pass_rate = f64::from(count(expected_outcome)) / (runs.len().max(1)) as f64;
-        let undecided_count = count(Holds::Undecided);
+        let undecided_count = count(CheckOutcome::Undecided);
         let passes_on_default_seed =
             |run: &&ClaimRun| run.seed == DEFAULT_SEED && run.holds == expected_outcome;
         let default_seed_agrees = runs.iter().copied().any(|run| passes_on_default_seed(&run));
@@ -256,7 +258,7 @@ impl ClaimResult {
             needed: claim.share.0,
             holds: pass_rate >= claim.share.0
                 && undecided_count == 0
-                && (expected_outcome == Holds::Yes || default_seed_agrees),
+                && (expected_outcome == CheckOutcome::Yes || default_seed_agrees),
             default_seed_agrees,
             seeds: runs.len() as u32,
             undecided: undecided_count,

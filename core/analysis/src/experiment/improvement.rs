@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
-use netsplit_base::summary::{Better, Holds, Metric, Verdict};
-use netsplit_engine::observer::Facts;
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Verdict};
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_model::evaluation;
@@ -30,7 +30,7 @@ pub(super) struct RunResults {
 }
 
 impl RunResults {
-    pub(super) fn evaluate(facts: &Facts<'_>, compares_incident: bool) -> Self {
+    pub(super) fn evaluate(facts: &EvaluationContext<'_>, compares_incident: bool) -> Self {
         if !compares_incident {
             skip_fault_free_run(facts);
         }
@@ -49,7 +49,7 @@ impl RunResults {
         self.metric(id)?.value
     }
 
-    fn verdict(&self, id: &str) -> Option<Holds> {
+    fn verdict(&self, id: &str) -> Option<CheckOutcome> {
         let verdict = self.verdicts.iter().find(|verdict| verdict.id == id);
         verdict.map(|verdict| verdict.holds)
     }
@@ -79,14 +79,14 @@ impl Improvement {
     }
 
     /// Compares a run of the changed design with the baseline's run on the same seed.
-    pub(super) fn check_against_baseline(&self, after: &RunResults, seed: u32) -> Holds {
+    pub(super) fn check_against_baseline(&self, after: &RunResults, seed: u32) -> CheckOutcome {
         let before = self.run_baseline(seed);
         if before.is_truncated || after.is_truncated {
-            Holds::Undecided
+            CheckOutcome::Undecided
         } else if self.comparison_failures(&before, after).is_empty() {
-            Holds::Yes
+            CheckOutcome::Yes
         } else {
-            Holds::No
+            CheckOutcome::No
         }
     }
 
@@ -102,7 +102,10 @@ impl Improvement {
 
     fn run_baseline(&self, seed: u32) -> RunResults {
         let recording = record(&self.baseline, seed, Level::Totals);
-        RunResults::evaluate(&Facts::new(&self.baseline, &recording), self.needs_incident_cost())
+        RunResults::evaluate(
+            &EvaluationContext::new(&self.baseline, &recording),
+            self.needs_incident_cost(),
+        )
     }
 
     fn comparison_failures(&self, before: &RunResults, after: &RunResults) -> Vec<String> {
@@ -129,14 +132,15 @@ impl Improvement {
 fn baseline_and_gain(id: &str, before: &RunResults, after: &RunResults) -> Option<(f64, f64)> {
     let (from, to) = (before.metric_value(id)?, after.metric_value(id)?);
     match after.metric(id)?.better {
-        Better::Higher => Some((from, to - from)),
-        Better::Lower => Some((from, from - to)),
-        Better::Neither => None,
+        Polarity::Higher => Some((from, to - from)),
+        Polarity::Lower => Some((from, from - to)),
+        Polarity::Neither => None,
     }
 }
 
 fn is_better(id: &str, before: &RunResults, after: &RunResults) -> bool {
-    let is_fixed = before.verdict(id) == Some(Holds::No) && after.verdict(id) == Some(Holds::Yes);
+    let is_fixed = before.verdict(id) == Some(CheckOutcome::No)
+        && after.verdict(id) == Some(CheckOutcome::Yes);
     is_fixed || baseline_and_gain(id, before, after).is_some_and(|(_, gain)| gain > 0.0)
 }
 
@@ -171,7 +175,7 @@ mod tests {
         ClaimGroup::all(&document, |_| 1)
     }
 
-    fn claim_outcome(claim: &Value) -> Holds {
+    fn claim_outcome(claim: &Value) -> CheckOutcome {
         claim_groups(claim).unwrap()[0].run(1)[0].holds
     }
 
@@ -179,20 +183,20 @@ mod tests {
     fn an_improvement_must_declare_its_regressions() {
         let retries = json!({ "calls.users->app.retry": { "attempts": 3 } });
         let mut claim = json!({ "says": "a", "set": retries, "improves": ["availability"] });
-        assert_eq!(claim_outcome(&claim), Holds::No);
+        assert_eq!(claim_outcome(&claim), CheckOutcome::No);
         let group = &claim_groups(&claim).unwrap()[0];
         let reasons = group.shortfalls(&group.run(1)[0]);
         assert!(reasons[0].starts_with("p99 gets worse"), "{reasons:?}");
         claim["price"] = json!(["p99"]);
-        assert_eq!(claim_outcome(&claim), Holds::Yes);
+        assert_eq!(claim_outcome(&claim), CheckOutcome::Yes);
     }
 
     #[test]
     fn an_improvement_is_relative_to_its_baseline() {
         let mut claim = json!({ "says": "a", "improves": ["availability"] });
-        assert_eq!(claim_outcome(&claim), Holds::No);
+        assert_eq!(claim_outcome(&claim), CheckOutcome::No);
         claim["than"] = json!({ "global.errors": "90%" });
-        assert_eq!(claim_outcome(&claim), Holds::Yes);
+        assert_eq!(claim_outcome(&claim), CheckOutcome::Yes);
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Static checks of a scenario.
 
 use netsplit_base::params::{Issues, Path};
-use netsplit_engine::plan::{Goal, Notice, Plan};
+use netsplit_engine::plan::{Notice, Plan, Slo};
 use netsplit_machines::resilience::BreakerSettings;
 use netsplit_model::scenario::{Document, Scenario};
 
@@ -31,7 +31,7 @@ fn trivial_claim_notices(scenario: &Scenario) -> Vec<Notice> {
     for (index, claim) in scenario.claims.iter().enumerate() {
         let path = root.child(&index.to_string());
         for want in claim.holds.iter().chain(&claim.violates) {
-            let goal = Goal::parse(want, &catalogue).ok();
+            let goal = Slo::parse(want, &catalogue).ok();
             let trivial_notice =
                 |goal| Notice::settled(&path, want, &goal, &catalogue, scenario.duration);
             notices.extend(goal.and_then(trivial_notice));

@@ -12,17 +12,17 @@
 //! | `challenge` | the grade of a solution |
 
 mod applicable_faults;
+pub mod causality;
 #[doc(hidden)]
 pub mod challenge;
-mod chance;
 pub(crate) mod claims;
 pub(crate) mod diagnosis;
 mod improvement;
 mod inconclusive;
-pub mod inevitable;
 mod leftovers;
 mod lint;
 pub mod optimize;
+mod probability;
 mod request_goal;
 pub mod search;
 pub mod seeds;
@@ -31,13 +31,12 @@ pub(crate) mod store;
 pub mod sweep;
 #[cfg(test)]
 mod tests;
+mod traced_rerun;
 mod trial;
 mod tries;
 mod violated;
-mod why;
 
-pub use applicable_faults::mishaps;
-pub use chance::Chance;
+pub use applicable_faults::applicable_faults;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub(crate) use leftovers::{drop_dangling_items, drop_unplannable_items};
@@ -45,13 +44,18 @@ pub use lint::lint;
 pub(crate) use netsplit_model::internal::backlog;
 use netsplit_model::runner::record;
 pub use netsplit_model::runner::{
-    Run, catalogue, judge, objective, plan, run, run_sampled, simulation, summarise, summarise_plan,
+    Run, catalogue, evaluate_recording, objective, plan, run, run_sampled, simulation, summarise,
+    summarise_plan,
 };
+pub use probability::Probability;
 pub use request_goal::RequestGoal;
-pub use trial::{Experiment, OtherLuck, Trial, TrialNumber, TrialResult};
+pub(crate) use traced_rerun::traced_rerun;
+pub use traced_rerun::{TracedRerun, explain, latency_breakdown, waterfall};
+pub use trial::{Experiment, Reseed, Trial, TrialId, TrialResult};
 pub use tries::validate_tries;
-pub(crate) use why::traced_rerun;
-pub use why::{Inquiry, explain, waterfall, why};
 
 #[doc(hidden)]
 pub use crate::deprecated::experiment::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::experiment::*;

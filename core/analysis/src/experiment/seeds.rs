@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
-use netsplit_base::summary::{Better, Holds, Metric, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_model::evaluation;
 use netsplit_model::internal::Caveats;
@@ -19,24 +19,26 @@ use super::plan;
 use super::violated::bounded_metric;
 use crate::distinct::distinct;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::experiment_seeds::*;
+
 /// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
 pub struct Design(pub(super) Arc<Plan>);
 
-/// Name of the inconclusive entry in [`Answers::holds`] that marks a truncated run.
+/// Name of the inconclusive entry in [`RunResults::holds`] that marks a truncated run.
 const COMPLETION_CHECK: &str = "Run completion";
 
 /// Name of the inconclusive entry that marks a run in which a fault hit no instance.
 const FAULT_INJECTION_CHECK: &str = "Fault injection";
 
 /// The results of one run: its metrics and check outcomes.
-#[doc(alias = "RunResults")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Answers {
+pub struct RunResults {
     /// The run's metrics. They have no values if the run was truncated.
     pub metrics: Vec<Metric>,
     /// The name and outcome of each SLO and verdict (built-in check).
-    pub holds: Vec<(String, Holds)>,
+    pub holds: Vec<(String, CheckOutcome)>,
 }
 
 impl Design {
@@ -64,13 +66,13 @@ impl Design {
     }
 
     /// Simulates the scenario with `seed`, and returns its metrics and check outcomes.
-    pub fn run(&self, seed: u32) -> Answers {
+    pub fn run(&self, seed: u32) -> RunResults {
         self.run_and_evaluate(seed, None)
     }
 
     /// Like [`Self::run`], but computes only `metrics` and the metrics that SLOs need. Verdicts (built-in checks) that no
     /// SLO requires are skipped if an SLO failed.
-    pub fn run_for(&self, seed: u32, metrics: &[&str]) -> Answers {
+    pub fn run_for(&self, seed: u32, metrics: &[&str]) -> RunResults {
         self.run_and_evaluate(seed, Some(&self.with_slo_metrics(metrics)))
     }
 
@@ -79,11 +81,12 @@ impl Design {
         &self,
         seed: u32,
         metrics: &[&str],
-    ) -> (Answers, Option<Backlog>) {
+    ) -> (RunResults, Option<Backlog>) {
         let recording = record(&self.0, seed, Level::Totals);
         let is_needed_chart =
             |id: &str| recording.truncated.is_none() && backlog::CHARTS.contains(&id);
-        let charts = evaluation::charts_only(&Facts::new(&self.0, &recording), &is_needed_chart);
+        let charts =
+            evaluation::charts_only(&EvaluationContext::new(&self.0, &recording), &is_needed_chart);
         let results = self.evaluate(&recording, Some(&self.with_slo_metrics(metrics)));
         let overflow = || backlog::overflowing(&self.0, &recording);
         (results, backlog::growing(&charts).or_else(overflow))
@@ -98,65 +101,68 @@ impl Design {
     }
 
     /// Like [`Self::run`], but also returns each SLO's caveats. A fault that targets the leader when there is none is reported as missed.
-    pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
+    pub(super) fn run_for_grade(&self, seed: u32) -> (RunResults, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
         let mut results = self.evaluate(&recording, None);
         let mut leaders = recording.resolved_targets.iter().flat_map(|target| &target.found);
         if leaders.any(Vec::is_empty) {
-            let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided);
+            let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), CheckOutcome::Undecided);
             results.holds.push(missed_fault);
         }
-        (results, Caveats::of_slos(&Facts::new(&self.0, &recording)))
+        (results, Caveats::of_slos(&EvaluationContext::new(&self.0, &recording)))
     }
 
-    fn run_and_evaluate(&self, seed: u32, ids: Option<&[&str]>) -> Answers {
+    fn run_and_evaluate(&self, seed: u32, ids: Option<&[&str]>) -> RunResults {
         self.evaluate(&record(&self.0, seed, Level::Totals), ids)
     }
 
-    fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> Answers {
-        Self::evaluate_facts(&Facts::new(&self.0, recording), ids)
+    fn evaluate(&self, recording: &Recording, ids: Option<&[&str]>) -> RunResults {
+        Self::evaluate_facts(&EvaluationContext::new(&self.0, recording), ids)
     }
 
-    pub(crate) fn evaluate_facts(facts: &Facts<'_>, ids: Option<&[&str]>) -> Answers {
+    pub(crate) fn evaluate_facts(
+        facts: &EvaluationContext<'_>,
+        ids: Option<&[&str]>,
+    ) -> RunResults {
         let plan = facts.plan;
         let recording = facts.recording;
         let mut metrics = evaluation::measure_only(facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check_only(facts, &is_required);
-        let evaluate_slo = |(want, goal): &(String, Goal)| {
+        let evaluate_slo = |(want, goal): &(String, Slo)| {
             let result = objective_of(facts, want, goal, &metrics, &verdicts);
             (result.want, result.holds)
         };
         let mut outcomes: Vec<_> = plan.goals.iter().map(evaluate_slo).collect();
-        if outcomes.iter().all(|(_, holds)| *holds != Holds::No) {
+        if outcomes.iter().all(|(_, holds)| *holds != CheckOutcome::No) {
             verdicts.extend(evaluation::check_only(facts, &|id| !is_required(id)));
         }
         outcomes.extend(verdicts.into_iter().map(|verdict| (verdict.name, verdict.holds)));
         if !evaluation::missed_faults(plan, recording).is_empty() {
-            outcomes.push((FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided));
+            outcomes.push((FAULT_INJECTION_CHECK.to_owned(), CheckOutcome::Undecided));
         }
         if recording.truncated.is_some() {
-            outcomes.push((COMPLETION_CHECK.to_owned(), Holds::Undecided));
+            outcomes.push((COMPLETION_CHECK.to_owned(), CheckOutcome::Undecided));
             for metric in &mut metrics {
                 metric.value = None;
             }
         }
-        Answers { metrics, holds: outcomes }
+        RunResults { metrics, holds: outcomes }
     }
 
     /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
-    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+    pub fn is_inconclusive(&self, answers: &RunResults) -> bool {
         let mut slo_outcomes = answers.holds.iter().take(self.0.goals.len());
-        answers.is_truncated() || slo_outcomes.any(|(_, holds)| *holds == Holds::Undecided)
+        answers.is_truncated() || slo_outcomes.any(|(_, holds)| *holds == CheckOutcome::Undecided)
     }
 }
 
-impl Answers {
+impl RunResults {
     /// The metrics and verdicts of a summary, without its SLOs.
     pub(super) fn of(summary: &Summary, recording: &Recording) -> Self {
         let verdicts = summary.verdicts.iter().map(|verdict| (verdict.name.clone(), verdict.holds));
         let truncation =
-            recording.truncated.map(|_| (COMPLETION_CHECK.to_owned(), Holds::Undecided));
+            recording.truncated.map(|_| (COMPLETION_CHECK.to_owned(), CheckOutcome::Undecided));
         Self { metrics: summary.metrics.clone(), holds: verdicts.chain(truncation).collect() }
     }
 
@@ -177,20 +183,20 @@ impl Answers {
     }
 
     /// Outcome of an objective or a verdict.
-    pub(crate) fn outcome(&self, name: &str) -> Option<Holds> {
+    pub(crate) fn outcome(&self, name: &str) -> Option<CheckOutcome> {
         let check = self.holds.iter().find(|(check_name, _)| check_name == name);
         check.map(|(_, holds)| *holds)
     }
 }
 
 /// The distinct names of the SLOs and verdicts that these runs checked.
-pub fn judged(answers: &[Answers]) -> Vec<&str> {
+pub fn check_names(answers: &[RunResults]) -> Vec<&str> {
     let checks = answers.first().map_or(&[][..], |answers| &answers.holds);
     distinct(checks.iter().map(|(name, _)| name.as_str()).filter(|name| *name != COMPLETION_CHECK))
 }
 
 /// The number of runs in which the named SLO or verdict had this outcome.
-pub fn count(answers: &[Answers], name: &str, outcome: Holds) -> usize {
+pub fn count(answers: &[RunResults], name: &str, outcome: CheckOutcome) -> usize {
     let outcomes = answers.iter().map(|answers| answers.outcome(name));
     outcomes.filter(|actual| *actual == Some(outcome)).count()
 }
@@ -269,7 +275,10 @@ impl Estimate {
     }
 
     /// The mean of the metric `id` over the runs that measured it. `None` if any run was truncated, because the remaining runs are a biased sample.
-    pub fn of_metric<'a>(id: &str, answers: impl IntoIterator<Item = &'a Answers>) -> Option<Self> {
+    pub fn of_metric<'a>(
+        id: &str,
+        answers: impl IntoIterator<Item = &'a RunResults>,
+    ) -> Option<Self> {
         let mut values = Vec::new();
         for answers in answers {
             if answers.is_truncated() {
@@ -326,9 +335,8 @@ fn students_t(degrees_of_freedom: u32) -> f64 {
 }
 
 /// A paired comparison of one metric between two designs.
-#[doc(alias = "PairedComparison")]
 #[derive(Clone, PartialEq, Debug)]
-pub struct Compared {
+pub struct PairedComparison {
     /// The metric id, as used in SLOs.
     pub id: String,
     /// The metric's display name.
@@ -336,7 +344,7 @@ pub struct Compared {
     /// Unit of the values.
     pub unit: Unit,
     /// Whether higher or lower values of the metric are better.
-    pub better: Better,
+    pub better: Polarity,
     /// The metric's mean and confidence interval for the first design (A).
     pub a: Estimate,
     /// The metric's mean and confidence interval for the second design (B).
@@ -345,7 +353,7 @@ pub struct Compared {
     pub difference: Estimate,
 }
 
-impl Compared {
+impl PairedComparison {
     /// The values that the metric can take.
     pub fn domain(&self) -> Domain {
         Domain::of(&self.id, self.unit)
@@ -357,9 +365,9 @@ impl Compared {
             return "";
         }
         match (self.better, self.difference.mean > 0.0) {
-            (Better::Higher, true) | (Better::Lower, false) => "better",
-            (Better::Higher, false) | (Better::Lower, true) => "worse",
-            (Better::Neither, _) => "differs",
+            (Polarity::Higher, true) | (Polarity::Lower, false) => "better",
+            (Polarity::Higher, false) | (Polarity::Lower, true) => "worse",
+            (Polarity::Neither, _) => "differs",
         }
     }
 }
@@ -377,8 +385,8 @@ impl Compared {
 /// significant only if its 95 % confidence interval excludes zero.
 ///
 /// Returns no comparisons if any run was truncated, because the remaining runs are a biased sample.
-pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
-    if a.iter().chain(b).any(Answers::is_truncated) {
+pub fn compare(a: &[RunResults], b: &[RunResults]) -> Vec<PairedComparison> {
+    if a.iter().chain(b).any(RunResults::is_truncated) {
         return Vec::new();
     }
     let metrics = a.first().map_or(&[][..], |answers| &answers.metrics);
@@ -387,7 +395,7 @@ pub fn compare(a: &[Answers], b: &[Answers]) -> Vec<Compared> {
         let pairs = pairs.filter_map(|(a, b)| Some((a.value(&metric.id)?, b.value(&metric.id)?)));
         let (a, b): (Vec<_>, Vec<_>) = pairs.unzip();
         let differences: Vec<_> = a.iter().zip(&b).map(|(a, b)| b - a).collect();
-        Some(Compared {
+        Some(PairedComparison {
             id: metric.id.clone(),
             name: metric.name.clone(),
             unit: metric.unit,
@@ -459,14 +467,16 @@ mod tests {
 
     #[test]
     fn an_outcome_is_counted_once_for_each_run() {
-        let results_with = |outcome| Answers {
+        let results_with = |outcome| RunResults {
             metrics: Vec::new(),
             holds: vec![("atomic".to_owned(), outcome), ("atomic".to_owned(), outcome)],
         };
-        let runs = [Holds::Yes, Holds::No, Holds::Yes, Holds::Undecided].map(results_with);
-        assert_eq!(judged(&runs), ["atomic"]);
-        assert_eq!(count(&runs, "atomic", Holds::Yes), 2);
-        assert_eq!(count(&runs, "atomic", Holds::No), 1);
-        assert_eq!(count(&runs, "durable", Holds::No), 0);
+        let runs =
+            [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::Yes, CheckOutcome::Undecided]
+                .map(results_with);
+        assert_eq!(check_names(&runs), ["atomic"]);
+        assert_eq!(count(&runs, "atomic", CheckOutcome::Yes), 2);
+        assert_eq!(count(&runs, "atomic", CheckOutcome::No), 1);
+        assert_eq!(count(&runs, "durable", CheckOutcome::No), 0);
     }
 }

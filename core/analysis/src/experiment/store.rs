@@ -8,12 +8,12 @@ use std::sync::Arc;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::{Caveat, SortedMap};
-use netsplit_base::luck::Seed;
 use netsplit_base::params::Issues;
+use netsplit_base::random::Seed;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::PlanOptions;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
@@ -22,7 +22,7 @@ use netsplit_model::internal::{evaluate, is_incident_metric, skip_fault_free_run
 use netsplit_model::replay::{Replay, narration};
 use netsplit_model::scenario::{Document, POSITIONS};
 
-use super::seeds::{Answers, Design};
+use super::seeds::{Design, RunResults};
 use crate::views::Viewer;
 use crate::views::why::change::{Profile, Profiler};
 
@@ -135,7 +135,7 @@ impl RecordedRun {
 #[derive(Default)]
 pub struct StoredRun {
     /// See [`Detail::Answers`].
-    pub answers: Option<Arc<Answers>>,
+    pub answers: Option<Arc<RunResults>>,
     /// See [`Detail::Summary`]. It includes the narration once the run has a picture.
     pub summary: Option<(Summary, Vec<Caveat>)>,
     /// See [`Detail::Recording`].
@@ -153,7 +153,8 @@ impl StoredRun {
             Detail::Summary => self.summary.is_some(),
             Detail::Recording => self.summary.is_some() && self.recorded.is_some(),
             Detail::Profile => {
-                self.profile.is_some() || self.answers.as_deref().is_some_and(Answers::is_truncated)
+                self.profile.is_some()
+                    || self.answers.as_deref().is_some_and(RunResults::is_truncated)
             }
         }
     }
@@ -402,7 +403,7 @@ impl RunStore {
 
     /// Evaluation reads no trace, so a run that is repeated for its trace keeps its summary.
     fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, needs_summary: bool) {
-        let facts = Facts::new(&run.plan, recording);
+        let facts = EvaluationContext::new(&run.plan, recording);
         let options = PlanOptions::of(&run.plan.settings[0]);
         let shows_incident =
             !options.is_lab || options.shown_metrics.iter().any(|id| is_incident_metric(id));
@@ -414,7 +415,7 @@ impl RunStore {
             stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));
         } else if stored.summary.is_none() {
             let (summary, _) = stored.summary.insert(evaluate(&facts));
-            stored.answers = Some(Arc::new(Answers::of(summary, recording)));
+            stored.answers = Some(Arc::new(RunResults::of(summary, recording)));
         }
     }
 

@@ -7,16 +7,18 @@
 //!       100/s    300/s      it holds at 300/s and not at 400/s
 //! ```
 
-use netsplit_base::summary::Holds;
-use netsplit_engine::plan::{Comparison, Goal};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::plan::{Comparison, Slo};
 
 use super::catalogue;
-use super::seeds::{Answers, Estimate};
+use super::seeds::{Estimate, RunResults};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::experiment_sweep::*;
 
 /// An SLO's threshold on a metric.
-#[doc(alias = "Threshold")]
 #[derive(Clone, PartialEq, Debug)]
-pub struct Limit {
+pub struct Threshold {
     /// The SLO as written in the scenario.
     pub want: String,
     /// The threshold, in the metric's base unit, such as seconds for a latency.
@@ -24,12 +26,12 @@ pub struct Limit {
     comparison: Comparison,
 }
 
-impl Limit {
+impl Threshold {
     /// Returns the threshold of each SLO in `answers` (a run's results) that applies to the metric with id `metric`.
-    pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
+    pub fn on(metric: &str, answers: &RunResults) -> Vec<Self> {
         let catalogue = catalogue();
-        let parse_limit = |want: &String| match Goal::parse(want, &catalogue) {
-            Ok(Goal::Metric { id, comparison, bound }) if id == metric => {
+        let parse_limit = |want: &String| match Slo::parse(want, &catalogue) {
+            Ok(Slo::Metric { id, comparison, bound }) if id == metric => {
                 Some(Self { want: want.clone(), bound, comparison })
             }
             _ => None,
@@ -39,14 +41,14 @@ impl Limit {
     }
 
     /// True if this SLO was inconclusive in the run that produced `answers`.
-    pub fn is_inconclusive(&self, answers: &Answers) -> bool {
+    pub fn is_inconclusive(&self, answers: &RunResults) -> bool {
         let mut checks = answers.holds.iter();
-        checks.any(|(want, holds)| *want == self.want && *holds == Holds::Undecided)
+        checks.any(|(want, holds)| *want == self.want && *holds == CheckOutcome::Undecided)
     }
 
     /// True if this mean meets the SLO.
     pub fn holds(&self, mean: f64) -> bool {
-        self.comparison.holds(mean, self.bound) == Holds::Yes
+        self.comparison.holds(mean, self.bound) == CheckOutcome::Yes
     }
 
     /// Finds where a parameter sweep crosses the SLO's threshold. Returns pairs of neighbouring indices into `means`, skipping `None` entries,
@@ -94,15 +96,15 @@ impl Limit {
 mod tests {
     use super::*;
 
-    fn p99_limit() -> Limit {
-        let results = Answers {
+    fn p99_limit() -> Threshold {
+        let results = RunResults {
             metrics: Vec::new(),
             holds: ["conservation", "p99 <= 250ms", "availability >= 99%"]
-                .map(|want| (want.to_owned(), Holds::Yes))
+                .map(|want| (want.to_owned(), CheckOutcome::Yes))
                 .to_vec(),
         };
-        assert!(Limit::on("goodput", &results).is_empty());
-        let limits = Limit::on("p99", &results);
+        assert!(Threshold::on("goodput", &results).is_empty());
+        let limits = Threshold::on("p99", &results);
         assert_eq!(limits.len(), 1);
         limits[0].clone()
     }

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
-use netsplit_base::summary::Holds;
+use netsplit_base::random::Seed;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Level;
 use netsplit_engine::simulation::Simulation;
@@ -22,7 +22,7 @@ pub struct Trial {
     /// The random seed of the run.
     pub seed: u32,
     /// An optional change of seed during the run.
-    pub other_luck: Option<OtherLuck>,
+    pub other_luck: Option<Reseed>,
     /// The SLOs and verdicts (built-in checks) to evaluate.
     pub wants: Vec<String>,
 }
@@ -49,9 +49,8 @@ pub(super) mod text {
 }
 
 /// A reseeding: the run switches to another seed at an instant.
-#[doc(alias = "Reseed")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct OtherLuck {
+pub struct Reseed {
     /// The instant at which the new seed takes over.
     pub from: Instant,
     /// Selects the new seed. Numbering starts at 1, and each number gives a different seed.
@@ -59,9 +58,8 @@ pub struct OtherLuck {
 }
 
 /// The id of a trial, which the caller returns with its result.
-#[doc(alias = "TrialId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
-pub struct TrialNumber {
+pub struct TrialId {
     /// The round (batch of trials) that the trial belongs to.
     pub round: u32,
     /// The trial's index within its round.
@@ -85,15 +83,15 @@ impl TrialResult {
     }
 
     /// The outcome of the SLO or verdict (built-in check) named `want`.
-    pub fn holds(&self, want: &str) -> Holds {
+    pub fn holds(&self, want: &str) -> CheckOutcome {
         let applies_to_check =
             |reason: &Inconclusive| reason.want.as_deref().is_none_or(|check| check == want);
         if self.violated.iter().any(|violated| violated == want) {
-            Holds::No
+            CheckOutcome::No
         } else if self.inconclusive.iter().any(applies_to_check) {
-            Holds::Undecided
+            CheckOutcome::Undecided
         } else {
-            Holds::Yes
+            CheckOutcome::Yes
         }
     }
 }
@@ -107,13 +105,13 @@ impl TrialResult {
 /// The caller supplies threads and time limits. The order in which results arrive does not affect the outcome.
 pub trait Experiment {
     /// The next run; `None` if the experiment is over, or must wait for the results of trials in flight.
-    fn next_trial(&mut self) -> Option<(TrialNumber, Trial)>;
+    fn next_trial(&mut self) -> Option<(TrialId, Trial)>;
 
     /// Records the checks that a trial failed. All other checks count as passed, so prefer [`Self::record`].
-    fn answer(&mut self, number: TrialNumber, violated: Vec<String>);
+    fn answer(&mut self, number: TrialId, violated: Vec<String>);
 
     /// Records the result of [`Trial::evaluate`], which distinguishes inconclusive checks from passed checks.
-    fn record(&mut self, number: TrialNumber, result: TrialResult) {
+    fn record(&mut self, number: TrialId, result: TrialResult) {
         self.answer(number, result.violated);
     }
 
@@ -140,7 +138,7 @@ impl Trial {
         };
         let seed = u64::from(self.seed);
         let mut simulation = Simulation::at_level(Arc::clone(&plan), Seed(seed), Level::Totals);
-        if let Some(OtherLuck { from, number }) = self.other_luck {
+        if let Some(Reseed { from, number }) = self.other_luck {
             // Ordinary seeds have 32 bits, so this seed cannot collide with any of them.
             simulation = simulation.with_luck_from(from, Seed(u64::from(number) << 32 | seed));
         }

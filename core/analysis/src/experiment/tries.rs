@@ -1,10 +1,10 @@
 //! Validates a lab's suggested experiments (`story.tries`).
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, join_names, shorten};
 use netsplit_engine::plan::{Plan, check_type};
 use netsplit_model::internal::Lesson;
 use netsplit_model::internal::cause::Mechanism;
-use netsplit_model::scenario::{Document, Shown, Try, changed};
+use netsplit_model::scenario::{Document, StepTarget, Try, changed};
 
 use super::{catalogue, plan};
 
@@ -41,7 +41,7 @@ fn check_lesson(
 ) {
     match (lesson.comparison(step), &lesson.control) {
         (None, Some(control)) => {
-            let known_keys = listed(step.set.keys().map(String::as_str));
+            let known_keys = join_names(step.set.keys().map(String::as_str));
             issues.add(
                 &path.child("control"),
                 format!("expected a key of `set` ({known_keys}), found \"{}\"", shorten(control)),
@@ -82,25 +82,26 @@ fn check_time_and_views(step: &Try, plan: &Plan, path: &Path, issues: &mut Issue
 }
 
 /// Checks that the metric, verdict or component named by a `shows` entry exists.
-fn check_shows_entry(shown: &Shown, plan: &Plan) -> Result<(), String> {
+fn check_shows_entry(shown: &StepTarget, plan: &Plan) -> Result<(), String> {
     let topology = &plan.shape.topology;
     let catalogue = catalogue();
     let metrics = || catalogue.metrics.iter().map(|(id, _)| *id);
     let (name, exists, expected) = match shown {
-        Shown::Tab(_) => return Ok(()),
-        Shown::Metric(id) => {
+        StepTarget::Tab(_) => return Ok(()),
+        StepTarget::Metric(id) => {
             let types = plan.request_types.iter().map(String::as_str);
             check_type(id, types)?;
             let exists = catalogue.unit_of(id).is_some();
             (id, exists, metrics().collect::<Vec<_>>().join(", "))
         }
-        Shown::Verdict(id) => {
+        StepTarget::Verdict(id) => {
             let exists = catalogue.verdicts.contains(&id.as_str());
             (id, exists, catalogue.verdicts.join(", "))
         }
-        Shown::Select(name) => {
+        StepTarget::Select(name) => {
             let nodes = topology.nodes.iter().map(|node| node.name.as_str());
-            let expected = format!("a node ({}), one of its instances, or a call", listed(nodes));
+            let expected =
+                format!("a node ({}), one of its instances, or a call", join_names(nodes));
             (name, topology.has(name), expected)
         }
     };

@@ -1,10 +1,10 @@
 //! Evaluates selected objectives and verdicts on a run, without computing a whole summary.
 
 use netsplit_base::internal::names_verdict;
-use netsplit_base::params::{Issue, listed};
-use netsplit_base::summary::Holds;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan, check_type};
+use netsplit_base::params::{Issue, join_names};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, Slo, check_type};
 use netsplit_engine::recording::Recording;
 use netsplit_model::evaluation;
 use netsplit_model::runner::objective_of;
@@ -28,19 +28,19 @@ pub(super) fn checks_to_evaluate(
     let Some(requested) = requested.map(str::trim) else {
         return Ok(checks);
     };
-    match Goal::parse(requested, &catalogue()).map_err(Issue::whole)? {
-        Goal::Metric { id, .. } => {
+    match Slo::parse(requested, &catalogue()).map_err(Issue::whole)? {
+        Slo::Metric { id, .. } => {
             let types = plan.request_types.iter().map(String::as_str);
             check_type(&id, types).map_err(Issue::whole)?;
         }
-        Goal::Verdict(id) if !checks.iter().any(|want| names_verdict(want, &id)) => {
-            let applicable_checks = listed(checks.iter().map(String::as_str));
+        Slo::Verdict(id) if !checks.iter().any(|want| names_verdict(want, &id)) => {
+            let applicable_checks = join_names(checks.iter().map(String::as_str));
             let problem = format!(
                 "expected a check that applies to this scenario ({applicable_checks}), found {id}"
             );
             return Err(Issue::whole(problem));
         }
-        Goal::Verdict(_) => {}
+        Slo::Verdict(_) => {}
     }
     Ok(vec![requested.to_owned()])
 }
@@ -52,8 +52,8 @@ pub(super) fn evaluate_checks(
     checks: &[String],
 ) -> TrialResult {
     let catalogue = catalogue();
-    let goals: Vec<_> = checks.iter().map(|want| Goal::parse(want, &catalogue)).collect();
-    let facts = Facts::new(plan, recording);
+    let goals: Vec<_> = checks.iter().map(|want| Slo::parse(want, &catalogue)).collect();
+    let facts = EvaluationContext::new(plan, recording);
     let is_complete = recording.truncated.is_none();
     let ids: Vec<_> = goals.iter().flatten().filter_map(bounded_metric).collect();
     // Metrics describe the whole measured window, so a truncated run has none.
@@ -61,7 +61,7 @@ pub(super) fn evaluate_checks(
         if is_complete { evaluation::measure_only(&facts, Some(&ids)) } else { Vec::new() };
     let is_requested = |id: &str| {
         let mut goals = goals.iter().flatten();
-        goals.any(|goal| matches!(goal, Goal::Verdict(asked) if asked == id))
+        goals.any(|goal| matches!(goal, Slo::Verdict(asked) if asked == id))
     };
     let verdicts = evaluation::verdicts().filter(|verdict| is_requested(verdict.id));
     let verdicts: Vec<_> = verdicts.filter_map(|verdict| verdict.of(&facts)).collect();
@@ -77,39 +77,39 @@ pub(super) fn evaluate_checks(
                 let result = objective_of(&facts, want, &goal, &metrics, &verdicts);
                 (result.holds, result.says)
             }
-            (Some(Err(problem)), _) | (None, Err(problem)) => (Holds::Undecided, problem),
+            (Some(Err(problem)), _) | (None, Err(problem)) => (CheckOutcome::Undecided, problem),
         };
         match outcome {
-            Holds::No => result.violated.push(want.clone()),
-            Holds::Undecided if is_complete => {
+            CheckOutcome::No => result.violated.push(want.clone()),
+            CheckOutcome::Undecided if is_complete => {
                 result.inconclusive.push(Inconclusive::undecided(want, &message));
             }
-            Holds::Undecided | Holds::Yes => {}
+            CheckOutcome::Undecided | CheckOutcome::Yes => {}
         }
     }
     result
 }
 
 /// The id of the metric that a goal bounds; `None` if the goal is a verdict.
-pub(super) fn bounded_metric(goal: &Goal) -> Option<&str> {
+pub(super) fn bounded_metric(goal: &Slo) -> Option<&str> {
     match goal {
-        Goal::Metric { id, .. } => Some(id),
-        Goal::Verdict(_) => None,
+        Slo::Metric { id, .. } => Some(id),
+        Slo::Verdict(_) => None,
     }
 }
 
 /// The outcome of a request goal. A request that is in flight when the run is truncated may still have succeeded, unless it is already late.
-fn request_goal_outcome(goal: RequestGoal, recording: &Recording) -> Holds {
+fn request_goal_outcome(goal: RequestGoal, recording: &Recording) -> CheckOutcome {
     let Some(request) = goal.find_request(recording) else {
-        return Holds::Undecided;
+        return CheckOutcome::Undecided;
     };
     let is_late = |limit| request.latency_until(recording.end) > limit;
     let was_in_flight = recording.truncated.is_some() && request.outcome.is_none();
     if was_in_flight && !goal.within.is_some_and(is_late) {
-        Holds::Undecided
+        CheckOutcome::Undecided
     } else if goal.is_missed(recording) {
-        Holds::No
+        CheckOutcome::No
     } else {
-        Holds::Yes
+        CheckOutcome::Yes
     }
 }

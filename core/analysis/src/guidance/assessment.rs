@@ -7,7 +7,7 @@ use netsplit_model::scenario::Document;
 use serde::Serialize;
 
 use super::advisor::{self, Advice};
-use super::difference::{Difference, Trial};
+use super::difference::{Difference, FixTrial};
 use super::effect::{MeasuredEffect, RegressionSeverity};
 use super::simulator::Simulator;
 
@@ -54,7 +54,7 @@ pub struct Assessment {
     pub warning: Option<String>,
     /// The before-and-after comparisons behind the rating. The first uses the scenario as written. If it shows no difference, a second may
     /// follow with an injected fault.
-    pub trials: Vec<(Trial, Difference)>,
+    pub trials: Vec<(FixTrial, Difference)>,
 }
 
 impl Assessment {
@@ -148,7 +148,7 @@ fn measure_fix(
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {
-    let as_written = Trial::for_advice(document, advice)?;
+    let as_written = FixTrial::for_advice(document, advice)?;
     let with_fault = as_written.with_fault(advice);
     let mut assessment = run_trial(as_written, advice, simulator)?;
     let Some(with_fault) = with_fault.filter(|_| assessment.rating == Rating::Neutral) else {
@@ -169,7 +169,7 @@ fn measure_fix(
 }
 
 fn run_trial(
-    trial: Trial,
+    trial: FixTrial,
     advice: &Advice,
     simulator: &Simulator<'_>,
 ) -> Result<Assessment, Issues> {

@@ -12,11 +12,11 @@ use serde_json::{Value, json};
 
 use super::advisor::Advice;
 use super::effect::MeasuredEffect;
-use crate::experiment::seeds::{Answers, Design};
+use crate::experiment::seeds::{Design, RunResults};
 
 /// A design before and after a fix, optionally with the same fault added to both.
 #[derive(Clone, Debug)]
-pub struct Trial {
+pub struct FixTrial {
     fault_description: Option<String>,
     /// The scenario before the fix (index 0) and after it (index 1).
     pub scenarios: [Document; 2],
@@ -24,7 +24,7 @@ pub struct Trial {
 }
 
 /// The results before and after a fix, one pair per seed.
-pub type Runs = Vec<(Answers, Answers)>;
+pub type PairedRuns = Vec<(RunResults, RunResults)>;
 
 /// The metrics that a fix improves or worsens, from simulating the scenario with and without the fix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -44,13 +44,12 @@ pub struct Difference {
 ///
 /// # Errors
 /// If the scenario has changed since the advice was given.
-#[doc(alias = "measure_fix")]
-pub fn worth(
+pub fn measure_fix(
     document: &Document,
     advice: &Advice,
-    run: impl Fn(&Trial) -> Runs,
-) -> Result<Vec<(Trial, Difference)>, Issues> {
-    let measure = |trial: Trial| {
+    run: impl Fn(&FixTrial) -> PairedRuns,
+) -> Result<Vec<(FixTrial, Difference)>, Issues> {
+    let measure = |trial: FixTrial| {
         let (before, after): (Vec<_>, Vec<_>) = run(&trial).into_iter().unzip();
         let effect = MeasuredEffect::from_results(
             &before,
@@ -61,18 +60,18 @@ pub fn worth(
         let difference = trial.describe_effect(&effect, after.len() as u32);
         (trial, difference)
     };
-    let as_written = measure(Trial::for_advice(document, advice)?);
+    let as_written = measure(FixTrial::for_advice(document, advice)?);
     let with_fault = as_written.0.with_fault(advice).filter(|_| as_written.1.better.is_empty());
     Ok([as_written].into_iter().chain(with_fault.map(measure)).collect())
 }
 
 /// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
-pub fn affordable(plan: &Plan, events: f64) -> u32 {
+pub fn affordable_seeds(plan: &Plan, events: f64) -> u32 {
     const MAX_SEEDS: f64 = 10.0;
     (events / 4.0 / plan.expected.events.max(1.0)).min(MAX_SEEDS) as u32
 }
 
-impl Trial {
+impl FixTrial {
     fn new(scenarios: [Document; 2]) -> Result<Self, Issues> {
         Ok(Self {
             fault_description: None,
@@ -106,7 +105,7 @@ impl Trial {
     }
 
     /// Simulates the scenario before and after the fix with the same `seed`, and returns `(before, after)`.
-    pub fn run(&self, seed: u32) -> (Answers, Answers) {
+    pub fn run(&self, seed: u32) -> (RunResults, RunResults) {
         let [before, after] = &self.designs;
         (before.run(seed), after.run(seed))
     }

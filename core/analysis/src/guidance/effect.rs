@@ -3,16 +3,16 @@
 //! The comparison is asymmetric. An improvement counts only if it is statistically significant. A regression that is not significant
 //! makes the result inconclusive.
 
-use netsplit_base::summary::{Better, Holds, Metric};
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::plan::{Plan, Slo};
 use netsplit_model::assumptions::{Assumptions, is_cost};
 use netsplit_model::evaluation;
 use netsplit_model::internal::cause::{Family, Harm};
 
 use super::simulator::Sample;
 use crate::distinct::distinct;
-use crate::experiment::seeds::{Answers, Estimate};
+use crate::experiment::seeds::{Estimate, RunResults};
 
 /// How a regression of a metric is treated.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -117,8 +117,8 @@ impl MeasuredEffect {
     }
 
     pub(super) fn from_results(
-        before: &[Answers],
-        after: &[Answers],
+        before: &[RunResults],
+        after: &[RunResults],
         plan: &Plan,
         key_metrics: &[&str],
     ) -> Self {
@@ -135,7 +135,7 @@ impl MeasuredEffect {
             let goal = goals.iter().find(|(want, _)| want == name);
             // A latency SLO that passes because requests fail fast is no improvement.
             let is_fail_fast_pass = fails_more
-                && matches!(goal, Some((_, Goal::Metric { id, .. })) if Family::of(id) == Family::Latency)
+                && matches!(goal, Some((_, Slo::Metric { id, .. })) if Family::of(id) == Family::Latency)
                 && pass_count(after, name) > pass_count(before, name);
             if !is_fail_fast_pass {
                 effect.add_check(name, plan, before, after);
@@ -147,8 +147,8 @@ impl MeasuredEffect {
             .map(|used| used + MAX_LISTED_METRICS);
         // If an SLO still fails, its metric must not move further from the threshold.
         let unmet_ids = goals.iter().filter_map(|(want, goal)| match goal {
-            Goal::Metric { id, .. } if pass_count(after, want) < after.len() => Some(id.as_str()),
-            Goal::Metric { .. } | Goal::Verdict(_) => None,
+            Slo::Metric { id, .. } if pass_count(after, want) < after.len() => Some(id.as_str()),
+            Slo::Metric { .. } | Slo::Verdict(_) => None,
         });
         let unmet_ids: Vec<_> = unmet_ids.collect();
         let serves_more = availability_change.is_some_and(|shift| shift.is_improvement());
@@ -201,7 +201,7 @@ impl MeasuredEffect {
         }
     }
 
-    fn add_check(&mut self, name: &str, plan: &Plan, before: &[Answers], after: &[Answers]) {
+    fn add_check(&mut self, name: &str, plan: &Plan, before: &[RunResults], after: &[RunResults]) {
         let is_objective = plan.goals.iter().any(|(want, _)| want == name);
         let label = if Assumptions::of(plan).is_assumed_slo(name) {
             format!("the assumed SLO \"{name}\"")
@@ -210,14 +210,14 @@ impl MeasuredEffect {
         };
         let pairs = before.iter().zip(after);
         // Treat a verdict that does not apply to a design as passed.
-        let result = |run: &Answers| run.outcome(name).unwrap_or(Holds::Yes);
+        let result = |run: &RunResults| run.outcome(name).unwrap_or(CheckOutcome::Yes);
         let pairs: Vec<_> = pairs.map(|(old, new)| (result(old), result(new))).collect();
-        let count = |predicate: fn(&(Holds, Holds)) -> bool| {
+        let count = |predicate: fn(&(CheckOutcome, CheckOutcome)) -> bool| {
             pairs.iter().copied().filter(predicate).count()
         };
-        let failed_before = count(|(old, _)| *old == Holds::No);
-        let failed_after = count(|(_, new)| *new == Holds::No);
-        let passed_before = count(|(old, _)| *old == Holds::Yes);
+        let failed_before = count(|(old, _)| *old == CheckOutcome::No);
+        let failed_after = count(|(_, new)| *new == CheckOutcome::No);
+        let passed_before = count(|(old, _)| *old == CheckOutcome::Yes);
         let passed_after = pass_count(after, name);
         let (weight, harm) = if is_objective {
             (SLO_WEIGHT, RegressionSeverity::Objective)
@@ -242,12 +242,12 @@ impl MeasuredEffect {
                 "{label} passes on {passed_after} of {seed_count} seeds instead of {passed_before}"
             ));
         }
-        let is_inconclusive = |(old, new): &(Holds, Holds)| {
-            *new == Holds::Undecided && (is_objective || *old != Holds::Undecided)
+        let is_inconclusive = |(old, new): &(CheckOutcome, CheckOutcome)| {
+            *new == CheckOutcome::Undecided && (is_objective || *old != CheckOutcome::Undecided)
         };
         if pairs.iter().any(is_inconclusive) {
             self.inconclusive_reasons.push(format!("{label} is inconclusive with the change"));
-        } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
+        } else if count(|(old, new)| *old != CheckOutcome::No && *new == CheckOutcome::No) > 0 {
             self.inconclusive_reasons.push(format!(
                 "{label} fails after the change, on a seed where it did not fail before"
             ));
@@ -284,14 +284,14 @@ impl MeasuredEffect {
 }
 
 /// False if a latency metric rose only because fewer requests fail fast.
-fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
+fn slows_successes(id: &str, before: &[RunResults], after: &[RunResults]) -> bool {
     let metric_change =
         MetricChange::of(&format!("{id}_success"), MetricClass::Latency, before, after);
     metric_change.is_none_or(|shift| shift.gain < 0.0 && shift.exceeds_tolerance())
 }
 
-fn pass_count(runs: &[Answers], name: &str) -> usize {
-    let has_passed = |run: &&Answers| run.outcome(name) == Some(Holds::Yes);
+fn pass_count(runs: &[RunResults], name: &str) -> usize {
+    let has_passed = |run: &&RunResults| run.outcome(name) == Some(CheckOutcome::Yes);
     runs.iter().filter(has_passed).count()
 }
 
@@ -299,7 +299,7 @@ fn pass_count(runs: &[Answers], name: &str) -> usize {
 struct MetricChange {
     unit: Unit,
     class: MetricClass,
-    better_direction: Better,
+    better_direction: Polarity,
     before: f64,
     after: f64,
     /// The difference of the means, positive for an improvement.
@@ -311,11 +311,16 @@ struct MetricChange {
 }
 
 impl MetricChange {
-    fn of(id: &str, class: MetricClass, before: &[Answers], after: &[Answers]) -> Option<Self> {
+    fn of(
+        id: &str,
+        class: MetricClass,
+        before: &[RunResults],
+        after: &[RunResults],
+    ) -> Option<Self> {
         let mut metrics = before.iter().chain(after).flat_map(|run| &run.metrics);
         let Metric { unit, better, .. } = *metrics.find(|metric| metric.id == id)?;
         let value =
-            |run: &Answers| run.value(id).or((class == MetricClass::Anomaly).then_some(0.0));
+            |run: &RunResults| run.value(id).or((class == MetricClass::Anomaly).then_some(0.0));
         let pairs = || before.iter().zip(after);
         let is_lost = pairs().any(|(old, new)| {
             let is_reported = new.metrics.iter().any(|metric| metric.id == id);
@@ -332,9 +337,9 @@ impl MetricChange {
             before: mean(&old),
             after: mean(&new),
             gain: match better {
-                Better::Higher => mean(&differences),
-                Better::Lower => -mean(&differences),
-                Better::Neither => 0.0,
+                Polarity::Higher => mean(&differences),
+                Polarity::Lower => -mean(&differences),
+                Polarity::Neither => 0.0,
             },
             is_significant: Estimate::of(&differences)
                 .is_some_and(|estimate| estimate.runs == 1 || estimate.is_clear()),
@@ -347,7 +352,7 @@ impl MetricChange {
     fn exceeds_tolerance(&self) -> bool {
         let tolerance = match (self.unit, self.class, self.better_direction) {
             (Unit::Share, MetricClass::Detail, _) => 0.001,
-            (Unit::Share, _, Better::Higher) => (0.05 * (1.0 - self.before)).min(0.001),
+            (Unit::Share, _, Polarity::Higher) => (0.05 * (1.0 - self.before)).min(0.001),
             (Unit::Share, ..) => (0.05 * self.before).min(0.001),
             (_, MetricClass::Service, _) => 0.01 * self.before,
             _ => 0.05 * self.before.abs().max(self.after.abs()),

@@ -18,7 +18,7 @@ const MAX_PASSES: usize = 8;
 /// The result of [`fix`]: the updated scenario, the applied and skipped changes, and the remaining failures.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
-pub struct Fixed {
+pub struct FixReport {
     /// The scenario with the applied changes.
     pub document: Document,
     /// The applied changes, in order.
@@ -36,8 +36,8 @@ pub struct Fixed {
 ///
 /// # Errors
 /// Every validation error in the scenario.
-pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issues> {
-    let mut fix_result = Fixed {
+pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<FixReport, Issues> {
+    let mut fix_result = FixReport {
         document: original.clone(),
         applied: Vec::new(),
         skipped: Vec::new(),
@@ -74,7 +74,7 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issu
     Ok(fix_result)
 }
 
-impl Fixed {
+impl FixReport {
     /// Applies the first safe fix for a failed check.
     fn apply_failure_fix(
         &mut self,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{self, Issue, Issues, declare, listed, shorten, unknown};
+use netsplit_base::params::{self, Issue, Issues, declare, join_names, shorten, unknown};
 use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
@@ -164,7 +164,7 @@ impl Guide {
     pub fn path(&self, id: &str) -> Result<&GoldenPath, Issues> {
         let template = self.paths.iter().find(|path| path.id == id);
         template.ok_or_else(|| {
-            let valid_ids = listed(self.paths.iter().map(|path| path.id.as_str()));
+            let valid_ids = join_names(self.paths.iter().map(|path| path.id.as_str()));
             let problem = format!("expected one of {valid_ids}, found \"{}\"", shorten(id));
             Issue::whole(problem).into()
         })

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use netsplit_base::summary::{Chart, Line, Summary};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_model::internal::may_cost_more;
@@ -91,7 +91,7 @@ impl Measurements {
                 backlog: backlog::growing(&middle_charts).or(overflow),
             },
             node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
-            may_cost_more: may_cost_more(&Facts::new(plan, recording)),
+            may_cost_more: may_cost_more(&EvaluationContext::new(plan, recording)),
         }
     }
 }

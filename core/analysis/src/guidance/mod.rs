@@ -18,7 +18,10 @@ pub(crate) mod stress;
 pub use advisor::diagnosis::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};
 pub use design::design;
-pub use difference::{Difference, Runs, Trial, affordable, worth};
-pub use fix::{Fixed, fix};
+pub use difference::{Difference, FixTrial, PairedRuns, affordable_seeds, measure_fix};
+pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};
 pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test, stress_test_with};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::guidance::*;

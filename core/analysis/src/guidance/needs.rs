@@ -1,6 +1,6 @@
 //! The guide's quick reference, which maps each non-functional requirement to the patterns that address it.
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{join_names, shorten};
 use serde::Serialize;
 
 /// A non-functional requirement, such as low latency, with the design patterns that address it.
@@ -35,7 +35,7 @@ impl Need {
     pub fn find(id: &str) -> Result<Self, String> {
         let matching_need = NEEDS.iter().find(|need| need.id == id.replace(' ', "-"));
         matching_need.copied().ok_or_else(|| {
-            let valid_ids = listed(NEEDS.iter().map(|need| need.id));
+            let valid_ids = join_names(NEEDS.iter().map(|need| need.id));
             format!("expected one of {valid_ids}, found \"{}\"", shorten(id))
         })
     }

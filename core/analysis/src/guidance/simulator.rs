@@ -6,8 +6,8 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::internal::{Caveat, SortedMap};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_base::summary::{Holds, Summary};
-use netsplit_engine::observer::Facts;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_model::assumptions::is_unconfirmed_pass;
@@ -16,7 +16,7 @@ use netsplit_model::runner::record;
 use netsplit_model::scenario::Document;
 
 use super::measurements::Measurements;
-use crate::experiment::{self, seeds::Answers};
+use crate::experiment::{self, seeds::RunResults};
 
 /// The cache is cleared when it holds more summaries than this.
 const MAX_CACHED_RUNS: usize = 4000;
@@ -64,10 +64,10 @@ impl Run {
     }
 
     /// The text and result of each SLO, treating any assumed capacity as correct.
-    pub(super) fn slo_outcomes(&self) -> impl Iterator<Item = (&str, Holds)> {
+    pub(super) fn slo_outcomes(&self) -> impl Iterator<Item = (&str, CheckOutcome)> {
         self.objectives.iter().enumerate().map(|(index, slo)| {
             let is_met = self.unconfirmed_slos.contains(&index);
-            (&*slo.want, if is_met { Holds::Yes } else { slo.holds })
+            (&*slo.want, if is_met { CheckOutcome::Yes } else { slo.holds })
         })
     }
 
@@ -86,7 +86,7 @@ impl Job {
     /// Runs the simulation on the current thread, and returns its results.
     pub fn run(&self) -> Summary {
         let recording = record(&self.plan, self.seed, Level::Totals);
-        let facts = Facts::new(&self.plan, &recording);
+        let facts = EvaluationContext::new(&self.plan, &recording);
         skip_fault_free_run(&facts);
         let (summary, _) = evaluate(&facts);
         self.measurements
@@ -290,7 +290,7 @@ fn without_series(summary: Summary) -> Summary {
 }
 
 /// Lists a run's SLOs, then its other verdicts, as (name, outcome, message). In a truncated run, a pass becomes inconclusive.
-pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, Holds, &str)> {
+pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckOutcome, &str)> {
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
@@ -300,8 +300,8 @@ pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, Holds,
     let verdicts =
         verdicts.map(|verdict| (verdict.id.as_str(), verdict.holds, verdict.says.as_str()));
     objectives.chain(verdicts).map(|(name, holds, message)| {
-        let is_unproven = holds == Holds::Yes && run.truncated.is_some();
-        (name, if is_unproven { Holds::Undecided } else { holds }, message)
+        let is_unproven = holds == CheckOutcome::Yes && run.truncated.is_some();
+        (name, if is_unproven { CheckOutcome::Undecided } else { holds }, message)
     })
 }
 
@@ -332,8 +332,8 @@ impl Sample {
         self.runs.iter().any(|run| run.truncated.is_some())
     }
 
-    pub(super) fn run_results(&self) -> Vec<Answers> {
-        let to_results = |run: &Rc<Run>| Answers {
+    pub(super) fn run_results(&self) -> Vec<RunResults> {
+        let to_results = |run: &Rc<Run>| RunResults {
             metrics: run.metrics.clone(),
             holds: check_results(run).map(|(name, holds, _)| (name.to_owned(), holds)).collect(),
         };

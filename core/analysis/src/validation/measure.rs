@@ -1,14 +1,14 @@
 //! Expressions that select a measurement of a run.
 
 use netsplit_base::params::{Field, Issues, Kind, Path, shorten};
-use netsplit_base::summary::{Holds, NodeSummary, RouteSummary};
+use netsplit_base::summary::{CheckOutcome, NodeSummary, RouteSummary};
 use netsplit_base::time::Span;
-use netsplit_engine::observer::{Facts, quantiles};
+use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::evaluation::{self, requests};
 use serde_json::{Value, json};
 
-use super::Magnitude;
+use super::Quantity;
 use crate::experiment::Run;
 
 /// An expression that selects a measurement of a run.
@@ -119,7 +119,7 @@ impl Measure {
 impl Operand {
     fn parse(text: &str) -> Result<Self, String> {
         let text = text.trim();
-        if let Ok(constant) = Magnitude::parse(text) {
+        if let Ok(constant) = Quantity::parse(text) {
             return Ok(Self::Constant(constant.value));
         }
         if evaluation::metrics().any(|metric| metric.id == text) {
@@ -138,7 +138,7 @@ impl Operand {
             "latency" => parse_latency_operand(rest),
             "curves" => {
                 let (id, at) = rest.split_once('.').unwrap_or((rest, ""));
-                Ok(Self::Curve(id.to_owned(), Magnitude::parse(at)?.value))
+                Ok(Self::Curve(id.to_owned(), Quantity::parse(at)?.value))
             }
             _ => {
                 let metrics: Vec<_> = evaluation::metrics().map(|metric| metric.id).collect();
@@ -174,9 +174,11 @@ impl Operand {
                 let verdict = summary.verdicts.iter().find(|verdict| verdict.id == *id);
                 let verdict = verdict.ok_or_else(|| missing_error("verdict", id))?;
                 match verdict.holds {
-                    Holds::Yes => Ok(1.0),
-                    Holds::No => Ok(0.0),
-                    Holds::Undecided => Err(format!("{id} is inconclusive: {}", verdict.says)),
+                    CheckOutcome::Yes => Ok(1.0),
+                    CheckOutcome::No => Ok(0.0),
+                    CheckOutcome::Undecided => {
+                        Err(format!("{id} is inconclusive: {}", verdict.says))
+                    }
                 }
             }
             Self::Quantile(share) => {
@@ -220,7 +222,7 @@ fn parse_latency_operand(text: &str) -> Result<Operand, String> {
 
 /// Latencies of the successful requests of the measured window.
 fn success_latencies(run: &Run) -> Vec<Span> {
-    requests::of_successes(Facts::new(&run.plan, &run.recording).measured())
+    requests::of_successes(EvaluationContext::new(&run.plan, &run.recording).measured())
 }
 
 fn fraction_over(latencies: &[Span], bound: Span) -> Result<f64, String> {

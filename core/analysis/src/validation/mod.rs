@@ -3,21 +3,24 @@
 //! A [`Topic`] is data: scenarios, overrides, measurements over several runs, expected figures and tolerances. No topic has its own
 //! code: a reference runs like any other scenario. A figure outside its tolerance is reported as failed.
 
-mod magnitude;
 mod measure;
+mod quantity;
 mod reference;
 mod row;
 mod statistic;
 mod tolerance;
 mod topics;
 
-pub use magnitude::Magnitude;
 pub use measure::Measure;
+pub use quantity::Quantity;
 pub use reference::{Figure, Reference, Sweep, Topic};
-pub use row::{Row, Shown};
+pub use row::{FormattedRow, Row};
 pub use statistic::Statistic;
 pub use tolerance::Tolerance;
 pub use topics::{Source, TOPICS};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::validation::*;
 
 #[cfg(test)]
 mod tests;

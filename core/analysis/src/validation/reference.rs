@@ -7,7 +7,7 @@ use netsplit_model::link::Link;
 use netsplit_model::scenario::{Document, RunLimits};
 use serde_json::Value;
 
-use super::{Magnitude, Measure, Row, Statistic, Tolerance};
+use super::{Measure, Quantity, Row, Statistic, Tolerance};
 use crate::experiment::{self, Run};
 
 declare! {
@@ -66,7 +66,7 @@ declare! {
         /// The statistic that aggregates the runs.
         statistic: Statistic = Statistic::Mean;
         /// The value that the source reports.
-        expected: Magnitude;
+        expected: Quantity;
         /// The allowed deviation from the expected value.
         tolerance: Tolerance = Tolerance::Errors(4.0);
     }
@@ -93,7 +93,7 @@ impl Topic {
         let Some(scenario) = self.scenarios.get(&reference.scenario) else {
             let names: Vec<_> = self.scenarios.keys().map(String::as_str).collect();
             let found = netsplit_base::params::shorten(&reference.scenario);
-            let known_names = netsplit_base::params::listed(names);
+            let known_names = netsplit_base::params::join_names(names);
             let problem = format!("expected one of {known_names}, found \"{found}\"");
             return Err(reference.issue("scenario", &problem).into());
         };

@@ -3,8 +3,8 @@
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
-use super::magnitude::DisplayScale;
-use super::{Figure, Magnitude, Reference};
+use super::quantity::DisplayScale;
+use super::{Figure, Quantity, Reference};
 
 /// A measured value compared with its expected value. Numbers are seconds, ratios from 0 to 1, or counts.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -31,9 +31,8 @@ pub struct Row {
 }
 
 /// The numbers of a [`Row`], formatted for display.
-#[doc(alias = "FormattedRow")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
-pub struct Shown {
+pub struct FormattedRow {
     /// The published or calculated value.
     pub expected: String,
     /// The simulated value.
@@ -69,12 +68,12 @@ impl Row {
     }
 
     /// Formats the row's numbers in one common unit, with a precision that suits the size of the error.
-    pub fn shown(&self) -> Shown {
-        let scale = DisplayScale::of(Magnitude { value: self.expected, unit: self.unit });
+    pub fn shown(&self) -> FormattedRow {
+        let scale = DisplayScale::of(Quantity { value: self.expected, unit: self.unit });
         let error = self.standard_error.filter(|error| *error > 0.0);
         let decimals = scale.decimals(error.unwrap_or(self.tolerance));
         let print = |value: f64| scale.format_value(value, decimals);
-        Shown {
+        FormattedRow {
             expected: print(self.expected),
             measured: print(self.measured),
             standard_error: self.standard_error.map_or_else(|| "-".to_owned(), print),
@@ -87,7 +86,7 @@ impl Row {
 mod tests {
     use super::*;
 
-    fn formatted_row(unit: Unit, numbers: [f64; 4]) -> Shown {
+    fn formatted_row(unit: Unit, numbers: [f64; 4]) -> FormattedRow {
         let [expected, measured, error, tolerance] = numbers;
         let row = Row {
             name: String::new(),

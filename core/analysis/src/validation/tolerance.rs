@@ -1,9 +1,9 @@
 //! Tolerance: the allowed distance between measured and expected value.
 
-use netsplit_base::params::{Field, Share, one_entry};
+use netsplit_base::params::{Field, Ratio, one_entry};
 use serde_json::Value;
 
-use super::Magnitude;
+use super::Quantity;
 
 /// Tolerance: the allowed distance between measured and expected value.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -11,9 +11,9 @@ pub enum Tolerance {
     /// A multiple of the standard error. A deterministic result must match, apart from rounding.
     Errors(f64),
     /// A percentage of the expected value, for sources that give a rounded or approximate value.
-    Relative(Share),
+    Relative(Ratio),
     /// An absolute distance, in the unit of the expected value.
-    Absolute(Magnitude),
+    Absolute(Quantity),
 }
 
 /// Relative rounding error allowed for deterministic results: sums of numbers such as 0.1 are not exact.
@@ -49,7 +49,7 @@ impl Tolerance {
 one_entry! {
     Tolerance {
         Errors(f64) = "errors": "4",
-        Relative(Share) = "relative": "\"5%\"",
-        Absolute(Magnitude) = "absolute": "\"2ms\"",
+        Relative(Ratio) = "relative": "\"5%\"",
+        Absolute(Quantity) = "absolute": "\"2ms\"",
     }
 }

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Entry, Observation, Recording, What};
+use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Outcome, Status};
 
 /// A run's events and messages. Events are ordered so that causes precede their effects, and messages are in send order.
@@ -151,7 +151,7 @@ impl TraceBuilder<'_> {
     fn observation_position(&self, entries: &[Entry], observation: &Observation) -> usize {
         let links = &self.plan.shape.topology.links;
         let is_own_receive = |entry: &Entry| match entry.what {
-            What::Received { link, .. } => links[link as usize].to == observation.process,
+            TraceEvent::Received { link, .. } => links[link as usize].to == observation.process,
             _ => false,
         };
         entries.iter().rposition(is_own_receive).map_or(0, |last| last + 1)
@@ -167,17 +167,17 @@ impl TraceBuilder<'_> {
     fn add_entry(&mut self, entry: &Entry) {
         let at = entry.at;
         match entry.what {
-            What::Sent { link, request, arrives, kind, attempt } => {
+            TraceEvent::Sent { link, request, arrives, kind, attempt } => {
                 let message = (link, request, kind, attempt);
                 let message_index =
                     self.add_sent_message(at, message, DeliveryOutcome::Flying(arrives));
                 let key = ((link, request, kind as u8, attempt), arrives);
                 self.in_flight.entry(key).or_default().push_back(message_index);
             }
-            What::Received { link, request, kind, attempt } => {
+            TraceEvent::Received { link, request, kind, attempt } => {
                 self.add_receipt(((link, request, kind as u8, attempt), at));
             }
-            What::Lost { link, request, kind, attempt } => {
+            TraceEvent::Lost { link, request, kind, attempt } => {
                 match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
                     Some(message_index) => {
                         self.causal_trace.messages[message_index as usize].delivery =
@@ -191,10 +191,10 @@ impl TraceBuilder<'_> {
                     )),
                 }
             }
-            What::Status { process, status } => {
+            TraceEvent::Status { process, status } => {
                 self.push_event(at, process, process, EventKind::Status(status));
             }
-            What::Invoked { request } => {
+            TraceEvent::Invoked { request } => {
                 self.causal_trace.traced_request_count += 1;
                 self.push_request_event(
                     at,
@@ -203,7 +203,7 @@ impl TraceBuilder<'_> {
                     EventKind::Invoked(request),
                 );
             }
-            What::Completed { request, outcome } => {
+            TraceEvent::Completed { request, outcome } => {
                 let event_kind = EventKind::Completed(request, outcome);
                 self.push_request_event(at, self.client_process(request), request, event_kind);
             }

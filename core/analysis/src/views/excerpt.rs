@@ -3,11 +3,11 @@
 use netsplit_base::internal::SortedSet;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
-use netsplit_checker::history::workload::{End, Step, Tree};
-use netsplit_checker::history::{Call, Completion, Moment, Operation, Value};
-use netsplit_checker::verdicts::evidence::{client, told};
-use netsplit_checker::verdicts::judge::{Judged, JudgedKeys, JudgedWorkload};
-use netsplit_checker::verdicts::workloads::Link;
+use netsplit_checker::history::workload::{End, Tree, WorkloadOperation};
+use netsplit_checker::history::{Call, Completion, Operation, Timestamp, Value};
+use netsplit_checker::verdicts::checker::{CheckedHistory, CheckedKeys, CheckedWorkload};
+use netsplit_checker::verdicts::evidence::{client, format_result};
+use netsplit_checker::verdicts::workloads::CycleEdge;
 use serde::{Deserialize, Serialize};
 
 use super::{Bar, Lane};
@@ -37,15 +37,14 @@ pub struct Excerpt {
     pub last: Option<u32>,
     /// The edges of the dependency cycle, if there is a cycle.
     #[doc(alias = "cycle")]
-    pub circle: Vec<Because>,
+    pub circle: Vec<DependencyEdge>,
     /// A caption that says which operations are shown.
     pub note: String,
 }
 
 /// A dependency edge between two transactions.
-#[doc(alias = "Dependency", alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Because {
+pub struct DependencyEdge {
     /// Index in the history of the edge's source: the transaction that must be ordered first.
     pub from: u32,
     /// Index in the history of the edge's target: the transaction that must be ordered second.
@@ -57,20 +56,20 @@ pub struct Because {
 /// An operation selected for display.
 struct ShownOperation<'a> {
     process: &'a str,
-    from: Moment,
-    to: Option<Moment>,
+    from: Timestamp,
+    to: Option<Timestamp>,
     bar: Bar,
 }
 
 /// Selects the operations around a history's violation, or its first operations if there is no violation.
-pub fn excerpt(judged: &Judged) -> Excerpt {
+pub fn excerpt(judged: &CheckedHistory) -> Excerpt {
     match judged {
-        Judged::Keys(judged) => key_value_excerpt(judged),
-        Judged::Workload(judged) => workload_excerpt(judged),
+        CheckedHistory::Keys(judged) => key_value_excerpt(judged),
+        CheckedHistory::Workload(judged) => workload_excerpt(judged),
     }
 }
 
-fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
+fn key_value_excerpt(judged: &CheckedKeys) -> Excerpt {
     let history = &judged.history;
     let violation = judged.finding.violation.as_ref();
     let evidence = violation.map_or_else(Vec::new, |violation| violation.with_writes(history));
@@ -103,7 +102,7 @@ fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
     }
 }
 
-fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
+fn workload_excerpt(judged: &CheckedWorkload) -> Excerpt {
     let anomaly = judged.judgement.evidence.first();
     let cycle = anomaly.map_or(&[][..], |anomaly| &anomaly.circle);
     let step_index =
@@ -115,12 +114,12 @@ fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
         let step = &judged.steps[index];
         ShownOperation {
             process: &step.process,
-            from: Moment::nanos(u64::from(step.turns.0)),
-            to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
+            from: Timestamp::nanos(u64::from(step.turns.0)),
+            to: (step.end != End::Unknown).then(|| Timestamp::nanos(u64::from(step.turns.1))),
             bar: bar_of_step(index, step, cycle),
         }
     });
-    let to_edge = |link: &Link| Because {
+    let to_edge = |link: &CycleEdge| DependencyEdge {
         from: step_index(&link.from) as u32,
         to: step_index(&link.to) as u32,
         code: link.code.to_owned(),
@@ -181,7 +180,7 @@ fn lay_out(
     let endpoints = |operation: &ShownOperation<'_>| {
         [Some((operation.from, false)), operation.to.map(|to| (to, true))]
     };
-    let mut moments: Vec<(Moment, bool)> =
+    let mut moments: Vec<(Timestamp, bool)> =
         operations.iter().flat_map(endpoints).flatten().collect();
     sort::ascending(&mut moments);
     moments.dedup();
@@ -242,7 +241,7 @@ fn operation_bar(
     index: usize,
     operation: &Operation,
     client: &str,
-    judged: &JudgedKeys,
+    judged: &CheckedKeys,
     show_key: bool,
 ) -> Bar {
     let key = &judged.history.keys[operation.key as usize];
@@ -260,7 +259,7 @@ fn operation_bar(
         }
     };
     let call = &operation.call;
-    let response = told(&judged.options, operation);
+    let response = format_result(&judged.options, operation);
     let line = operation.source;
     Bar {
         request: index as u32,
@@ -287,7 +286,7 @@ fn format_value(value: &Value) -> String {
     }
 }
 
-fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
+fn bar_of_step(index: usize, step: &WorkloadOperation, cycle: &[CycleEdge]) -> Bar {
     let client = client(&step.process);
     let line = step.line;
     let label = step_label(step, cycle);
@@ -309,7 +308,7 @@ fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
 }
 
 /// True for a read, and for a transaction that only reads.
-fn is_read_only(step: &Step) -> bool {
+fn is_read_only(step: &WorkloadOperation) -> bool {
     let is_read =
         |micro_op: &Tree| matches!(micro_op.list(), Some([word, ..]) if word.to_string() == "r");
     step.function == "read"
@@ -317,7 +316,7 @@ fn is_read_only(step: &Step) -> bool {
 }
 
 /// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.
-fn step_label(step: &Step, cycle: &[Link]) -> String {
+fn step_label(step: &WorkloadOperation, cycle: &[CycleEdge]) -> String {
     let value = if step.end == End::Done { &step.told } else { &step.asked };
     if step.function != "txn" {
         let returns_value = matches!(step.function.as_str(), "read" | "dequeue" | "drain");
@@ -357,7 +356,7 @@ fn format_micro_op(micro_op: &Tree) -> String {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_checker::verdicts::judge::{Question, judge};
+    use netsplit_checker::verdicts::checker::{CheckOptions, parse_and_check};
 
     use super::*;
 
@@ -366,7 +365,7 @@ mod tests {
             format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")
         });
         let text: String = lines.collect();
-        excerpt(&judge(text.as_bytes(), &Question::default(), |_| {}).unwrap())
+        excerpt(&parse_and_check(text.as_bytes(), &CheckOptions::default(), |_| {}).unwrap())
     }
 
     fn labels(excerpt: &Excerpt) -> Vec<(&str, Vec<&str>)> {

@@ -17,14 +17,18 @@ pub(crate) mod why;
 
 use std::sync::Arc;
 
-pub use excerpt::{Because, Excerpt, excerpt};
+pub use excerpt::{DependencyEdge, Excerpt, excerpt};
 pub use netsplit_base::internal::csv_cell;
-pub use operations::{Bar, Lane, Operations, Source, WantedOperations};
-pub use space_time::{Arrow, Chosen, Fate, Happening, SpaceTime, StatusSpan, Tie, WantedSpaceTime};
-pub use time_range::Stretch;
+pub use operations::{Bar, Lane, Operations, OperationsQuery, Source};
+pub use space_time::{
+    CausalRelation, CausalSelection, DeliveryStatus, MessageArrow, ProcessEvent, SpaceTime,
+    SpaceTimeQuery, StatusSpan,
+};
+pub use time_range::TimeRange;
 pub use why::{
-    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group, Groups, Part,
-    Row, Spent, WantedRequests, Waterfall, Why,
+    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group,
+    LatencyBreakdown, LatencyCategory, LatencyComponent, RequestQuery, RequestSample, Waterfall,
+    WaterfallSpan,
 };
 
 use netsplit_base::internal::SortedMap;
@@ -35,6 +39,9 @@ use causal_trace::CausalTrace;
 use lanes::LaneAssignment;
 #[doc(hidden)]
 pub use lanes::Lanes;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::views::*;
 
 /// Builds the views of one run for any time range. Data that the views share is computed once, on first use.
 #[derive(Debug)]

@@ -10,20 +10,19 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 use serde::{Deserialize, Serialize};
 
 use super::lanes::{LaneAssignment, Lanes, Row};
-use super::time_range::{self, TimeRange};
-use super::{Stretch, Viewer};
+use super::time_range::{self, ResolvedRange};
+use super::{TimeRange, Viewer};
 
 /// A query for an operation timeline.
-#[doc(alias = "OperationsQuery")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct WantedOperations {
+pub struct OperationsQuery {
     /// The time range.
-    pub stretch: Stretch,
+    pub stretch: TimeRange,
     /// The node index of the store whose calls to show; `None` for client requests.
     pub store: Option<u32>,
     /// Only operations on this key.
     pub key: Option<u32>,
-    /// Shows only operations on the key that this request accessed. Ignored if [`WantedOperations::key`] is set.
+    /// Shows only operations on the key that this request accessed. Ignored if [`OperationsQuery::key`] is set.
     pub key_of: Option<u32>,
     /// Ids of requests whose operations take priority when the `bars` or `rows` limit is reached.
     pub marked: Vec<u32>,
@@ -148,7 +147,7 @@ impl TimelineOperation {
         }
     }
 
-    fn overlaps(&self, (from, to): TimeRange) -> bool {
+    fn overlaps(&self, (from, to): ResolvedRange) -> bool {
         self.from <= to && self.to >= from
     }
 
@@ -224,7 +223,7 @@ impl TimelineOperation {
 
 impl Viewer {
     /// Builds the operation timeline for a query.
-    pub fn operations(&mut self, wanted: &WantedOperations) -> Operations {
+    pub fn operations(&mut self, wanted: &OperationsQuery) -> Operations {
         let traits = &self.plan.shape.traits;
         let is_store = |node: &u32| {
             let node_traits = traits.get(*node as usize);
@@ -320,22 +319,22 @@ impl Viewer {
 
     fn operations_time_range(
         &self,
-        range: &Stretch,
+        range: &TimeRange,
         store: Option<u32>,
         operations: &[(u32, Row)],
-    ) -> TimeRange {
+    ) -> ResolvedRange {
         let end = self.recording.end;
         let lookup = |number: u32| self.operation(store, number);
         match range {
-            Stretch::Between { from, to } => {
+            TimeRange::Between { from, to } => {
                 time_range::clamp_to_run(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
-            Stretch::Around { at, about } => {
+            TimeRange::Around { at, about } => {
                 let starts: Vec<_> =
                     operations.iter().map(|(number, _)| lookup(*number).from).collect();
                 time_range::around(&starts, *at, *about, end)
             }
-            Stretch::Of { requests } => {
+            TimeRange::Of { requests } => {
                 let operations = operations.iter().map(|(number, _)| lookup(*number));
                 let operations =
                     operations.filter(|operation| requests.contains(&operation.request));

@@ -10,15 +10,14 @@ use serde::{Deserialize, Serialize};
 use super::causal_trace::{CausalTrace, DeliveryOutcome, Event, EventKind, Message};
 use super::causality::CausalCone;
 use super::sample::{SamplingRank, downsample_evenly};
-use super::time_range::{self, TimeRange};
-use super::{Stretch, Viewer};
+use super::time_range::{self, ResolvedRange};
+use super::{TimeRange, Viewer};
 
 /// A query for a space-time diagram.
-#[doc(alias = "SpaceTimeQuery")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct WantedSpaceTime {
+pub struct SpaceTimeQuery {
     /// The time range.
-    pub stretch: Stretch,
+    pub stretch: TimeRange,
     /// The id of the event or message whose causes and effects to highlight.
     pub chosen: Option<u32>,
     /// The maximum number of messages to draw.
@@ -36,23 +35,22 @@ pub struct SpaceTime {
     /// End of the time range, in seconds.
     pub to: f64,
     /// The messages to draw, in order of send time.
-    pub messages: Vec<Arrow>,
+    pub messages: Vec<MessageArrow>,
     /// A histogram of the messages sent over the time range; empty if all messages are drawn.
     pub traffic: Vec<u32>,
     /// The events to draw on the process lines.
-    pub events: Vec<Happening>,
+    pub events: Vec<ProcessEvent>,
     /// The intervals in which a process was down or paused.
     pub statuses: Vec<StatusSpan>,
     /// The selected event or message, if any.
-    pub chosen: Option<Chosen>,
+    pub chosen: Option<CausalSelection>,
     /// Notes on omitted and untraced messages or events.
     pub notes: Vec<String>,
 }
 
 /// A message in a space-time diagram.
-#[doc(alias = "Message")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Arrow {
+pub struct MessageArrow {
     /// The message's id within the run.
     pub number: u32,
     /// Index of the sending process.
@@ -62,7 +60,7 @@ pub struct Arrow {
     /// The send time, in seconds.
     pub sent: f64,
     /// The delivery outcome.
-    pub fate: Fate,
+    pub fate: DeliveryStatus,
     /// The message type, such as `read`, `write`, `success`, `failure` or `vote`.
     pub kind: String,
     /// The id of the client request that the message belongs to, if any.
@@ -70,14 +68,13 @@ pub struct Arrow {
     /// A one-sentence description of the message.
     pub says: String,
     /// The message's causal relation to the selected event or message.
-    pub tie: Tie,
+    pub tie: CausalRelation,
 }
 
 /// The delivery outcome of a message.
-#[doc(alias = "Delivery")]
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Fate {
+pub enum DeliveryStatus {
     /// The message was delivered.
     Received {
         /// The arrival time, in seconds.
@@ -96,9 +93,8 @@ pub enum Fate {
 }
 
 /// An event at one process in a space-time diagram.
-#[doc(alias = "Event")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Happening {
+pub struct ProcessEvent {
     /// The event's id within the run.
     pub number: u32,
     /// The time of the event, in seconds.
@@ -110,14 +106,13 @@ pub struct Happening {
     /// The display style, which highlights state machine events and failures.
     pub tone: Tone,
     /// The event's causal relation to the selected event or message.
-    pub tie: Tie,
+    pub tie: CausalRelation,
 }
 
 /// The causal relation to the selected event or message.
-#[doc(alias = "CausalRelation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Tie {
+pub enum CausalRelation {
     /// Neither a cause nor an effect, or nothing is selected.
     #[default]
     Apart,
@@ -143,9 +138,8 @@ pub struct StatusSpan {
 }
 
 /// The selected event or message, with its causes and effects over the whole run.
-#[doc(alias = "Selection")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Chosen {
+pub struct CausalSelection {
     /// The id of the selected event or message.
     pub number: u32,
     /// The time of the event, or the send time of the message, in seconds.
@@ -158,7 +152,7 @@ pub struct Chosen {
 
 impl Viewer {
     /// Builds the space-time diagram for a query.
-    pub fn space_time(&mut self, wanted: &WantedSpaceTime) -> SpaceTime {
+    pub fn space_time(&mut self, wanted: &SpaceTimeQuery) -> SpaceTime {
         let causal_trace = self
             .causal_trace
             .take()
@@ -168,19 +162,19 @@ impl Viewer {
         diagram
     }
 
-    fn build_diagram(&self, causal_trace: &CausalTrace, query: &WantedSpaceTime) -> SpaceTime {
+    fn build_diagram(&self, causal_trace: &CausalTrace, query: &SpaceTimeQuery) -> SpaceTime {
         let range = self.time_range(causal_trace, &query.stretch);
         let exists = |event: &u32| (*event as usize) < causal_trace.events.len();
         let selected_event = query.chosen.filter(exists);
         let cone = selected_event.map(|event| causal_trace.causal_cone(event));
         let relations = CausalRelations { causal_trace, selected_event, cone: cone.as_ref() };
-        let messages: Vec<(&Message, Tie)> = causal_trace
+        let messages: Vec<(&Message, CausalRelation)> = causal_trace
             .messages
             .iter()
             .filter(|message| message.sent_at <= range.1 && message.end_time() >= range.0)
             .map(|message| (message, relations.classify_message(message)))
             .collect();
-        let events: Vec<(u32, &Event, Tie)> = (0..)
+        let events: Vec<(u32, &Event, CausalRelation)> = (0..)
             .zip(&causal_trace.events)
             .filter(|(_, event)| {
                 (range.0..=range.1).contains(&event.at) && is_drawn_as_event(event.kind)
@@ -208,17 +202,17 @@ impl Viewer {
         }
     }
 
-    fn time_range(&self, causal_trace: &CausalTrace, range: &Stretch) -> TimeRange {
+    fn time_range(&self, causal_trace: &CausalTrace, range: &TimeRange) -> ResolvedRange {
         let end = self.recording.end;
         match range {
-            Stretch::Between { from, to } => {
+            TimeRange::Between { from, to } => {
                 time_range::clamp_to_run(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
-            Stretch::Around { at, about } => {
+            TimeRange::Around { at, about } => {
                 let sent = causal_trace.messages.iter().map(|message| message.sent_at);
                 time_range::around(&sent.collect::<Vec<_>>(), *at, *about, end)
             }
-            Stretch::Of { requests } => {
+            TimeRange::Of { requests } => {
                 let selected = requests
                     .iter()
                     .filter_map(|request| self.recording.operations.get(*request as usize));
@@ -254,17 +248,17 @@ impl Viewer {
         messages_note.into_iter().chain(events_note).chain(sampling_note).collect()
     }
 
-    fn message_arrow(&self, message: &Message, tie: Tie) -> Arrow {
+    fn message_arrow(&self, message: &Message, tie: CausalRelation) -> MessageArrow {
         let link = &self.plan.shape.topology.links[message.link as usize];
-        Arrow {
+        MessageArrow {
             number: message.send_event,
             from: link.from,
             to: link.to,
             sent: message.sent_at.as_secs(),
             fate: match message.delivery {
-                DeliveryOutcome::Received(at, _) => Fate::Received { at: at.as_secs() },
-                DeliveryOutcome::Lost(at) => Fate::Lost { at: at.as_secs() },
-                DeliveryOutcome::Flying(until) => Fate::Flying { until: until.as_secs() },
+                DeliveryOutcome::Received(at, _) => DeliveryStatus::Received { at: at.as_secs() },
+                DeliveryOutcome::Lost(at) => DeliveryStatus::Lost { at: at.as_secs() },
+                DeliveryOutcome::Flying(until) => DeliveryStatus::Flying { until: until.as_secs() },
             },
             kind: self.name_of(message).to_owned(),
             request: (message.request != NO_REQUEST).then_some(message.request),
@@ -296,9 +290,9 @@ impl Viewer {
         format!("{kind}{request_text}, {endpoints}, sent at {sent:.6} s, {delivery}")
     }
 
-    fn diagram_event(&self, number: u32, event: &Event, tie: Tie) -> Happening {
+    fn diagram_event(&self, number: u32, event: &Event, tie: CausalRelation) -> ProcessEvent {
         let (says, tone) = self.describe_event(event);
-        Happening { number, at: event.at.as_secs(), process: event.process, says, tone, tie }
+        ProcessEvent { number, at: event.at.as_secs(), process: event.process, says, tone, tie }
     }
 
     fn describe_event(&self, event: &Event) -> (String, Tone) {
@@ -335,7 +329,11 @@ impl Viewer {
     }
 
     /// The intervals within a time range during which processes were not up.
-    fn outage_spans(&self, causal_trace: &CausalTrace, (from, to): TimeRange) -> Vec<StatusSpan> {
+    fn outage_spans(
+        &self,
+        causal_trace: &CausalTrace,
+        (from, to): ResolvedRange,
+    ) -> Vec<StatusSpan> {
         let changes = causal_trace.events.iter().filter_map(|event| match event.kind {
             EventKind::Status(status) => Some((event.process, event.at, status)),
             _ => None,
@@ -357,7 +355,7 @@ impl Viewer {
         spans
     }
 
-    fn describe_selection(&self, relations: &CausalRelations<'_>, number: u32) -> Chosen {
+    fn describe_selection(&self, relations: &CausalRelations<'_>, number: u32) -> CausalSelection {
         let event = &relations.causal_trace.events[number as usize];
         let description = match event.kind {
             EventKind::Sent(message) | EventKind::Received(message) => {
@@ -372,7 +370,7 @@ impl Viewer {
                 format!("{process} at {at:.6} s: {}", self.describe_event(event).0)
             }
         };
-        Chosen {
+        CausalSelection {
             number,
             at: event.at.as_secs(),
             says: description,
@@ -383,8 +381,9 @@ impl Viewer {
     /// Describes the messages that led to an event, most recent first.
     fn describe_causes(&self, relations: &CausalRelations<'_>, number: u32) -> String {
         let trace = relations.causal_trace;
-        let past_events =
-            (0..number).rev().filter(|event| relations.classify_event(*event) == Tie::Past);
+        let past_events = (0..number)
+            .rev()
+            .filter(|event| relations.classify_event(*event) == CausalRelation::Past);
         let received_messages =
             past_events.filter_map(|event| match trace.events[event as usize].kind {
                 EventKind::Received(message) => Some(&trace.messages[message as usize]),
@@ -429,22 +428,22 @@ struct CausalRelations<'a> {
 }
 
 impl CausalRelations<'_> {
-    fn classify_event(&self, event: u32) -> Tie {
+    fn classify_event(&self, event: u32) -> CausalRelation {
         let Some(cone) = self.cone else {
-            return Tie::Apart;
+            return CausalRelation::Apart;
         };
         match (cone.is_cause[event as usize], cone.is_effect[event as usize]) {
-            _ if self.selected_event == Some(event) => Tie::Chosen,
-            (true, _) => Tie::Past,
-            (_, true) => Tie::Future,
-            _ => Tie::Apart,
+            _ if self.selected_event == Some(event) => CausalRelation::Chosen,
+            (true, _) => CausalRelation::Past,
+            (_, true) => CausalRelation::Future,
+            _ => CausalRelation::Apart,
         }
     }
 
     /// A message is a cause of the selection if its receive event is a cause, and an effect if its send event is an effect.
-    fn classify_message(&self, message: &Message) -> Tie {
+    fn classify_message(&self, message: &Message) -> CausalRelation {
         if self.selected_event == Some(message.send_event) {
-            return Tie::Chosen;
+            return CausalRelation::Chosen;
         }
         let receipt = match message.delivery {
             DeliveryOutcome::Received(_, event) => Some(event),
@@ -454,9 +453,9 @@ impl CausalRelations<'_> {
             receipt.map(|event| self.classify_event(event)),
             self.classify_event(message.send_event),
         ) {
-            (Some(Tie::Past | Tie::Chosen), _) => Tie::Past,
-            (_, Tie::Future | Tie::Chosen) => Tie::Future,
-            _ => Tie::Apart,
+            (Some(CausalRelation::Past | CausalRelation::Chosen), _) => CausalRelation::Past,
+            (_, CausalRelation::Future | CausalRelation::Chosen) => CausalRelation::Future,
+            _ => CausalRelation::Apart,
         }
     }
 }
@@ -465,7 +464,11 @@ impl CausalRelations<'_> {
 const TRAFFIC_BINS: u64 = 120;
 
 /// A histogram of send times; empty if there are at most `max` messages.
-fn traffic_histogram(messages: &[(&Message, Tie)], (from, to): TimeRange, max: usize) -> Vec<u32> {
+fn traffic_histogram(
+    messages: &[(&Message, CausalRelation)],
+    (from, to): ResolvedRange,
+    max: usize,
+) -> Vec<u32> {
     if messages.len() <= max {
         return Vec::new();
     }
@@ -481,11 +484,13 @@ fn traffic_histogram(messages: &[(&Message, Tie)], (from, to): TimeRange, max: u
 }
 
 /// The sampling priority of a message or event.
-fn rank_of(tie: Tie, rare: bool) -> SamplingRank {
+fn rank_of(tie: CausalRelation, rare: bool) -> SamplingRank {
     match (tie, rare) {
-        (Tie::Past | Tie::Chosen | Tie::Future, _) => SamplingRank::Wanted,
-        (Tie::Apart, true) => SamplingRank::Rare,
-        (Tie::Apart, false) => SamplingRank::Common,
+        (CausalRelation::Past | CausalRelation::Chosen | CausalRelation::Future, _) => {
+            SamplingRank::Wanted
+        }
+        (CausalRelation::Apart, true) => SamplingRank::Rare,
+        (CausalRelation::Apart, false) => SamplingRank::Common,
     }
 }
 

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_base::summary::Holds;
-use netsplit_engine::recording::What;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::recording::TraceEvent;
 use netsplit_model::scenario::Document;
 
 use super::causal_trace::{CausalTrace, DeliveryOutcome, EventKind};
@@ -39,12 +39,12 @@ fn viewer(run: &Run) -> Viewer {
     Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording))
 }
 
-fn whole_run() -> Stretch {
-    Stretch::Between { from: 0.0, to: 1e9 }
+fn whole_run() -> TimeRange {
+    TimeRange::Between { from: 0.0, to: 1e9 }
 }
 
-fn all_operations(stretch: Stretch, store: Option<u32>) -> WantedOperations {
-    WantedOperations {
+fn all_operations(stretch: TimeRange, store: Option<u32>) -> OperationsQuery {
+    OperationsQuery {
         stretch,
         store,
         key: None,
@@ -55,8 +55,8 @@ fn all_operations(stretch: Stretch, store: Option<u32>) -> WantedOperations {
     }
 }
 
-fn all_messages(stretch: Stretch, chosen: Option<u32>) -> WantedSpaceTime {
-    WantedSpaceTime { stretch, chosen, messages: u32::MAX, events: u32::MAX }
+fn all_messages(stretch: TimeRange, chosen: Option<u32>) -> SpaceTimeQuery {
+    SpaceTimeQuery { stretch, chosen, messages: u32::MAX, events: u32::MAX }
 }
 
 /// Computes the happened-before relation by brute force, as the transitive closure of process order and message delivery.
@@ -135,26 +135,31 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
 fn a_time_range_shows_all_its_messages() {
     for seed in 1..=5 {
         let run = run(seed);
-        let count = |predicate: fn(&What) -> bool| {
+        let count = |predicate: fn(&TraceEvent) -> bool| {
             let entries = run.recording.entries.iter();
             entries.filter(|entry| predicate(&entry.what)).count()
         };
-        let sent = count(|entry| matches!(entry, What::Sent { .. }));
-        let received = count(|entry| matches!(entry, What::Received { .. }));
-        let lost = count(|entry| matches!(entry, What::Lost { .. }));
+        let sent = count(|entry| matches!(entry, TraceEvent::Sent { .. }));
+        let received = count(|entry| matches!(entry, TraceEvent::Received { .. }));
+        let lost = count(|entry| matches!(entry, TraceEvent::Lost { .. }));
         let arrows = viewer(&run).space_time(&all_messages(whole_run(), None)).messages;
-        let count_arrows =
-            |predicate: fn(&Arrow) -> bool| arrows.iter().filter(|arrow| predicate(arrow)).count();
-        let lost_at_sender = count_arrows(|arrow| arrow.fate == Fate::Lost { at: arrow.sent });
+        let count_arrows = |predicate: fn(&MessageArrow) -> bool| {
+            arrows.iter().filter(|arrow| predicate(arrow)).count()
+        };
+        let lost_at_sender =
+            count_arrows(|arrow| arrow.fate == DeliveryStatus::Lost { at: arrow.sent });
         assert!(received > 100 && lost > 5 && lost_at_sender > 0);
-        assert_eq!(count_arrows(|arrow| matches!(arrow.fate, Fate::Received { .. })), received);
-        assert_eq!(count_arrows(|arrow| matches!(arrow.fate, Fate::Lost { .. })), lost);
+        assert_eq!(
+            count_arrows(|arrow| matches!(arrow.fate, DeliveryStatus::Received { .. })),
+            received
+        );
+        assert_eq!(count_arrows(|arrow| matches!(arrow.fate, DeliveryStatus::Lost { .. })), lost);
         assert_eq!(arrows.len(), sent + lost_at_sender);
-        let window = Stretch::Between { from: 0.1, to: 0.15 };
+        let window = TimeRange::Between { from: 0.1, to: 0.15 };
         let partial_view = viewer(&run).space_time(&all_messages(window, None));
-        let end_time = |arrow: &Arrow| match arrow.fate {
-            Fate::Received { at } | Fate::Lost { at } => at,
-            Fate::Flying { until } => until,
+        let end_time = |arrow: &MessageArrow| match arrow.fate {
+            DeliveryStatus::Received { at } | DeliveryStatus::Lost { at } => at,
+            DeliveryStatus::Flying { until } => until,
         };
         let arrows_in_window =
             arrows.iter().filter(|arrow| arrow.sent <= 0.15 && end_time(arrow) >= 0.1);
@@ -170,7 +175,7 @@ fn causal_relations_do_not_depend_on_the_time_range() {
     let middle = &full_view.messages[full_view.messages.len() / 2];
     let selected_event = Some(middle.number);
     let full_view = viewer.space_time(&all_messages(whole_run(), selected_event));
-    let window = Stretch::Between { from: middle.sent - 0.02, to: middle.sent + 0.02 };
+    let window = TimeRange::Between { from: middle.sent - 0.02, to: middle.sent + 0.02 };
     let partial_view = viewer.space_time(&all_messages(window, selected_event));
     assert_eq!(partial_view.chosen, full_view.chosen);
     let relations: BTreeSet<u8> =
@@ -186,14 +191,14 @@ fn downsampling_is_noted_and_keeps_causally_related_messages() {
     let run = run(2);
     let mut viewer = viewer(&run);
     let selected_event = viewer.space_time(&all_messages(whole_run(), None)).messages[40].number;
-    let sampled_view = viewer.space_time(&WantedSpaceTime {
+    let sampled_view = viewer.space_time(&SpaceTimeQuery {
         messages: 30,
         events: 30,
         ..all_messages(whole_run(), Some(selected_event))
     });
     assert_eq!(sampled_view.messages.len(), 30);
     assert_eq!(sampled_view.notes.len(), 2, "{:?}", sampled_view.notes);
-    assert!(sampled_view.messages.iter().all(|arrow| arrow.tie != Tie::Apart));
+    assert!(sampled_view.messages.iter().all(|arrow| arrow.tie != CausalRelation::Apart));
 }
 
 #[test]
@@ -203,10 +208,10 @@ fn downsampling_preserves_message_density() {
     let full_view = viewer.space_time(&all_messages(whole_run(), None));
     assert!(full_view.traffic.is_empty(), "all are drawn");
     let sampled_view =
-        viewer.space_time(&WantedSpaceTime { messages: 60, ..all_messages(whole_run(), None) });
+        viewer.space_time(&SpaceTimeQuery { messages: 60, ..all_messages(whole_run(), None) });
     assert_eq!(sampled_view.messages.len(), 60);
     // Each quarter of the run keeps the same fraction of its messages.
-    let quarter = |messages: &[Arrow], quarter: f64| {
+    let quarter = |messages: &[MessageArrow], quarter: f64| {
         let (from, to) = (sampled_view.to * quarter / 4.0, sampled_view.to * (quarter + 1.0) / 4.0);
         let in_quarter = messages.iter().filter(|arrow| (from..to).contains(&arrow.sent));
         in_quarter.count() as f64
@@ -257,7 +262,7 @@ fn an_operation_keeps_its_lane_across_time_ranges() {
     };
     for start in 0..10 {
         let from = 0.05 * f64::from(start);
-        let time_range = Stretch::Between { from, to: from + 0.08 };
+        let time_range = TimeRange::Between { from, to: from + 0.08 };
         let partial_view = viewer.operations(&all_operations(time_range, None));
         let open_loop_lanes = partial_view.lanes.iter().filter(|lane| lane.user.is_none());
         for bar in open_loop_lanes.flat_map(|lane| &lane.bars) {
@@ -271,7 +276,7 @@ fn marked_operations_survive_the_display_limits() {
     let run = run(1);
     let mut viewer = viewer(&run);
     let last_request = run.recording.operations.len() as u32 - 1;
-    let view = viewer.operations(&WantedOperations {
+    let view = viewer.operations(&OperationsQuery {
         marked: vec![last_request],
         bars: 5,
         rows: 2,
@@ -291,17 +296,17 @@ fn the_time_range_of_a_stale_read_contains_its_evidence() {
         let verdicts = run.summary.verdicts.iter();
         let violation = verdicts
             .clone()
-            .find(|verdict| verdict.id == "linearizable" && verdict.holds == Holds::No);
+            .find(|verdict| verdict.id == "linearizable" && verdict.holds == CheckOutcome::No);
         violation.cloned().map(|verdict| (run, verdict))
     });
     let (run, verdict) = failing_run.expect("a leader that was cut off answers from its own state");
     let evidence = verdict.evidence.unwrap();
     let mut viewer = viewer(&run);
     let store = viewer.operations(&all_operations(whole_run(), None)).sources[1].store;
-    let view = viewer.operations(&WantedOperations {
+    let view = viewer.operations(&OperationsQuery {
         key_of: evidence.requests.first().copied(),
         marked: evidence.requests.clone(),
-        ..all_operations(Stretch::Of { requests: evidence.requests.clone() }, store)
+        ..all_operations(TimeRange::Of { requests: evidence.requests.clone() }, store)
     });
     assert!(view.from < evidence.at && evidence.at < view.to);
     let is_shown = |request: &u32| {

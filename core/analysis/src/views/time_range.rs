@@ -7,10 +7,9 @@ use serde::{Deserialize, Serialize};
 const MIN_LENGTH: Span = Span(1_000);
 
 /// The time range that a view shows.
-#[doc(alias = "TimeRange")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Stretch {
+pub enum TimeRange {
     /// An explicit range, in seconds.
     Between {
         /// The start of the range, in seconds.
@@ -33,16 +32,16 @@ pub enum Stretch {
 }
 
 /// The start and end of a non-empty time range.
-pub(super) type TimeRange = (Instant, Instant);
+pub(super) type ResolvedRange = (Instant, Instant);
 
 /// Clamps a range to the run, and extends it to the minimum length.
-pub(super) fn clamp_to_run(from: Instant, to: Instant, end: Instant) -> TimeRange {
+pub(super) fn clamp_to_run(from: Instant, to: Instant, end: Instant) -> ResolvedRange {
     let from = from.min(Instant(end.0.saturating_sub(MIN_LENGTH.0)));
     (from, to.min(end).max(from + MIN_LENGTH))
 }
 
 /// Returns a range that contains roughly `count` of the sorted `starts`, half before `at` and half after.
-pub(super) fn around(starts: &[Instant], at: f64, count: u32, end: Instant) -> TimeRange {
+pub(super) fn around(starts: &[Instant], at: f64, count: u32, end: Instant) -> ResolvedRange {
     let middle = starts.partition_point(|start| *start <= Instant::from_secs(at));
     let half = count as usize / 2;
     let first_index = middle.saturating_sub(half);
@@ -55,7 +54,10 @@ pub(super) fn around(starts: &[Instant], at: f64, count: u32, end: Instant) -> T
 }
 
 /// Returns the range that covers all `spans`, with a margin on both sides.
-pub(super) fn enclosing(spans: impl Iterator<Item = TimeRange>, end: Instant) -> Option<TimeRange> {
+pub(super) fn enclosing(
+    spans: impl Iterator<Item = ResolvedRange>,
+    end: Instant,
+) -> Option<ResolvedRange> {
     let (from, to) = spans
         .map(|(from, to)| (from, if to == Instant::NEVER { from } else { to }))
         .reduce(|(first, last), (from, to)| (first.min(from), last.max(to)))?;

@@ -5,13 +5,13 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::ops::Bound;
 
 use super::{SortedMap, SortedSet};
-use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use crate::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 /// A large value type, so that a chunk holds few entries.
 type LargeValue = [u32; 32];
 
 fn random_numbers(seed: u64) -> impl FnMut(u32) -> u32 {
-    let rng = Luck::new(Seed(seed));
+    let rng = Rng::new(Seed(seed));
     let mut ordinal = 0;
     move |limit| {
         ordinal += 1;

@@ -28,7 +28,7 @@ macro_rules! declare {
             }
 
             fn bare() -> serde_json::Value {
-                $crate::params::declared::bare(Self::DECLARED)
+                $crate::params::declared::empty_value(Self::DECLARED)
             }
 
             fn schema() -> serde_json::Value {
@@ -83,7 +83,7 @@ macro_rules! declare {
             }
 
             /// Values of the fields, in the order of their declarations.
-            fn held(&self) -> Vec<&dyn $crate::params::Held> {
+            fn held(&self) -> Vec<&dyn $crate::params::ErasedField> {
                 vec![$( &self.$field ),*]
             }
 
@@ -285,7 +285,7 @@ macro_rules! tagged {
             }
 
             /// The variant's parameter struct, type-erased.
-            fn held(&self) -> &dyn $crate::params::Held {
+            fn held(&self) -> &dyn $crate::params::ErasedField {
                 match self { $( Self::$variant(inner) => inner, )+ }
             }
 

@@ -4,6 +4,9 @@ use serde_json::{Map, Value, json};
 
 use super::{Field, Issues, Kind, Param, Path, expected};
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::params_declared::*;
+
 /// Static metadata of a scenario field: its name, type, help text, range and default.
 pub struct Declaration {
     /// The field's Rust identifier, including any `r#` prefix.
@@ -28,7 +31,7 @@ pub struct Declaration {
 pub const ANY: (f64, f64) = (f64::NEG_INFINITY, f64::INFINITY);
 
 /// A type-erased [`Field`].
-pub trait Held {
+pub trait ErasedField {
     /// Serialises the value to JSON. See [`Field::write`].
     fn written(&self) -> Value;
     /// Looks up the declaration of a nested field by path. See [`Field::find`].
@@ -37,7 +40,7 @@ pub trait Held {
     fn listed(&self, prefix: &str, into: &mut Vec<(String, Param)>);
 }
 
-impl<T: Field> Held for T {
+impl<T: Field> ErasedField for T {
     fn written(&self) -> Value {
         self.write()
     }
@@ -93,7 +96,7 @@ pub fn param(declared: &[Declaration], name: &str) -> Option<Param> {
 }
 
 /// Returns `{}` if every declared field has a default, and `null` otherwise.
-pub fn bare(declared: &[Declaration]) -> Value {
+pub fn empty_value(declared: &[Declaration]) -> Value {
     if declared.iter().all(|field| field.default.is_some()) {
         Value::Object(Map::new())
     } else {
@@ -102,7 +105,7 @@ pub fn bare(declared: &[Declaration]) -> Value {
 }
 
 /// Serialises the field values in `held` as a JSON object, including those that equal their defaults.
-pub fn write(declared: &[Declaration], held: &[&dyn Held]) -> Value {
+pub fn write(declared: &[Declaration], held: &[&dyn ErasedField]) -> Value {
     let mut map = Map::new();
     for (field, held) in declared.iter().zip(held) {
         let value = held.written();
@@ -159,7 +162,7 @@ fn help_with_range(param: &Param) -> String {
 }
 
 /// Looks up the declaration of a possibly nested field by `path`. `held` has the values of the `declared` fields.
-pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Option<Param> {
+pub fn find(declared: &[Declaration], held: &[&dyn ErasedField], path: &[&str]) -> Option<Param> {
     let (field_name, subpath) = path.split_first()?;
     if subpath.is_empty() {
         return param(declared, field_name);
@@ -171,7 +174,7 @@ pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Opti
 /// Appends each declared field and its nested parameters, with their paths, to `into`. An object precedes its fields.
 pub fn list(
     declared: &[Declaration],
-    held: &[&dyn Held],
+    held: &[&dyn ErasedField],
     prefix: &str,
     into: &mut Vec<(String, Param)>,
 ) {

@@ -11,8 +11,8 @@ use super::suggestion::{
     NameSource, describe_valid_names, nearest, nearest_key, unknown_key, unknown_name_message,
 };
 use super::terms::option_of;
-use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Share};
-use crate::luck::Distribution;
+use super::{Bytes, Declaration, Issues, Kind, Money, Param, Path, Rate, Ratio};
+use crate::random::Distribution;
 use crate::time::Span;
 
 /// The JSON key that points editors to a document's JSON Schema.
@@ -132,7 +132,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     let problem = match misspelled_key.or(given_keys.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
-            let given_keys = super::listed(given_keys);
+            let given_keys = super::join_names(given_keys);
             let examples = examples.join(" or ");
             format!("found the keys {given_keys} in one object; expected {examples}")
         }
@@ -291,7 +291,7 @@ macro_rules! text_field {
 }
 
 text_field!(Span, Kind::Time, "250ms", |span| Some(span.as_secs()));
-text_field!(Share, Kind::Share, "0.1%", |share| Some(share.0));
+text_field!(Ratio, Kind::Share, "0.1%", |share| Some(share.0));
 text_field!(Rate, Kind::Rate, "100/s", |rate| Some(rate.0));
 text_field!(Bytes, Kind::Bytes, "64KB", |bytes| Some(bytes.0 as f64));
 text_field!(Money, Kind::Money, "$100", |money| Some(money.0));

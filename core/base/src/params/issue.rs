@@ -120,7 +120,7 @@ impl std::error::Error for Issues {}
 
 /// Joins names with commas for a message. Names after the first 20 are summarised as "and 5 more".
 #[doc(hidden)]
-pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+pub fn join_names<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     const MAX_LISTED: usize = 20;
     let mut names: Vec<_> = names.into_iter().map(shorten).collect();
     let omitted_count = names.len().saturating_sub(MAX_LISTED);
@@ -141,7 +141,7 @@ pub fn counted(count: impl fmt::Display, noun: &str) -> String {
 }
 
 /// Returns `text` with its first character in upper case.
-pub fn capital(text: &str) -> String {
+pub fn capitalize(text: &str) -> String {
     let mut chars = text.chars();
     let initial = chars.next().into_iter().flat_map(char::to_uppercase);
     initial.chain(chars).collect()

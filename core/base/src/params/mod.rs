@@ -21,7 +21,7 @@ mod unit;
 #[doc(hidden)]
 pub use crate::{choices, declare, one_entry, tagged};
 #[doc(hidden)]
-pub use declared::{Declaration, Held};
+pub use declared::{Declaration, ErasedField};
 pub use field::Field;
 #[doc(hidden)]
 pub use field::{
@@ -30,17 +30,20 @@ pub use field::{
 };
 #[doc(hidden)]
 pub use issue::choose;
-pub use issue::{Issue, Issues, Path, capital, shorten};
+pub use issue::{Issue, Issues, Path, capitalize, shorten};
 #[doc(hidden)]
-pub use issue::{counted, listed};
+pub use issue::{counted, join_names};
 #[doc(hidden)]
 pub use suggestion::{KeyHint, nearest, unknown, unknown_key};
 pub use terms::{OPTION_TERMS, STANDARD_TERMS};
 #[doc(hidden)]
 pub use terms::{is_same_term, option_of};
-pub use unit::{Bytes, Money, Rate, Share};
+pub use unit::{Bytes, Money, Rate, Ratio};
 
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::params::*;
 
 /// Parses and validates a JSON document as a `T`.
 ///
@@ -131,7 +134,7 @@ impl Kind {
     pub fn print(self, magnitude: f64) -> String {
         match self {
             Self::Time => crate::time::Span::from_secs(magnitude).to_string(),
-            Self::Share => Share(magnitude).to_string(),
+            Self::Share => Ratio(magnitude).to_string(),
             Self::Rate => Rate(magnitude).to_string(),
             Self::Bytes => Bytes(magnitude.round() as u64).to_string(),
             Self::Money => Money(magnitude).to_string(),
@@ -147,7 +150,7 @@ impl Kind {
     pub fn parse(self, text: &str) -> Result<f64, String> {
         match self {
             Self::Time => text.parse::<crate::time::Span>().map(crate::time::Span::as_secs),
-            Self::Share => text.parse::<Share>().map(|share| share.0),
+            Self::Share => text.parse::<Ratio>().map(|share| share.0),
             Self::Rate => text.parse::<Rate>().map(|rate| rate.0),
             Self::Bytes => text.parse::<Bytes>().map(|bytes| bytes.0 as f64),
             Self::Money => text.parse::<Money>().map(|money| money.0),

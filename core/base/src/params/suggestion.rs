@@ -1,6 +1,6 @@
 //! Error messages for unknown names, with "did you mean" suggestions.
 
-use super::{Issue, STANDARD_TERMS, listed, shorten};
+use super::{Issue, STANDARD_TERMS, join_names, shorten};
 
 /// The largest number of alternatives that an error lists in full.
 pub const MAX_LISTED_NAMES: usize = 20;
@@ -95,7 +95,7 @@ pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
 /// Lists the valid names. For a long list, gives a few examples and says where to find the rest.
 #[inline(never)]
 pub(super) fn describe_valid_names(source: NameSource, noun: &str, known: &[&str]) -> String {
-    let list_first = |count: usize| listed(known[..count].iter().copied());
+    let list_first = |count: usize| join_names(known[..count].iter().copied());
     let source = match source {
         NameSource::Schema => "`netsplit schema` lists",
         NameSource::Labs => "`netsplit labs` lists",

@@ -4,12 +4,10 @@ use std::fmt;
 use std::str::FromStr;
 
 /// A ratio, where 1 is 100%. It is printed as a percentage, and parsed from either `20%` or `0.2`.
-#[doc(alias = "Ratio")]
-#[doc(alias = "Percentage")]
 #[derive(Clone, Copy, PartialEq, PartialOrd, Default, Debug)]
-pub struct Share(pub f64);
+pub struct Ratio(pub f64);
 
-impl Share {
+impl Ratio {
     /// The ratio in parts per thousand, rounded to the nearest integer: 0.25 gives 250.
     pub fn thousandths(self) -> u32 {
         libm::round(self.0 * 1000.0) as u32
@@ -48,7 +46,7 @@ fn parse_error<T>(text: &str, expected: &str) -> Result<T, String> {
     Err(format!("expected {expected}, found \"{}\"", super::issue::shorten(text)))
 }
 
-impl FromStr for Share {
+impl FromStr for Ratio {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
         let trimmed_text = text.trim();
@@ -62,7 +60,7 @@ impl FromStr for Share {
     }
 }
 
-impl fmt::Display for Share {
+impl fmt::Display for Ratio {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // Rounding to ten decimals hides the floating-point error of the multiplication.
         write!(f, "{}%", format_decimal(self.0 * 100.0, 10))
@@ -148,7 +146,7 @@ mod tests {
     #[test]
     fn quantities_round_trip() {
         for text in ["0%", "0.1%", "33.3%", "99.999%", "100%"] {
-            assert_eq!(text.parse::<Share>().unwrap().to_string(), text);
+            assert_eq!(text.parse::<Ratio>().unwrap().to_string(), text);
         }
         for text in ["0.5/s", "100/s", "12345/s"] {
             assert_eq!(text.parse::<Rate>().unwrap().to_string(), text);
@@ -176,10 +174,10 @@ mod tests {
 
     #[test]
     fn quantities_need_their_unit() {
-        assert_eq!("0.2".parse::<Share>().unwrap().to_string(), "20%");
-        assert!("5".parse::<Share>().is_err());
-        assert!("-5%".parse::<Share>().is_err());
-        assert!("NaN%".parse::<Share>().is_err());
+        assert_eq!("0.2".parse::<Ratio>().unwrap().to_string(), "20%");
+        assert!("5".parse::<Ratio>().is_err());
+        assert!("-5%".parse::<Ratio>().is_err());
+        assert!("NaN%".parse::<Ratio>().is_err());
         for text in ["100", "1k/s", "1k req/s", "1 MB/s", "1s/s", "req/s"] {
             assert!(text.parse::<Rate>().is_err(), "{text}");
         }

@@ -59,8 +59,11 @@ pub use format::{LARGEST, ReadHistory, read, read_with};
 pub(crate) use format::{read_sessions, read_write_order};
 pub use keys::Keys;
 pub(crate) use operation::WriteOrder;
-pub use operation::{Call, Clock, Completion, History, Moment, Operation, Value, decimals};
+pub use operation::{Call, Clock, Completion, History, Operation, Timestamp, Value, decimals};
 pub use options::ReadOptions;
 
 #[doc(hidden)]
 pub use crate::deprecated::history::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::history::*;

@@ -41,9 +41,8 @@ pub enum Clock {
 }
 
 /// A timestamp in a history. Events with equal timestamps are concurrent, unless they belong to one process.
-#[doc(alias = "Timestamp")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
-pub struct Moment {
+pub struct Timestamp {
     /// The time in the history's [`Clock`] unit: nanoseconds, an event index or a line number.
     pub at: u64,
     /// A tie-breaker for equal values of `at`: the event's position in the history, or 0 if ties are unordered.
@@ -60,9 +59,9 @@ pub struct Operation {
     /// The function and its arguments.
     pub call: Call,
     /// Invocation time.
-    pub invoked: Moment,
+    pub invoked: Timestamp,
     /// Completion time. If `None`, the operation may take effect at any time after its invocation, or never.
-    pub completed: Option<Moment>,
+    pub completed: Option<Timestamp>,
     /// The operation's result. With [`Completion::Unknown`], the operation is treated as never having completed.
     pub outcome: Completion,
     /// Line number of the invocation in the history file, or the request ID for a simulated history.
@@ -121,7 +120,7 @@ pub enum Value {
     Form(String),
 }
 
-impl Moment {
+impl Timestamp {
     /// A timestamp in nanoseconds, without a tie-breaker.
     pub const fn nanos(at: u64) -> Self {
         Self { at, turn: 0 }
@@ -130,12 +129,12 @@ impl Moment {
 
 impl Operation {
     /// The completion time; `None` if the operation's outcome is indeterminate.
-    pub fn known(&self) -> Option<Moment> {
+    pub fn known(&self) -> Option<Timestamp> {
         self.completed.filter(|_| self.outcome != Completion::Unknown)
     }
 }
 
-impl Moment {
+impl Timestamp {
     /// Formats a nanosecond timestamp as seconds, truncated to `decimals` decimal places (1 to 9).
     pub fn seconds(self, decimals: usize) -> String {
         const NANOS_PER_SECOND: u64 = 1_000_000_000;
@@ -145,7 +144,7 @@ impl Moment {
 }
 
 /// The number of decimals (3, 6 or 9) needed to distinguish these timestamps in seconds.
-pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
+pub fn decimals(moments: impl IntoIterator<Item = Timestamp>) -> usize {
     let mut timestamps: Vec<u64> = moments.into_iter().map(|moment| moment.at).collect();
     sort::ascending(&mut timestamps);
     timestamps.dedup();

@@ -9,7 +9,7 @@ use netsplit_base::params::Issue;
 
 use super::error::error_at_line;
 use super::event::HistoryEvent;
-use super::operation::{Clock, Moment};
+use super::operation::{Clock, Timestamp};
 
 /// Sorts the events and returns the sort order, which also determines their timestamps.
 pub(super) fn sort_events(events: &mut [HistoryEvent]) -> Result<EventOrder, Issue> {
@@ -74,13 +74,13 @@ impl EventOrder {
     }
 
     /// The timestamp of the event at position `turn`.
-    pub(super) fn timestamp_of(self, event: &HistoryEvent, turn: u32) -> Moment {
+    pub(super) fn timestamp_of(self, event: &HistoryEvent, turn: u32) -> Timestamp {
         let time = event.time.unwrap_or_default();
         match self {
-            Self::IndexWithTime => Moment { at: time, turn },
-            Self::Time => Moment::nanos(time),
-            Self::Index => Moment { at: event.index.unwrap_or_default(), turn },
-            Self::Lines => Moment { at: u64::from(event.line), turn },
+            Self::IndexWithTime => Timestamp { at: time, turn },
+            Self::Time => Timestamp::nanos(time),
+            Self::Index => Timestamp { at: event.index.unwrap_or_default(), turn },
+            Self::Lines => Timestamp { at: u64::from(event.line), turn },
         }
     }
 }

@@ -10,7 +10,7 @@ use super::completion::{can_complete, check_matches_invocation, operation_outcom
 use super::error::error_at_line;
 use super::event::{EventKind, Function, HistoryEvent, invalid_field_error};
 use super::form::Form;
-use super::operation::{Call, Clock, Completion, History, Moment, Operation, Value};
+use super::operation::{Call, Clock, Completion, History, Operation, Timestamp, Value};
 use super::order::{self, EventOrder};
 use super::record::OperationRecord;
 
@@ -94,7 +94,7 @@ struct HistoryBuilder {
 }
 
 impl HistoryBuilder {
-    fn add_event(&mut self, at: Moment, event: HistoryEvent) -> Result<(), Issue> {
+    fn add_event(&mut self, at: Timestamp, event: HistoryEvent) -> Result<(), Issue> {
         let process = self.intern_process(&event);
         match event.kind {
             EventKind::Invoke => self.invoke(process, at, event),
@@ -103,7 +103,7 @@ impl HistoryBuilder {
     }
 
     /// Adds simultaneous events, in an order that is valid for each process.
-    fn add_simultaneous(&mut self, at: Moment, events: Vec<HistoryEvent>) -> Result<(), Issue> {
+    fn add_simultaneous(&mut self, at: Timestamp, events: Vec<HistoryEvent>) -> Result<(), Issue> {
         let mut events_by_process: Vec<SimultaneousEvents> = Vec::new();
         let mut process_positions = SortedMap::new();
         for event in events {
@@ -149,7 +149,7 @@ impl HistoryBuilder {
     }
 
     /// Starts an operation. If the process already has an operation in flight, that operation stays indeterminate.
-    fn invoke(&mut self, process: u32, at: Moment, event: HistoryEvent) -> Result<(), Issue> {
+    fn invoke(&mut self, process: u32, at: Timestamp, event: HistoryEvent) -> Result<(), Issue> {
         let call = parse_call(&event)?;
         let next_key_index = self.key_indices.len() as u32;
         let key = event.key.clone().map_or(Value::Nil, Value::from);
@@ -168,7 +168,7 @@ impl HistoryBuilder {
         Ok(())
     }
 
-    fn complete(&mut self, process: u32, at: Moment, event: &HistoryEvent) -> Result<(), Issue> {
+    fn complete(&mut self, process: u32, at: Timestamp, event: &HistoryEvent) -> Result<(), Issue> {
         let in_flight = self.in_flight[process as usize].take();
         let Some((index, invocation)) = in_flight else {
             return Err(unmatched_error(event, "which has no operation in flight"));

@@ -20,10 +20,12 @@ use super::form::Form;
 use super::format;
 use super::operation::Value;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::history_workload::*;
+
 /// One operation of a Jepsen workload history (such as a set, queue or transaction test), with its outcome.
-#[doc(alias = "Operation")]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Step {
+pub struct WorkloadOperation {
     /// Line number of the invocation in the history file.
     pub line: u32,
     /// Name of the client process that invoked the operation.
@@ -143,7 +145,7 @@ impl fmt::Display for Tree {
 ///
 /// # Errors
 /// Returns the first parse error, with its line.
-pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
+pub fn read(bytes: &[u8]) -> Result<Vec<WorkloadOperation>, Issue> {
     let mut events = format::parse_events(bytes, Fields::parse_workload_event)?;
     if events.iter().all(|event| event.index.is_some()) {
         events.sort_by_key(|event| event.index);
@@ -151,7 +153,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
         events.sort_by_key(|event| event.time);
         events = reorder_simultaneous(events);
     }
-    let mut steps: Vec<Step> = Vec::new();
+    let mut steps: Vec<WorkloadOperation> = Vec::new();
     let mut in_flight: SortedMap<String, usize> = SortedMap::new();
     for (position, event) in (0..).zip(events) {
         let end = match event.kind {
@@ -161,7 +163,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
                     let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
                     return Err(error_at_line(event.line, problem));
                 }
-                steps.push(Step::from_invocation(event, position));
+                steps.push(WorkloadOperation::from_invocation(event, position));
                 continue;
             }
             EventKind::Ok => End::Done,
@@ -222,7 +224,7 @@ fn reorder_simultaneous(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
     ranked_events.into_iter().map(|(_, event)| event).collect()
 }
 
-impl Step {
+impl WorkloadOperation {
     fn from_invocation(event: WorkloadEvent, position: u32) -> Self {
         let argument = event.value.map_or(Tree::Leaf(Value::Nil), Tree::from);
         Self {

@@ -1,9 +1,12 @@
 //! Formats the operations of a violation as a table.
 
-use super::judge::{Judged, JudgedKeys, JudgedWorkload};
+use super::checker::{CheckedHistory, CheckedKeys, CheckedWorkload};
 use super::linearizability::{FailedCas, Options};
-use crate::history::workload::{End, Step};
-use crate::history::{self, Clock, Completion, History, Moment, Operation, Value};
+use crate::history::workload::{End, WorkloadOperation};
+use crate::history::{self, Clock, Completion, History, Operation, Timestamp, Value};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::verdicts_evidence::*;
 
 /// Column headings of the counterexample table.
 pub const HEADINGS: [&str; 5] = ["client", "operation", "result", "invoked", "completed"];
@@ -18,16 +21,16 @@ pub struct Row {
 }
 
 /// The operations that demonstrate a violation; empty if there is none.
-pub fn rows(judged: &Judged) -> Vec<Row> {
+pub fn rows(judged: &CheckedHistory) -> Vec<Row> {
     match judged {
-        Judged::Keys(judged) => of_keys(judged),
-        Judged::Workload(judged) => workload_rows(judged),
+        CheckedHistory::Keys(judged) => key_evidence(judged),
+        CheckedHistory::Workload(judged) => workload_rows(judged),
     }
 }
 
 /// The operations that demonstrate a violation in a register, key-value or lock history, with the write of each value
 /// that they observed.
-pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
+pub fn key_evidence(judged: &CheckedKeys) -> Vec<Row> {
     let Some(violation) = &judged.finding.violation else {
         return Vec::new();
     };
@@ -50,7 +53,7 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
         cells: [
             client(&history.processes[operation.process as usize]),
             describe_call(operation),
-            told(&judged.options, operation),
+            format_result(&judged.options, operation),
             format_invocation(history, operation, decimals),
             operation.known().map_or_else(String::new, |at| format_time(history, at, decimals)),
         ],
@@ -60,13 +63,13 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
 }
 
 /// The operations of the first anomaly.
-fn workload_rows(judged: &JudgedWorkload) -> Vec<Row> {
-    let is_evidence = |step: &&Step| {
+fn workload_rows(judged: &CheckedWorkload) -> Vec<Row> {
+    let is_evidence = |step: &&WorkloadOperation| {
         let anomaly = judged.judgement.evidence.first();
         anomaly.is_some_and(|anomaly| anomaly.turns.contains(&step.turns.0))
     };
     let steps = judged.steps.iter().filter(is_evidence);
-    let row = |step: &Step| Row {
+    let row = |step: &WorkloadOperation| Row {
         cells: [
             client(&step.process),
             format!("{} {}", step.function, step.asked),
@@ -84,7 +87,7 @@ fn workload_rows(judged: &JudgedWorkload) -> Vec<Row> {
 }
 
 /// Notes on parser decisions that may surprise the user, such as detected key tuples.
-pub fn remarks(judged: &JudgedKeys) -> Vec<&'static str> {
+pub fn parser_notes(judged: &CheckedKeys) -> Vec<&'static str> {
     let keys_note = "values are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally";
     let order_note = "events are ordered by index, although their timestamps or their order in the file disagree with the index field";
     let order_note = match judged.history.clock {
@@ -106,7 +109,7 @@ pub fn client(name: &str) -> String {
 }
 
 /// An operation's result, formatted for display.
-pub fn told(options: &Options, operation: &Operation) -> String {
+pub fn format_result(options: &Options, operation: &Operation) -> String {
     match &operation.outcome {
         Completion::Unknown => "unknown".to_owned(),
         Completion::Done => "ok".to_owned(),
@@ -127,7 +130,7 @@ fn format_invocation(history: &History, operation: &Operation, decimals: usize) 
     }
 }
 
-fn format_time(history: &History, moment: Moment, decimals: usize) -> String {
+fn format_time(history: &History, moment: Timestamp, decimals: usize) -> String {
     match history.clock {
         Clock::Lines => format!("line {}", moment.at),
         Clock::Index => format!("index {}", moment.at),

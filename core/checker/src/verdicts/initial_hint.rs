@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use super::guarantees::{self, Guarantee};
 use super::linearizability::{Finding, Options};
@@ -42,7 +42,7 @@ pub(super) fn append_hint(
     let initial = observed_value.clone();
     let options = Options { initial, ..options.clone() };
     if guarantees::check_with_write_order(history, &options, guarantee, order)
-        .is_ok_and(|recheck| recheck.holds == Holds::Yes)
+        .is_ok_and(|recheck| recheck.holds == CheckOutcome::Yes)
     {
         let _ = write!(
             finding.says,

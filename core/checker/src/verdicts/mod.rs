@@ -2,21 +2,24 @@
 //!
 //! | module | contents |
 //! |---|---|
-//! | [`judge`] | the entry point: parses a history and runs the checker that its operations need |
+//! | [`checker`] | the entry point: parses a history and runs the checker that its operations need |
 //! | [`linearizability`] | exact linearizability checking |
 //! | [`guarantees`] | sequential consistency, causal consistency and the session guarantees |
 //! | [`isolation`] | transaction isolation anomalies, from Adya's dependency graph |
 //! | [`workloads`] | Jepsen's sets, counters, banks, queues and transactions |
 //! | [`evidence`] | the operations of a violation as a table |
 
+pub mod checker;
 pub mod evidence;
 pub mod guarantees;
 mod initial_hint;
 pub mod isolation;
-pub mod judge;
 pub mod linearizability;
 mod minimal;
 mod settings;
 pub mod workloads;
 
 use netsplit_base::params::counted;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::verdicts::*;

@@ -2,37 +2,41 @@
 
 use netsplit_base::params::Issue;
 
-use super::judge::{Judge, Question};
+use super::checker::{CheckOptions, Checker};
 use super::linearizability::{FailedCas, Model, Nil};
 use super::workloads::{Workload, is_keyed_set};
-use crate::history::workload::Step;
+use crate::history::workload::WorkloadOperation;
 use crate::history::{Keys, Value};
 
 /// Checks that the model honours every option that differs from its default. `steps` are the operations of a workload.
-pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Result<(), Issue> {
-    let Question { options, reading, .. } = question;
+pub(super) fn validate(
+    judge: Checker,
+    question: &CheckOptions,
+    steps: &[WorkloadOperation],
+) -> Result<(), Issue> {
+    let CheckOptions { options, reading, .. } = question;
     let option_error = |found: &str, expected: &str| {
         Err(Issue::whole(format!("expected {expected} for model {}, found {found}", judge.name())))
     };
     let initial = &options.initial;
     let (is_valid_initial, expected) = match judge {
-        Judge::Workload(Workload::Bank | Workload::Counter) => {
+        Checker::Workload(Workload::Bank | Workload::Counter) => {
             (matches!(initial, Value::Int(_)), "an integer")
         }
-        Judge::Workload(Workload::ListAppend | Workload::Set | Workload::Queue) => {
+        Checker::Workload(Workload::ListAppend | Workload::Set | Workload::Queue) => {
             let is_empty = matches!(initial, Value::Form(form) if form == "[]" || form == "#{}");
             (is_empty, "nil or [] (the initial state is empty)")
         }
-        Judge::Workload(Workload::LongFork) => (false, "nil (keys are initially absent)"),
-        Judge::Keys(Model::Mutex) => (*initial == Value::Int(1), "nil (free) or 1 (held)"),
-        Judge::Workload(Workload::RwRegister | Workload::MultiRegister) | Judge::Keys(_) => {
+        Checker::Workload(Workload::LongFork) => (false, "nil (keys are initially absent)"),
+        Checker::Keys(Model::Mutex) => (*initial == Value::Int(1), "nil (free) or 1 (held)"),
+        Checker::Workload(Workload::RwRegister | Workload::MultiRegister) | Checker::Keys(_) => {
             (true, "")
         }
     };
     if *initial != Value::Nil && !is_valid_initial {
         return option_error(&format!("--initial {initial}"), expected);
     }
-    let Judge::Workload(workload) = judge else {
+    let Checker::Workload(workload) = judge else {
         return Ok(());
     };
     let supports_unknown_nil =

@@ -2,17 +2,17 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
+use netsplit_base::random::{Draw, DrawKey, Purpose, RandomKey, Sampler};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
 use netsplit_machines::traffic::InstanceSet;
 use netsplit_machines::transactions::two_phase;
 use slotmap::{Key, KeyData};
 
-use super::{Conversation, Driver, Errand, Job, Runtime, TaskId, TimerKey, Way};
-use crate::letters::{Letter, Letters};
+use super::{Address, Driver, Job, OutboundCall, Runtime, TaskId, TimerKey, TransactionMessages};
 use crate::packet::{Packet, Request};
 use crate::payload::Payload;
+use crate::payload_store::{PayloadHandle, PayloadStore};
 use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName};
@@ -183,22 +183,22 @@ impl Runtime for InnerRuntime<'_> {
 
     forward! {
         mut:
-        letters() -> &mut Letters;
-        send(to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
-        converse(conversation: u64, way: Way, kind: MessageKind, letter: Letter);
-        conversation(conversation: u64) -> Option<&mut Conversation>;
-        begin_conversation(conversation: u64, fortune: Fortune, traced: bool);
+        letters() -> &mut PayloadStore;
+        send(to: u32, ordinal: u32, kind: MessageKind, letter: PayloadHandle);
+        converse(conversation: u64, way: Address, kind: MessageKind, letter: PayloadHandle);
+        conversation(conversation: u64) -> Option<&mut TransactionMessages>;
+        begin_conversation(conversation: u64, fortune: RandomKey, traced: bool);
         begin_own_conversation(conversation: u64);
         reply_with_instances(task: TaskId, instances: InstanceSet);
         note_version(task: TaskId, version: u64);
         sequences() -> &mut Sequences;
-        call(errand: &Errand);
-        call_with(errand: &Errand, payload: Payload, endpoint: u16);
+        call(errand: &OutboundCall);
+        call_with(errand: &OutboundCall, payload: Payload, endpoint: u16);
         call_step(number: u32, call: &StepCall);
         check_saga_transaction(task: TaskId, request: &Request, timeline: u32) -> Option<Outcome>;
         note_commit(request: &Request, commit: u32, is_lost: bool);
         note_read(request: &Request, value: u32);
-        note_branch(branch: two_phase::Key, change: BranchAccess);
+        note_branch(branch: two_phase::BranchId, change: BranchAccess);
         note_timeline(timeline: u32);
         start(program: u16, request: &Request);
         start_with(program: u16, request: &Request, payload: Payload);

@@ -15,7 +15,6 @@
 
 mod backlog;
 mod checkpoint;
-mod conversation;
 mod embedded;
 pub mod raft;
 mod relay;
@@ -23,6 +22,7 @@ mod replica;
 #[doc(hidden)]
 pub mod replicated_log;
 mod timers;
+mod transaction_messages;
 
 use std::any::Any;
 use std::fmt::Debug;
@@ -32,26 +32,29 @@ use slotmap::new_key_type;
 pub use backlog::{Incoming, Job};
 #[doc(hidden)]
 pub use checkpoint::Checkpoint;
-pub use conversation::Conversation;
 #[doc(hidden)]
 pub use embedded::{EmbeddedStore, StoreReply};
 pub use relay::{Outgoing, Relay};
 pub use replica::{Effect, Protocol, Replica};
 pub use timers::Timers;
+pub use transaction_messages::TransactionMessages;
 
-use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
+use netsplit_base::random::{Draw, DrawKey, Purpose, RandomKey, Sampler};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
 use netsplit_machines::traffic::InstanceSet;
 use netsplit_machines::transactions::two_phase;
 
 use crate::kernel::Disk;
-use crate::letters::{Letter, Letters};
 use crate::packet::{CallId, Packet, Request};
 use crate::payload::Payload;
+use crate::payload_store::{PayloadHandle, PayloadStore};
 use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::driver::*;
 
 new_key_type! {
     /// The id of a task, which is a request that a process is handling.
@@ -68,9 +71,8 @@ pub struct TimerKey {
 }
 
 /// An operation that a request handler performs on the cache held by its own process.
-#[doc(alias = "CacheOperation")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Deed {
+pub enum CacheOperation {
     /// Gets the key's value, if it is cached.
     #[doc(alias = "get")]
     Recall,
@@ -83,9 +85,8 @@ pub enum Deed {
 }
 
 /// The fan-out of a routed request: the shards that it is forwarded to.
-#[doc(alias = "FanOut")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reach {
+pub enum FanOut {
     /// The shard that owns the key.
     One,
     /// The shards that own the key and a second key, in a cross-shard transaction.
@@ -95,9 +96,8 @@ pub enum Reach {
 }
 
 /// An outbound call from a driver to another node.
-#[doc(alias = "OutboundCall")]
 #[derive(Clone, Copy, Debug)]
-pub struct Errand {
+pub struct OutboundCall {
     /// A correlation id, which is passed to [`Driver::called`] when the call ends.
     pub number: u32,
     /// Index of the route (caller-to-callee edge) on which the call is made.
@@ -145,16 +145,16 @@ pub trait Driver {
     fn cancelled(&mut self, _call: CallId, _attempt: u16, _: &mut dyn Runtime) {}
 
     /// Runs a cache operation (get, put or invalidate) for a request handler. The handler resumes when the driver calls [`Runtime::reply`].
-    fn consult(&mut self, task: TaskId, _: Deed, _: &Request, run: &mut dyn Runtime) {
+    fn consult(&mut self, task: TaskId, _: CacheOperation, _: &Request, run: &mut dyn Runtime) {
         run.reply(task, Outcome::Error, 0);
     }
 
     /// Like [`Driver::act`], for a request that the process forwards to other nodes.
-    fn pass_on(&mut self, task: TaskId, _: Reach, request: &Request, run: &mut dyn Runtime) {
+    fn pass_on(&mut self, task: TaskId, _: FanOut, request: &Request, run: &mut dyn Runtime) {
         self.act(task, request, run);
     }
 
-    /// Handles the result of a call made with [`Runtime::call`]. `_number` is the call's correlation id, [`Errand::number`].
+    /// Handles the result of a call made with [`Runtime::call`]. `_number` is the call's correlation id, [`OutboundCall::number`].
     fn called(&mut self, _number: u32, _: Outcome, _value: u32, _: &mut dyn Runtime) {}
 
     /// Handles the result of a background handler started with [`Runtime::start`]. The value is that of the handler's last response, or 0.
@@ -175,7 +175,7 @@ pub trait Driver {
     fn flush(&mut self) {}
 
     /// Handles a protocol message. `from` is the sender's index within its node.
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime);
+    fn receive(&mut self, from: u32, packet: &Packet, letter: PayloadHandle, run: &mut dyn Runtime);
 
     /// Handles an expired timer. The timer may be stale: reset, cancelled, or set before a crash.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime);
@@ -262,19 +262,25 @@ pub trait Runtime {
     }
 
     /// The storage for the payloads of in-flight protocol messages.
-    fn letters(&mut self) -> &mut Letters;
+    fn letters(&mut self) -> &mut PayloadStore;
 
     /// Sends a protocol message to replica `to` of the same node. `ordinal` is a sequence number, from which the message's random numbers derive.
-    fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter);
+    fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: PayloadHandle);
 
-    /// Sends a message of a distributed transaction ([`Conversation`]) to another node. A message to a replicated store goes to all its replicas.
-    fn converse(&mut self, conversation: u64, way: Way, kind: MessageKind, letter: Letter);
+    /// Sends a message of a distributed transaction ([`TransactionMessages`]) to another node. A message to a replicated store goes to all its replicas.
+    fn converse(
+        &mut self,
+        conversation: u64,
+        way: Address,
+        kind: MessageKind,
+        letter: PayloadHandle,
+    );
 
     /// The message bookkeeping of the distributed transaction with this id; `None` if the transaction has not started.
-    fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation>;
+    fn conversation(&mut self, conversation: u64) -> Option<&mut TransactionMessages>;
 
-    /// Starts the message bookkeeping ([`Conversation`]) for a request's distributed transaction. Does nothing if the id is already in use.
-    fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool);
+    /// Starts the message bookkeeping ([`TransactionMessages`]) for a request's distributed transaction. Does nothing if the id is already in use.
+    fn begin_conversation(&mut self, conversation: u64, fortune: RandomKey, traced: bool);
 
     /// Like [`Runtime::begin_conversation`], for messages that no request caused. Their random numbers derive from the process's name.
     fn begin_own_conversation(&mut self, conversation: u64);
@@ -308,12 +314,12 @@ pub trait Runtime {
     /// If `errand` has the same verb and value as its task's request, the call forwards that request's payload and API endpoint.
     /// Otherwise the verb and the callee determine how the value is decoded. For example, a write to a database with transactions is
     /// decoded as an [`Order`](crate::packet::Order).
-    fn call(&mut self, errand: &Errand);
+    fn call(&mut self, errand: &OutboundCall);
 
     /// Like [`Runtime::call`], but sends `payload` instead of `errand.value`. `_endpoint` is the id of the callee's named API endpoint; 0 for none.
-    fn call_with(&mut self, errand: &Errand, payload: Payload, _endpoint: u16) {
+    fn call_with(&mut self, errand: &OutboundCall, payload: Payload, _endpoint: u16) {
         let (_, value) = payload.pack();
-        self.call(&Errand { value, ..*errand });
+        self.call(&OutboundCall { value, ..*errand });
     }
 
     /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
@@ -352,7 +358,7 @@ pub trait Runtime {
 
     /// Reports a change of a database branch of a two-phase commit.
     #[doc(hidden)]
-    fn note_branch(&mut self, _: two_phase::Key, _: BranchAccess) {}
+    fn note_branch(&mut self, _: two_phase::BranchId, _: BranchAccess) {}
 
     /// Reports that a new primary has started a timeline (leadership epoch). Transactions on other timelines can no longer commit.
     #[doc(hidden)]
@@ -464,9 +470,8 @@ pub fn begin_sync<R, W>(disk: &mut Disk<R, W>, run: &mut dyn Runtime) {
 }
 
 /// The address of a message between two nodes: the call-graph edge that it travels on, its direction, and the process at the calling end.
-#[doc(alias = "Address")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Way {
+pub struct Address {
     /// Index of the route (caller-to-callee edge).
     pub route: u16,
     /// True for a reply, from the callee to the caller.
@@ -487,9 +492,8 @@ pub enum Leadership {
 }
 
 /// The read consistency level of a store whose replicas may lag behind acknowledged writes.
-#[doc(alias = "ConsistencyLevel")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum ReadPromise {
+pub enum ConsistencyLevel {
     /// No additional read guarantee: reads are only as consistent as the store's replication protocol makes them.
     #[default]
     Unsaid,
@@ -534,8 +538,8 @@ pub trait MachineSettings: Any + Debug + Send + Sync {
     }
 
     /// The node's read consistency level.
-    fn read_promise(&self) -> ReadPromise {
-        ReadPromise::Unsaid
+    fn read_promise(&self) -> ConsistencyLevel {
+        ConsistencyLevel::Unsaid
     }
 
     /// The protocol's name for a leadership epoch: `term` or `ballot`.

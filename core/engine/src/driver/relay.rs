@@ -1,7 +1,7 @@
 //! The transactional outbox relay, for any driver that commits events together with its data.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_machines::events::{Outbox, OutboxInput, OutboxOutput};
 

@@ -9,8 +9,8 @@ use netsplit_base::time::Instant;
 use super::backlog::{Backlog, Incoming, JobResult};
 use super::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
-use crate::letters::Letter;
 use crate::packet::{Packet, Request};
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{MessageKind, Outcome};
 
 /// An output of the state machine of protocol `P`.
@@ -322,7 +322,7 @@ impl<P: Protocol> Driver for Replica<P> {
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, from: u32, _: &Packet, letter: PayloadHandle, run: &mut dyn Runtime) {
         if let Some(message) = run.letters().open(letter)
             && let Some(input) = self.admit_message(from, message, run)
         {

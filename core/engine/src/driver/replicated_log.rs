@@ -20,6 +20,9 @@ use crate::driver::{Driver, Effect, Protocol, Replica, Runtime, TaskId, TimerKey
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReplicaRole, ReportName};
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::driver_replicated_log::*;
+
 /// The number of timer ids that the log reserves, starting at 0. The driver that owns the log must use ids of `TIMERS` or above.
 pub const TIMERS: u32 = 3;
 
@@ -54,8 +57,7 @@ pub struct Cursor {
 }
 
 /// A change of leadership.
-#[doc(alias = "LeadershipChange")]
-pub enum Turn<C> {
+pub enum LeadershipChange<C> {
     /// This replica now serves as the leader: its term, and the committed commands to resume from.
     Serves(u64, Vec<C>),
     /// This replica is no longer the leader.
@@ -71,7 +73,7 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         }
     }
 
-    fn raft(&self) -> &Raft<C, Nothing, TaskId> {
+    fn raft(&self) -> &Raft<C, NoopStateMachine, TaskId> {
         &self.replica.protocol.raft
     }
 
@@ -116,13 +118,13 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     }
 
     /// Polls for a leadership change since the last call. A new leader is reported only once it has committed an entry of its own term.
-    pub fn turn(&mut self) -> Option<Turn<C>> {
+    pub fn turn(&mut self) -> Option<LeadershipChange<C>> {
         self.turn_from(&mut Cursor::default())
     }
 
     /// Like [`Self::turn`], but reports to a new leader only the committed commands after `cursor`, and moves `cursor` past them.
     #[doc(hidden)]
-    pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
+    pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<LeadershipChange<C>> {
         let raft = self.raft();
         let term = raft.term();
         let commit_index = raft.commit_index();
@@ -137,11 +139,12 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         // A new term starts a new leadership, even on the same process: the previous one must end first.
         let leadership_change = match leader_term {
             Some(term) if self.leader_term.is_none() => {
-                Turn::Serves(term, self.committed_commands(cursor, term))
+                LeadershipChange::Serves(term, self.committed_commands(cursor, term))
             }
-            Some(_) | None => Turn::Deposed,
+            Some(_) | None => LeadershipChange::Deposed,
         };
-        self.leader_term = leader_term.filter(|_| matches!(leadership_change, Turn::Serves(..)));
+        self.leader_term =
+            leader_term.filter(|_| matches!(leadership_change, LeadershipChange::Serves(..)));
         if self.leader_term.is_none() {
             // The next leader may commit different entries at these indices, which must not release the effects.
             self.awaiting_commit.clear();
@@ -168,9 +171,9 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
 /// A no-op state machine, for a replicated log whose owner reads the committed entries directly instead of applying them.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Nothing;
+pub struct NoopStateMachine;
 
-impl<C> StateMachine<C> for Nothing {
+impl<C> StateMachine<C> for NoopStateMachine {
     type Query = ();
     type Reply = ();
 
@@ -185,7 +188,7 @@ impl<C> StateMachine<C> for Nothing {
 
 /// One replica of a [`ReplicatedLog`]: its Raft state machine and timers.
 pub struct Member<C> {
-    raft: Raft<C, Nothing, TaskId>,
+    raft: Raft<C, NoopStateMachine, TaskId>,
     timers: Timers<3>,
     /// The last observed role and term.
     observed_role: Option<(ReplicaRole, u32)>,
@@ -209,7 +212,10 @@ impl<C: Clone + 'static> Member<C> {
 #[doc(hidden)]
 pub const ELECTION_TIMEOUT: std::ops::Range<Span> = Span::from_millis(300)..Span::from_millis(600);
 
-fn initial_raft<C: Clone + 'static>(replica_index: u32, replicas: u32) -> Raft<C, Nothing, TaskId> {
+fn initial_raft<C: Clone + 'static>(
+    replica_index: u32,
+    replicas: u32,
+) -> Raft<C, NoopStateMachine, TaskId> {
     let parameters = Parameters {
         election_min: ELECTION_TIMEOUT.start,
         election_max: ELECTION_TIMEOUT.end,
@@ -222,11 +228,11 @@ fn initial_raft<C: Clone + 'static>(replica_index: u32, replicas: u32) -> Raft<C
 }
 
 impl<C: Clone + 'static> Protocol for Member<C> {
-    type Message = RaftMessage<C, Nothing>;
-    type Record = Record<C, Nothing>;
+    type Message = RaftMessage<C, NoopStateMachine>;
+    type Record = Record<C, NoopStateMachine>;
     type Timer = Timer;
     type Reply = ClientReply<()>;
-    type Input = Input<C, Nothing, TaskId>;
+    type Input = Input<C, NoopStateMachine, TaskId>;
 
     const USES_MONOTONIC_CLOCK: bool = true;
 

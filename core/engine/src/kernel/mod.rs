@@ -15,7 +15,10 @@ pub use clock::Clock;
 pub use condition::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
 pub use disk::Disk;
 pub(crate) use network::RETRANSMISSION_LIMIT;
-pub use network::{LinkProfile, MessageLuck, Network, Transit};
+pub use network::{LinkProfile, MessageRng, Network, Transit};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
 pub(crate) use streams::{Expiry, SegmentId, StreamId, Streams};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::kernel::*;

@@ -1,7 +1,7 @@
 //! The network link model, which decides whether and when a message arrives.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose, Sampler};
+use netsplit_base::random::{DrawKey, Entity, Purpose, RandomKey, Rng, Sampler};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
 
@@ -42,15 +42,14 @@ pub enum Transit {
 }
 
 /// The inputs that determine a message's random draws.
-#[doc(alias = "MessageRng")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct MessageLuck {
+pub struct MessageRng {
     /// The random number generator.
-    pub luck: Luck,
+    pub luck: Rng,
     /// The hashed name of the message's route (caller-to-callee edge).
     pub entity: Entity,
     /// The key from which the call's random numbers derive.
-    pub fortune: Fortune,
+    pub fortune: RandomKey,
     /// The attempt number of the message's call.
     pub attempt: u16,
     /// True if the message is a response; false if it is a request.
@@ -106,9 +105,9 @@ struct HeldMessage<M> {
     message: M,
 }
 
-impl MessageLuck {
+impl MessageRng {
     /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
-    pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::luck::Draw {
+    pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::random::Draw {
         let draw_index = (try_number << 1) as u16 | u16::from(self.answer);
         self.luck.draw(self.entity, purpose, DrawKey::leg(self.fortune, self.attempt, draw_index))
     }
@@ -135,7 +134,7 @@ impl<M> Network<M> {
         profile: &LinkProfile,
         condition: LinkCondition,
         size: impl FnOnce() -> u64,
-        luck: MessageLuck,
+        luck: MessageRng,
     ) -> Transit {
         if condition.cut {
             return if profile.stream { Transit::Held } else { Transit::Lost };
@@ -165,7 +164,7 @@ impl<M> Network<M> {
         link: u32,
         (profile, condition): (&LinkProfile, LinkCondition),
         size: impl FnOnce() -> u64,
-        (luck, try_number): (MessageLuck, u32),
+        (luck, try_number): (MessageRng, u32),
     ) -> Option<Instant> {
         if condition.cut {
             return None;
@@ -275,7 +274,7 @@ fn is_lost(
     at: Instant,
     profile: &LinkProfile,
     condition: LinkCondition,
-    rng: MessageLuck,
+    rng: MessageRng,
     transmission: u32,
 ) -> bool {
     let loss =
@@ -290,7 +289,7 @@ fn loss_delay(
     departure_time: Instant,
     profile: &LinkProfile,
     condition: LinkCondition,
-    rng: MessageLuck,
+    rng: MessageRng,
 ) -> Option<Span> {
     let max_transmissions = if profile.stream { MAX_TRANSMISSIONS } else { 1 };
     let mut schedule = (0..max_transmissions).zip(transmission_offsets(profile.retransmit));
@@ -320,7 +319,7 @@ fn next_retransmission(initial_rto: Span, sent: Instant, now: Instant) -> Option
     retransmissions.find(|time| *time >= now)
 }
 
-fn datagram_transit(arrival_time: Instant, profile: &LinkProfile, rng: MessageLuck) -> Transit {
+fn datagram_transit(arrival_time: Instant, profile: &LinkProfile, rng: MessageRng) -> Transit {
     let is_reordered =
         profile.reorder > 0.0 && rng.draw(Purpose::Reorder, 0).chance(profile.reorder);
     let arrival_time = if is_reordered { arrival_time + profile.reorder_by } else { arrival_time };
@@ -333,7 +332,7 @@ fn datagram_transit(arrival_time: Instant, profile: &LinkProfile, rng: MessageLu
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{Distribution, Seed};
+    use netsplit_base::random::{Distribution, Seed};
 
     use super::*;
 
@@ -351,11 +350,11 @@ mod tests {
         }
     }
 
-    fn message_rng(ordinal: u32) -> MessageLuck {
+    fn message_rng(ordinal: u32) -> MessageRng {
         let entity = Entity::named("a->b");
-        let stream_key = Fortune::of_request(entity, 0, ordinal);
-        MessageLuck {
-            luck: Luck::new(Seed(1)),
+        let stream_key = RandomKey::of_request(entity, 0, ordinal);
+        MessageRng {
+            luck: Rng::new(Seed(1)),
             entity,
             fortune: stream_key,
             attempt: 1,

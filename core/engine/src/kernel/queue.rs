@@ -308,7 +308,7 @@ impl<E: Copy> Queue<E> {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::mixed;
+    use netsplit_base::random::mix64;
 
     use super::*;
 
@@ -377,7 +377,7 @@ mod tests {
         for (delay_bits, pending_count) in phases {
             for _ in 0..20_000 {
                 while oracle.len() <= pending_count {
-                    let at = now + Span(mixed(event_id) % (1 << delay_bits));
+                    let at = now + Span(mix64(event_id) % (1 << delay_bits));
                     let class =
                         if event_id.is_multiple_of(97) { Class::Fault } else { Class::Normal };
                     queue.schedule(at, class, event_id);

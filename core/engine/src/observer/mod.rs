@@ -3,32 +3,35 @@
 //! Each declaration carries its own functions: when it applies and how it is measured. A pattern collects its declarations in one
 //! [`Observer`], and `netsplit_model::evaluation::all` lists the observers. No other code matches on an id, so every id has an implementation.
 //!
-//! A verdict can pass only through [`Judgement::checked`], which takes the number of cases examined. A truncated run never passes, and
+//! A verdict can pass only through [`CheckResult::checked`], which takes the number of cases examined. A truncated run never passes, and
 //! work that the recording lists as unfinished does not count as a violation.
 
-mod facts;
-mod judgement;
-mod moment;
+mod check_result;
+mod context;
 pub(crate) mod quantile;
+mod snapshot;
 mod time_axis;
 
-pub use facts::{Derived, Facts, share};
+pub use check_result::CheckResult;
 #[doc(hidden)]
-pub use judgement::IN_TRANSIT;
-pub use judgement::Judgement;
-pub use moment::{FlightState, Moment, NodeTable, ProcessState, State};
+pub use check_result::IN_TRANSIT;
+pub use context::{Derived, EvaluationContext, checked_ratio};
 pub use quantile::{histogram, mean, quantiles};
-pub use time_axis::{Course, levels, ratio};
+pub use snapshot::{FlightState, NodeTable, ProcessState, RunSnapshot, State};
+pub use time_axis::{TimeAxis, levels, ratio};
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, StateTimeline};
-use netsplit_base::summary::{Better, Curve, Expected, Line, Metric, Verdict};
+use netsplit_base::summary::{Curve, Line, Metric, Polarity, Prediction, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 
 use crate::plan::Plan;
 use crate::recording::{Observation, Recording};
 use crate::write_values::writer_of;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::observer::*;
 
 /// The metrics, correctness checks, charts, tables and log text that one design pattern, such as caching, contributes to a run's results.
 #[derive(Clone, Copy, Debug)]
@@ -50,13 +53,13 @@ pub struct Observer {
     /// Builders of per-node state tables; each runs once per recording.
     pub tables: &'static [TableMaker],
     /// Formatters that turn observations into log lines.
-    pub tells: &'static [Tell],
+    pub tells: &'static [LogFormatter],
     /// Functions that return the rows shown for a process in the UI's inspector panel.
-    pub rows: &'static [fn(&Moment<'_>, u32) -> Vec<Row>],
+    pub rows: &'static [fn(&RunSnapshot<'_>, u32) -> Vec<Row>],
     /// Functions that return the badge, if any, shown on a process in the diagram.
-    pub marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
+    pub marks: &'static [fn(&RunSnapshot<'_>, u32) -> Option<Mark>],
     /// Functions that return the badge, if any, shown on a route (caller-to-callee edge) in the diagram.
-    pub route_marks: &'static [fn(&Moment<'_>, u32) -> Option<Mark>],
+    pub route_marks: &'static [fn(&RunSnapshot<'_>, u32) -> Option<Mark>],
 }
 
 impl Observer {
@@ -103,15 +106,14 @@ pub struct LossDefinition {
     /// Tests whether the detector applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Finds the acknowledged writes that a run lost.
-    pub find: fn(&Facts<'_>) -> Vec<Loss>,
+    pub find: fn(&EvaluationContext<'_>) -> Vec<Loss>,
 }
 
 /// Builds a node's state table from a recording; `None` if the table does not apply to the node.
 pub type TableMaker = fn(&Plan, &Recording, u32) -> Option<Box<dyn NodeTable>>;
 
 /// A log formatter: returns an observation's log line, if it has one, and whether the line reports a problem.
-#[doc(alias = "LogFormatter")]
-pub type Tell = fn(&Facts<'_>, &Observation) -> Option<(String, bool)>;
+pub type LogFormatter = fn(&EvaluationContext<'_>, &Observation) -> Option<(String, bool)>;
 
 /// An `applies` predicate that is true for every scenario.
 pub fn always(_: &Plan) -> bool {
@@ -119,9 +121,8 @@ pub fn always(_: &Plan) -> bool {
 }
 
 /// The display priority of a metric.
-#[doc(alias = "Priority")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Shown {
+pub enum DisplayPriority {
     /// Listed with the headline metrics.
     First,
     /// Listed after the headline metrics.
@@ -138,9 +139,9 @@ pub struct MetricDefinition {
     /// Unit of the value.
     pub unit: Unit,
     /// Direction in which the value improves.
-    pub better: Better,
+    pub better: Polarity,
     /// Display priority.
-    pub shown: Shown,
+    pub shown: DisplayPriority,
     /// The chart id and line name that show the metric over time.
     pub line: Option<(&'static str, &'static str)>,
     /// The full definition, shown as help text.
@@ -148,19 +149,19 @@ pub struct MetricDefinition {
     /// Tests whether the metric applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Computes the value; `None` if there was nothing to measure.
-    pub measure: fn(&Facts<'_>) -> Option<f64>,
+    pub measure: fn(&EvaluationContext<'_>) -> Option<f64>,
     /// Returns an optional one-sentence caveat on what the value includes or omits.
-    pub note: fn(&Facts<'_>) -> Option<String>,
+    pub note: fn(&EvaluationContext<'_>) -> Option<String>,
 }
 
 /// A `note` function for metrics that need no note.
-pub fn no_note(_: &Facts<'_>) -> Option<String> {
+pub fn no_note(_: &EvaluationContext<'_>) -> Option<String> {
     None
 }
 
 impl MetricDefinition {
     /// Measures the metric in a run; `None` if it does not apply.
-    pub fn of(&self, facts: &Facts<'_>) -> Option<Metric> {
+    pub fn of(&self, facts: &EvaluationContext<'_>) -> Option<Metric> {
         (self.applies)(facts.plan).then(|| Metric {
             id: self.id.to_owned(),
             name: self.name.to_owned(),
@@ -185,14 +186,14 @@ pub struct VerdictDefinition {
     /// Tests whether the verdict (correctness check) applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Checks a run.
-    pub check: fn(&Facts<'_>) -> Judgement,
+    pub check: fn(&EvaluationContext<'_>) -> CheckResult,
 }
 
 impl VerdictDefinition {
     /// Runs the check; `None` if it does not apply to the scenario.
-    pub fn of(&self, facts: &Facts<'_>) -> Option<Verdict> {
+    pub fn of(&self, facts: &EvaluationContext<'_>) -> Option<Verdict> {
         (self.applies)(facts.plan).then(|| {
-            let Judgement { holds, says, evidence } = (self.check)(facts).unless_truncated(facts);
+            let CheckResult { holds, says, evidence } = (self.check)(facts).unless_truncated(facts);
             Verdict { id: self.id.to_owned(), name: self.name.to_owned(), holds, says, evidence }
         })
     }
@@ -210,7 +211,7 @@ pub struct ChartDefinition {
     /// Tests whether the chart applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Computes the chart's lines.
-    pub lines: fn(&Facts<'_>) -> Vec<Line>,
+    pub lines: fn(&EvaluationContext<'_>) -> Vec<Line>,
 }
 
 /// The definition of a kind of state timeline, such as the states of a circuit breaker.
@@ -219,7 +220,7 @@ pub struct TimelineDefinition {
     /// Tests whether the timelines apply to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Computes one timeline for each relevant node or call.
-    pub find: fn(&Facts<'_>) -> Vec<StateTimeline>,
+    pub find: fn(&EvaluationContext<'_>) -> Vec<StateTimeline>,
 }
 
 /// The definition of a plot whose x-axis is not time.
@@ -238,12 +239,12 @@ pub struct CurveDefinition {
     /// Tests whether the curve applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// Computes the curve's points.
-    pub points: fn(&Facts<'_>) -> Vec<(f64, f64)>,
+    pub points: fn(&EvaluationContext<'_>) -> Vec<(f64, f64)>,
 }
 
 impl CurveDefinition {
     /// Computes the curve for a run; `None` if it does not apply.
-    pub fn of(&self, facts: &Facts<'_>) -> Option<Curve> {
+    pub fn of(&self, facts: &EvaluationContext<'_>) -> Option<Curve> {
         (self.applies)(facts.plan).then(|| Curve {
             id: self.id.to_owned(),
             title: self.title.to_owned(),
@@ -268,16 +269,16 @@ pub struct ExpectationDefinition {
     /// Tests whether the prediction applies to a plan.
     pub applies: fn(&Plan) -> bool,
     /// The predicted values at these x-coordinates; empty if the model has no prediction.
-    pub values: fn(&Facts<'_>, &[f64]) -> Vec<f64>,
+    pub values: fn(&EvaluationContext<'_>, &[f64]) -> Vec<f64>,
 }
 
 impl ExpectationDefinition {
     /// Adds the predicted line to `curve`, if the prediction applies to that curve and run.
-    pub fn add_to(&self, curve: &mut Curve, facts: &Facts<'_>) {
+    pub fn add_to(&self, curve: &mut Curve, facts: &EvaluationContext<'_>) {
         if curve.id == self.curve && (self.applies)(facts.plan) {
             let x_values: Vec<f64> = curve.points.iter().map(|(x_value, _)| *x_value).collect();
             let values = (self.values)(facts, &x_values);
-            curve.expected = (!values.is_empty()).then(|| Expected {
+            curve.expected = (!values.is_empty()).then(|| Prediction {
                 name: self.name.to_owned(),
                 says: self.says.to_owned(),
                 values,

@@ -18,9 +18,8 @@ const MAX_WINDOW_BINS: u64 = 5;
 /// bins      |  0  |  1  |  2  |  3  |  4  |  5  |
 /// moments   0     1     2     3     4     5     6        moment 5 covers bins 0 to 4; moment 6 covers bins 1 to 5
 /// ```
-#[doc(alias = "TimeAxis")]
 #[derive(Clone, Copy, Debug)]
-pub struct Course {
+pub struct TimeAxis {
     bin_width: Span,
     end: Instant,
     /// Number of bins in the run.
@@ -29,7 +28,7 @@ pub struct Course {
     window_bins: usize,
 }
 
-impl Course {
+impl TimeAxis {
     /// The time axis of a recording.
     pub fn of(recording: &Recording) -> Self {
         let bin = Span(recording.bin.0.max(1));
@@ -137,8 +136,8 @@ mod tests {
     use super::*;
 
     /// A run of 3.1 s in bins of 200 ms.
-    fn time_axis() -> Course {
-        Course::of(&Recording {
+    fn time_axis() -> TimeAxis {
+        TimeAxis::of(&Recording {
             bin: Span::from_millis(200),
             end: Instant(3_100_000_000),
             ..Recording::default()
@@ -182,7 +181,7 @@ mod tests {
     fn a_window_spans_one_to_five_bins() {
         let window_for_bin = |bin| {
             let recording = Recording { bin, ..Recording::default() };
-            Course::of(&recording).window()
+            TimeAxis::of(&recording).window()
         };
         assert_eq!(window_for_bin(Span::from_millis(10)), Span::from_millis(50));
         assert_eq!(window_for_bin(Span::from_millis(500)), Span(SECOND));

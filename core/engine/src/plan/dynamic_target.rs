@@ -10,7 +10,7 @@ pub struct DynamicTarget {
     /// The fault's `leader:` targets, in the order in which the scenario lists them.
     pub leaders: Vec<LeaderTarget>,
     #[doc(hidden)]
-    pub hits: Hits,
+    pub hits: TargetKind,
 }
 
 /// A target that selects a store's leader, and optionally some of its other replicas.
@@ -30,7 +30,7 @@ pub struct LeaderTarget {
 /// The kind of target that a fault affects once the leaders are known.
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
-pub enum Hits {
+pub enum TargetKind {
     /// Only the processes that the leader targets select.
     Processes,
     /// Links between two sides, see [`links_between`].
@@ -74,9 +74,9 @@ impl DynamicTarget {
         let selected_processes: Vec<_> = self.leaders.iter().map(processes).collect();
         let has_no_leader = selected_processes.iter().all(Vec::is_empty);
         let (processes, links) = match &self.hits {
-            Hits::Processes => (selected_processes.concat(), Vec::new()),
-            Hits::Links(_) if has_no_leader => (Vec::new(), Vec::new()),
-            Hits::Links(sides) => (
+            TargetKind::Processes => (selected_processes.concat(), Vec::new()),
+            TargetKind::Links(_) if has_no_leader => (Vec::new(), Vec::new()),
+            TargetKind::Links(sides) => (
                 Vec::new(),
                 links_between(shape, &self.sides_with_leaders(sides, &selected_processes)),
             ),

@@ -32,13 +32,12 @@ pub struct PlannedFault {
     /// The part of the target that is resolved only when the fault starts, such as a leader.
     pub dynamic_target: Option<DynamicTarget>,
     /// For random outages and rolling updates, the schedule by which individual processes stop and restart; `None` for other faults.
-    pub turns: Option<Turns>,
+    pub turns: Option<FaultSchedule>,
 }
 
 /// The schedule by which a fault takes individual processes down.
-#[doc(alias = "FaultSchedule")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Turns {
+pub enum FaultSchedule {
     /// Each process fails and recovers independently, at random.
     Outages(Outages),
     /// The processes restart in a rolling update.

@@ -1,6 +1,6 @@
 //! Extra delays by message kind, on top of link latency.
 
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 
 use super::Extensions;
 use crate::vocabulary::MessageKind;

@@ -9,7 +9,6 @@ mod data_path;
 mod deployment;
 mod dynamic_target;
 mod fault;
-mod goal;
 mod health;
 mod lifecycle;
 pub(crate) mod message_names;
@@ -21,6 +20,7 @@ mod route;
 mod run_limits;
 mod settings;
 mod shape;
+mod slo;
 
 use std::sync::Arc;
 
@@ -34,9 +34,8 @@ pub use data_path::DataPath;
 pub use deployment::{DeploymentPlan, Release};
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 #[doc(hidden)]
-pub use dynamic_target::{Hits, Sides, links_between};
-pub use fault::{Change, Outages, PlannedFault, Rollout, Turns};
-pub use goal::{Catalogue, Comparison, Goal, check_type};
+pub use dynamic_target::{Sides, TargetKind, links_between};
+pub use fault::{Change, FaultSchedule, Outages, PlannedFault, Rollout};
 pub use health::{CheckSettings, HealthCheckSettings};
 #[doc(hidden)]
 pub use lifecycle::LifecycleSettings;
@@ -44,18 +43,24 @@ pub use message_times::MessageTimes;
 pub use notice::Notice;
 #[doc(hidden)]
 pub use program::Usage;
-pub use program::{Alternative, Failures, Fork, Handlers, Op, Program, Put, STATUSES, lasts};
+pub use program::{
+    Alternative, Failures, Fork, Handlers, Op, Program, Put, STATUSES, is_permanent,
+};
 pub use route::{DiscoverySettings, HostRules, Outcomes, RetryHost, RouteSettings, Selection};
 pub use run_limits::RunLimits;
 pub use settings::{
     Load, MixSettings, NodeSettings, Settings, StartupSettings, TypeSettings, WorkloadSettings,
 };
-pub use shape::{Distance, ProcessPlan, RoutePlan, Shape, Traits};
+pub use shape::{Capabilities, Distance, ProcessPlan, RoutePlan, Shape};
+pub use slo::{Catalogue, Comparison, Slo, check_type};
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
 use crate::driver::Leadership;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::plan::*;
 
 /// The input of a simulation: a validated scenario with names resolved to indices.
 #[derive(Clone, Debug)]
@@ -73,13 +78,13 @@ pub struct Plan {
     /// The measurement window. A request is measured if its intended arrival time falls inside.
     pub window: (Instant, Instant),
     /// The scenario's objectives (SLOs), each with its source text.
-    pub goals: Vec<(String, Goal)>,
+    pub goals: Vec<(String, Slo)>,
     /// The width of a time series bin.
     pub bin: Span,
     /// The trace sampling settings.
     pub tracing: Tracing,
     /// The estimated numbers of client requests and simulation events in the run.
-    pub expected: Expected,
+    pub expected: SizeEstimate,
     /// Warnings about settings that have no effect.
     pub notices: Vec<Notice>,
     /// The names of the request types, in index order.
@@ -105,7 +110,7 @@ pub struct Tracing {
 
 /// The estimated size of a run without faults.
 #[derive(Clone, Copy, PartialEq, Default, Debug)]
-pub struct Expected {
+pub struct SizeEstimate {
     /// Number of client requests.
     pub requests: f64,
     /// Number of simulation events.
@@ -117,7 +122,7 @@ impl Plan {
     pub fn wants(&self, name: &str) -> bool {
         let mut goals = self.goals.iter();
         goals.any(|(_, goal)| match goal {
-            Goal::Metric { id, .. } | Goal::Verdict(id) => id == name,
+            Slo::Metric { id, .. } | Slo::Verdict(id) => id == name,
         })
     }
 

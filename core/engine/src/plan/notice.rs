@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use serde::Serialize;
 
-use super::{Catalogue, Comparison, Goal};
+use super::{Catalogue, Comparison, Slo};
 
 /// The end of the message of [`Notice::vanished`].
 const MISSING_INSTANCE_SUFFIX: &str =
@@ -17,7 +17,6 @@ const MISSING_INSTANCE_SUFFIX: &str =
 const EMPTY_AREA_SUFFIX: &str = ", but no instance is there, so this target has no effect";
 
 /// A warning about a valid scenario, such as a setting that has no effect.
-#[doc(alias = "Warning")]
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Notice {
     /// The dotted path of the setting.
@@ -92,11 +91,11 @@ impl Notice {
     pub fn settled(
         path: &Path,
         want: &str,
-        goal: &Goal,
+        goal: &Slo,
         catalogue: &Catalogue,
         duration: Span,
     ) -> Option<Self> {
-        let Goal::Metric { id, comparison, bound } = goal else {
+        let Slo::Metric { id, comparison, bound } = goal else {
             return None;
         };
         let unit = catalogue.unit_of(id)?;

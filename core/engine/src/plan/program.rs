@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 use netsplit_base::time::Span;
 
-use crate::driver::{Deed, Reach};
+use crate::driver::{CacheOperation, FanOut};
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 
 /// One instruction of a compiled request handler.
@@ -78,10 +78,10 @@ pub enum Op {
         /// Indices of the routes (caller-to-callee edges) on which the request may be forwarded.
         routes: Vec<u16>,
         /// The fan-out: one shard, two shards or all shards.
-        reach: Reach,
+        reach: FanOut,
     },
     /// Runs a cache operation on the process's driver (stateful component), then continues.
-    Consult(Deed),
+    Consult(CacheOperation),
     /// Jumps to another instruction.
     Jump(u16),
     /// Calls a named endpoint on this route (caller-to-callee edge).
@@ -152,7 +152,7 @@ pub const STATUSES: [(&str, Outcome); 10] = [
 ];
 
 /// True if the failure is permanent: the request itself causes it, so every retry fails too.
-pub fn lasts(outcome: Outcome) -> bool {
+pub fn is_permanent(outcome: Outcome) -> bool {
     let failure = outcome.failure();
     outcome != Outcome::Error && failure.is_some_and(|failure| !failure.is_transient())
 }

@@ -1,6 +1,6 @@
 //! Call policies, resolved to the settings of their state machines.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::{
     EjectionRules, EjectionSettings, HedgingSettings, Retry, RetryLimitSettings,

@@ -4,19 +4,19 @@ use std::fmt::Debug;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{Sampler, Zipf};
+use netsplit_base::random::{Sampler, Zipf};
 use netsplit_base::time::Instant;
 use netsplit_machines::resilience::ProbeSettings;
-use netsplit_machines::traffic::{Pace, PoolSettings, RateCurve};
+use netsplit_machines::traffic::{PoolSettings, RateCurve, SlowdownModel};
 
-use super::Expected;
+use super::SizeEstimate;
 use super::cpu::CpuSettings;
 use super::health::CheckSettings;
 use super::message_times::MessageTimes;
 use super::program::{Handlers, Op, Program};
 use super::route::RouteSettings;
 use super::shape::Shape;
-use crate::driver::{MachineSettings, Reach};
+use crate::driver::{FanOut, MachineSettings};
 use crate::kernel::LinkProfile;
 use crate::vocabulary::{RequestKind, Verb};
 
@@ -41,7 +41,7 @@ pub struct NodeSettings {
     /// The thread pool and queue of each process.
     pub pool: PoolSettings,
     /// The model of how contention and warm-up lengthen service times; `None` if neither applies.
-    pub pace: Option<Pace>,
+    pub pace: Option<SlowdownModel>,
     /// The CPU that the work of each process shares. If `None`, every thread has a core of its own.
     pub cpu: Option<CpuSettings>,
     /// The compiled request handlers.
@@ -181,9 +181,9 @@ impl Settings {
 
     /// Estimates the numbers of client requests and simulation events in a fault-free run that lasts until `end`.
     #[doc(hidden)]
-    pub fn expected(&self, shape: &Shape, end: Instant) -> Expected {
+    pub fn expected(&self, shape: &Shape, end: Instant) -> SizeEstimate {
         let mut memo = SortedMap::new();
-        let mut estimate = Expected::default();
+        let mut estimate = SizeEstimate::default();
         for (node, route) in self.nodes.iter().zip(&shape.client_routes) {
             let (Some(workload), Some(route)) = (&node.workload, route) else {
                 continue;
@@ -228,7 +228,7 @@ impl Settings {
                         machine.map_or(0.0, |machine| machine.expected_events())
                     }
                     // Only one route is taken, so assume the most expensive.
-                    Op::Pass { reach: Reach::One, .. } => calls.fold(0.0, f64::max),
+                    Op::Pass { reach: FanOut::One, .. } => calls.fold(0.0, f64::max),
                     _ => calls.sum(),
                 }
             };

@@ -2,7 +2,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::luck::Entity;
+use netsplit_base::random::Entity;
 use netsplit_base::topology::Topology;
 
 use crate::vocabulary::RequestKind;
@@ -13,7 +13,7 @@ pub struct Shape {
     /// The topology that diagrams show.
     pub topology: Topology,
     /// The capabilities of each node.
-    pub traits: Vec<Traits>,
+    pub traits: Vec<Capabilities>,
     /// The hashed name of each node, from which its random numbers derive.
     pub entities: Vec<Entity>,
     /// All processes (node instances), in the same order as in `topology`.
@@ -44,10 +44,9 @@ pub struct Shape {
 }
 
 /// The capabilities of a node. Other code checks these instead of the node's kind.
-#[doc(alias = "Capabilities")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "independent flags, each asked by its name")]
-pub struct Traits {
+pub struct Capabilities {
     /// The node is a client: it generates requests.
     pub sends: bool,
     /// The node is a key-value store, whose responses are checked for consistency.

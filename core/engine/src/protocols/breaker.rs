@@ -7,7 +7,7 @@ use netsplit_machines::resilience::{
     BreakerSettings, CircuitBreaker, Permit, Rejected, State, Transition,
 };
 
-use crate::gate::{Admission, Caller, Gate, GateSettings, Notes, Ticket};
+use crate::gate::{Admission, Caller, Gate, GatePermit, GateSettings, Slab};
 use crate::packet::CallId;
 use crate::plan::Plan;
 use crate::vocabulary::{BreakerState, Cause, Feedback, Outcome};
@@ -16,7 +16,7 @@ impl GateSettings for BreakerSettings {
     fn gate(&self, now: Instant) -> Box<dyn Gate> {
         Box::new(BreakerGate {
             breaker: CircuitBreaker::new(*self, now),
-            admitted: Notes::default(),
+            admitted: Slab::default(),
         })
     }
 
@@ -39,7 +39,7 @@ impl Plan {
 struct BreakerGate {
     breaker: CircuitBreaker,
     /// The admitted attempts that are still in flight.
-    admitted: Notes<AdmittedAttempt>,
+    admitted: Slab<AdmittedAttempt>,
 }
 
 /// An attempt that the breaker admitted.
@@ -86,7 +86,7 @@ impl Gate for BreakerGate {
         }
     }
 
-    fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
+    fn ended(&mut self, ticket: GatePermit, outcome: Outcome, run: &mut dyn Caller) {
         let attempt = self.admitted.take(ticket);
         let now = run.local_now();
         if outcome == Outcome::Cancelled {

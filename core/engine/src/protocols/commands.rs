@@ -1,7 +1,7 @@
 //! Converts requests to state machine commands, and replies to outcomes, for every mode with a replicated log.
 
 use netsplit_machines::consensus::key_value::{Command, CommandResult};
-use netsplit_machines::consensus::{ClientCommand, ClientReply, Payload, Stamp};
+use netsplit_machines::consensus::{ClientCommand, ClientReply, CommandId, Payload};
 
 use crate::packet::Request;
 use crate::vocabulary::{Outcome, Verb};
@@ -11,7 +11,7 @@ pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
     let key = request.key;
     let value = request.written();
     let execute = |command| ClientCommand::Execute {
-        stamp: Some(Stamp { session: request.fortune.as_u64(), sequence: 0, unanswered: 0 }),
+        stamp: Some(CommandId { session: request.fortune.as_u64(), sequence: 0, unanswered: 0 }),
         command,
     };
     match request.verb {

@@ -5,11 +5,11 @@ use std::ops::Range;
 
 use netsplit_base::time::Instant;
 use netsplit_machines::replication::leader_follower::{
-    self, self as machine, Answer, Entry, Input, LeaderFollower, LeaderFollowerSettings, Message,
-    Record, Replica, Reply, Timer,
+    self, self as machine, Entry, Input, LeaderFollower, LeaderFollowerSettings, Message, Record,
+    Replica, Reply, SessionReply, Timer,
 };
 
-use crate::driver::{Driver, Leadership, ReadPromise};
+use crate::driver::{ConsistencyLevel, Driver, Leadership};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::log_observer::{LogEntry, LogObserver};
@@ -44,7 +44,7 @@ impl Protocol for LeaderFollowerProcess {
     type Message = Message;
     type Record = Record;
     type Timer = Timer;
-    type Reply = Answer;
+    type Reply = SessionReply;
     type Input = Input<TaskId>;
 
     const USES_MONOTONIC_CLOCK: bool = true;
@@ -142,7 +142,7 @@ impl Protocol for LeaderFollowerProcess {
     }
 
     /// For `NotLeader` the value is the leader's index plus one, or 0 if unknown.
-    fn outcome(answer: &Answer) -> (Outcome, u32) {
+    fn outcome(answer: &SessionReply) -> (Outcome, u32) {
         match answer.reply {
             Reply::Value(value) => (Outcome::Success, value.unwrap_or(0)),
             Reply::Written => (Outcome::Success, 0),
@@ -152,7 +152,7 @@ impl Protocol for LeaderFollowerProcess {
         }
     }
 
-    fn seen(&self, answer: &Answer) -> u32 {
+    fn seen(&self, answer: &SessionReply) -> u32 {
         answer.seen as u32
     }
 
@@ -227,12 +227,14 @@ impl MachineSettings for LeaderFollowerSettings {
         Some(Leadership::Appointed)
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         match self.reads {
-            leader_follower::Reads::Leader | leader_follower::Reads::Any => ReadPromise::Unsaid,
-            leader_follower::Reads::OwnWrites => ReadPromise::OwnWrites,
-            leader_follower::Reads::Causal => ReadPromise::Causal,
-            leader_follower::Reads::Bounded => ReadPromise::Within(self.bound, self.versions),
+            leader_follower::Reads::Leader | leader_follower::Reads::Any => {
+                ConsistencyLevel::Unsaid
+            }
+            leader_follower::Reads::OwnWrites => ConsistencyLevel::OwnWrites,
+            leader_follower::Reads::Causal => ConsistencyLevel::Causal,
+            leader_follower::Reads::Bounded => ConsistencyLevel::Within(self.bound, self.versions),
         }
     }
 
@@ -270,7 +272,7 @@ impl MachineSettings for StrictLeaderFollower {
         self.settings.leadership()
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         self.settings.read_promise()
     }
 

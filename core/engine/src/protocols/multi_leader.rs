@@ -8,7 +8,7 @@ use netsplit_machines::replication::multi_leader::{
     Change, Dot, Input, Message, MultiLeader, MultiLeaderSettings, Reply, Timer, Write,
 };
 
-use crate::driver::{Driver, ReadPromise, Replica};
+use crate::driver::{ConsistencyLevel, Driver, Replica};
 use crate::driver::{Effect, Incoming, Job, MachineSettings, Protocol, Runtime, TaskId, TimerKey};
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
@@ -234,13 +234,13 @@ impl MachineSettings for MultiLeaderSettings {
         2.0 + 3.0 * f64::from(self.replicas - 1)
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         if self.dependencies {
-            ReadPromise::Dependencies
+            ConsistencyLevel::Dependencies
         } else if self.sessions {
-            ReadPromise::Session
+            ConsistencyLevel::Session
         } else {
-            ReadPromise::Unsaid
+            ConsistencyLevel::Unsaid
         }
     }
 

@@ -11,7 +11,7 @@ use netsplit_machines::consensus::multi_paxos::{
 use netsplit_machines::consensus::paxos::Ballot;
 use netsplit_machines::consensus::{ClientCommand, ClientReply};
 
-use crate::driver::{Driver, Leadership, MachineSettings, ReadPromise, Replica};
+use crate::driver::{ConsistencyLevel, Driver, Leadership, MachineSettings, Replica};
 use crate::driver::{Effect, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of, written_key_value};
@@ -218,8 +218,8 @@ impl MachineSettings for Parameters {
         Some(Leadership::ByQuorum(self.commit_quorum))
     }
 
-    fn read_promise(&self) -> ReadPromise {
-        if self.follower_reads { ReadPromise::Causal } else { ReadPromise::Unsaid }
+    fn read_promise(&self) -> ConsistencyLevel {
+        if self.follower_reads { ConsistencyLevel::Causal } else { ConsistencyLevel::Unsaid }
     }
 
     fn term(&self) -> &'static str {

@@ -3,7 +3,7 @@
 
 use std::any::Any;
 
-use crate::driver::{Driver, ReadPromise, Replica};
+use crate::driver::{ConsistencyLevel, Driver, Replica};
 use std::collections::BTreeMap;
 
 use netsplit_base::time::Instant;
@@ -265,13 +265,13 @@ impl MachineSettings for QuorumSettings {
         1.0 + 3.0 * f64::from(self.replicas)
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         if self.dependencies {
-            ReadPromise::Dependencies
+            ConsistencyLevel::Dependencies
         } else if self.sessions {
-            ReadPromise::Session
+            ConsistencyLevel::Session
         } else {
-            ReadPromise::Unsaid
+            ConsistencyLevel::Unsaid
         }
     }
 
@@ -327,7 +327,7 @@ impl MachineSettings for QuorumStore {
         self.settings.expected_events()
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         self.settings.read_promise()
     }
 

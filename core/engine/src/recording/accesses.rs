@@ -5,7 +5,7 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_machines::transactions::saga::Key;
+use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::{Outcome, Recorder, Recording, StoreCall};
 use crate::vocabulary::Verb;
@@ -25,7 +25,7 @@ pub struct Access {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct StepWrite {
     /// The saga and its step.
-    pub key: Key,
+    pub key: IdempotencyKey,
     /// True if the write belongs to the step's compensation.
     pub compensates: bool,
     /// The time at which the callee first applied the write, even if its caller had given up.

@@ -1,7 +1,7 @@
 //! Extra details, beyond their [steps](super::Step), of the requests selected for detailed tracing. They are excluded from the recording's digest
 //! (hash).
 
-use netsplit_base::luck::Seed;
+use netsplit_base::random::Seed;
 use netsplit_base::time::Instant;
 
 use super::{Recorder, Recording};

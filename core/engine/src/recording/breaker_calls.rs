@@ -5,9 +5,8 @@ use netsplit_base::time::Instant;
 use crate::vocabulary::Feedback;
 
 /// A circuit breaker's admission decision on one call.
-#[doc(alias = "BreakerAdmission")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Asked {
+pub struct BreakerAdmission {
     /// The calling process.
     pub process: u32,
     /// Index of the route (caller-to-callee edge).
@@ -23,21 +22,19 @@ pub struct Asked {
 }
 
 /// A call through a circuit breaker: the admission decision and the result.
-#[doc(alias = "BreakerCall")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Guarded {
+pub struct BreakerCall {
     /// The admission decision.
-    pub asked: Asked,
+    pub asked: BreakerAdmission,
     /// The sequence number among all circuit breaker events, which orders events at the same instant.
     pub turn: u32,
     /// The result; `None` if the call was rejected or has not ended.
-    pub told: Option<Told>,
+    pub told: Option<BreakerResult>,
 }
 
 /// The result of a call, as reported to its circuit breaker.
-#[doc(alias = "BreakerResult")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Told {
+pub struct BreakerResult {
     /// The time at which the call ended.
     pub at: Instant,
     /// The end time on the caller's clock.
@@ -48,7 +45,7 @@ pub struct Told {
     pub shows: Feedback,
 }
 
-impl Guarded {
+impl BreakerCall {
     /// Returns the record as it was just before `cutoff`, omitting any result that arrived later.
     pub(super) fn as_known_before(self, cutoff: Instant) -> Self {
         Self { told: self.told.filter(|result| result.at < cutoff), ..self }

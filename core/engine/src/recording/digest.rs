@@ -3,7 +3,7 @@
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 
 /// A 64-bit hash that is the same on every platform.
 ///
@@ -93,7 +93,7 @@ const GOLDEN_RATIO: u64 = 0x9e37_79b9_7f4a_7c15;
 
 #[inline]
 fn mix(state: u64, word: u64) -> u64 {
-    mixed(state.rotate_left(5) ^ word)
+    mix64(state.rotate_left(5) ^ word)
 }
 
 #[inline]

@@ -10,13 +10,12 @@ pub struct Entry {
     /// The time of the event.
     pub at: Instant,
     /// The kind of event and its details.
-    pub what: What,
+    pub what: TraceEvent,
 }
 
 /// A trace event, such as a sent message or a status change.
-#[doc(alias = "TraceEvent")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum What {
+pub enum TraceEvent {
     /// A message left its sender.
     Sent {
         /// Index of the network link that carries the message.

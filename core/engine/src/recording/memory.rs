@@ -22,7 +22,7 @@ impl Recording {
 
 #[cfg(test)]
 mod tests {
-    use super::super::{ClientRequest, Entry, Guarded, Observation, StoreCall};
+    use super::super::{BreakerCall, ClientRequest, Entry, Observation, StoreCall};
     use super::*;
 
     #[test]
@@ -32,7 +32,7 @@ mod tests {
             (OPERATION_BYTES, size_of::<ClientRequest>()),
             (STORE_CALL_BYTES, size_of::<StoreCall>()),
             (OBSERVATION_BYTES, size_of::<Observation>()),
-            (BREAKER_CALL_BYTES, size_of::<Guarded>()),
+            (BREAKER_CALL_BYTES, size_of::<BreakerCall>()),
         ] {
             assert!(actual as u64 <= estimate, "{actual}, counted as {estimate}");
         }

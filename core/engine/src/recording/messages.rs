@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 
 use super::Recorder;
-use super::entry::What;
+use super::entry::TraceEvent;
 use crate::vocabulary::MessageKind;
 
 /// The fields that identify a message in the trace.
@@ -23,18 +23,18 @@ impl Recorder {
     /// Records that a message was sent, with its expected arrival time.
     pub fn sent(&mut self, now: Instant, note: MessageNote, arrives: Instant) {
         let MessageNote { link, request, kind, attempt } = note;
-        self.trace(now, What::Sent { link, request, arrives, kind, attempt });
+        self.trace(now, TraceEvent::Sent { link, request, arrives, kind, attempt });
     }
 
     /// Records that a message arrived.
     pub fn received(&mut self, now: Instant, note: MessageNote) {
         let MessageNote { link, request, kind, attempt } = note;
-        self.trace(now, What::Received { link, request, kind, attempt });
+        self.trace(now, TraceEvent::Received { link, request, kind, attempt });
     }
 
     /// Records that a message was lost.
     pub fn lost(&mut self, now: Instant, note: MessageNote) {
         let MessageNote { link, request, kind, attempt } = note;
-        self.trace(now, What::Lost { link, request, kind, attempt });
+        self.trace(now, TraceEvent::Lost { link, request, kind, attempt });
     }
 }

@@ -25,10 +25,10 @@ mod unsampled;
 
 #[doc(hidden)]
 pub use annotations::Annotation;
-pub use breaker_calls::{Asked, Guarded, Told};
+pub use breaker_calls::{BreakerAdmission, BreakerCall, BreakerResult};
 pub use cpu::{CpuSeries, CpuUsage};
 pub use digest::Digest;
-pub use entry::{Entry, What};
+pub use entry::{Entry, TraceEvent};
 pub use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;
@@ -36,7 +36,7 @@ pub use recorder::Recorder;
 #[doc(hidden)]
 pub use saga_writes::SagaWrite;
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
-pub use steps::{Step, Stepped};
+pub use steps::{Step, StepEvent};
 pub use unfinished::{RetriedWrite, Unfinished};
 
 use std::collections::BTreeMap;
@@ -48,6 +48,9 @@ use crate::vocabulary::{RequestKind, Verb};
 
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::recording::*;
 
 /// The output of a run, from which every metric, verdict (correctness check) and view is computed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -73,7 +76,7 @@ pub struct Recording {
     /// The fault targets that were resolved during the run, such as `leader:db`, in the order of resolution.
     pub resolved_targets: Vec<ResolvedTarget>,
     /// Every call that a circuit breaker admitted or rejected, in order.
-    pub guarded: Vec<Guarded>,
+    pub guarded: Vec<BreakerCall>,
     /// Number of requests in flight at the end, counted from the simulation's state.
     pub in_flight: u64,
     /// The load series of each process, by index.

@@ -1,6 +1,6 @@
 //! Attributes database commits to the saga steps that caused them.
 
-use netsplit_machines::transactions::saga::Key;
+use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::Recording;
 use crate::protocols::saga::pairing::Procedure;
@@ -10,7 +10,7 @@ use crate::protocols::saga::pairing::Procedure;
 #[non_exhaustive]
 pub struct SagaWrite {
     /// Identifies the saga and the step that ran the transaction.
-    pub step: Key,
+    pub step: IdempotencyKey,
     /// True if the transaction belongs to the step's compensation; false if it belongs to the action.
     pub compensates: bool,
     /// The named database transaction that was called.

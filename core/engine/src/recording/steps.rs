@@ -16,13 +16,12 @@ pub struct Step {
     /// The id of the client request.
     pub request: u32,
     /// The event in one of the request's calls or tasks.
-    pub what: Stepped,
+    pub what: StepEvent,
 }
 
 /// An event in a request's calls, or in the tasks that serve them.
-#[doc(alias = "StepEvent")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Stepped {
+pub enum StepEvent {
     /// A call begins.
     Called {
         /// The id of the call, which all its attempts share.
@@ -107,7 +106,7 @@ impl Recorder {
 
     /// Records an event of a request, if [`Self::follow`] has selected that request.
     #[inline]
-    pub fn step(&mut self, at: Instant, request: u32, what: Stepped) {
+    pub fn step(&mut self, at: Instant, request: u32, what: StepEvent) {
         if self.traces_in_detail(request) {
             self.record_step(Step { at, request, what });
         }

@@ -6,7 +6,7 @@ use netsplit_base::time::{Instant, SECOND, Span};
 
 use super::ClientRequest;
 use super::latency_set::LatencySet;
-use crate::observer::{Course, Facts};
+use crate::observer::{EvaluationContext, TimeAxis};
 use crate::plan::{Load, Plan};
 use crate::vocabulary::{Outcome, RequestKind};
 
@@ -75,12 +75,12 @@ pub struct RequestTotals {
 
 impl RequestTotals {
     /// Computes the totals from the recorded requests, or returns the totals that a sampled run has accumulated.
-    pub fn of(facts: &Facts<'_>) -> Self {
+    pub fn of(facts: &EvaluationContext<'_>) -> Self {
         let recording = facts.recording;
         if let Some(totals) = &recording.unfinished.totals {
             return totals.clone();
         }
-        let bins = Course::of(recording).bins();
+        let bins = TimeAxis::of(recording).bins();
         let mut totals = Self::new(facts.plan, facts.window(), bins, false);
         for (index, request) in recording.operations.iter().enumerate() {
             let kind = recording.kinds.get(index).copied().unwrap_or_default();

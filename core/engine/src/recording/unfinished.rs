@@ -1,7 +1,7 @@
 //! Tracks the work that is unfinished when a run ends, so that correctness checks do not mistake a backlog for a violation.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::luck::Seed;
+use netsplit_base::random::Seed;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 

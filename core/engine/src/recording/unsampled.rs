@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedMap;
 
 use super::totals::RequestTotals;
 use super::{ClientRequest, Recorder, Recording};
-use crate::observer::Course;
+use crate::observer::TimeAxis;
 use crate::plan::Plan;
 use crate::vocabulary::RequestKind;
 
@@ -119,7 +119,7 @@ impl SampledRequests {
         for (request, kind) in in_flight {
             totals.count_unfinished(&request, kind, recording.end);
         }
-        totals.truncate(Course::of(recording).bins());
+        totals.truncate(TimeAxis::of(recording).bins());
         totals
     }
 }

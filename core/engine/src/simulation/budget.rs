@@ -5,7 +5,7 @@
 
 use super::run::Simulation;
 use super::state::call::Call;
-use crate::plan::Traits;
+use crate::plan::Capabilities;
 use crate::recording::Budget;
 
 /// Number of events between memory checks. It is small, because one event may start a thousand calls.
@@ -58,7 +58,7 @@ impl Simulation {
     /// The lowest id of a client request that may still cause work. Returns 0 if deferred work or buffered messages make that id unknown.
     #[cold]
     fn oldest_request(&self) -> u32 {
-        let can_defer_work = |traits: &Traits| traits.calls_later || traits.takes_events;
+        let can_defer_work = |traits: &Capabilities| traits.calls_later || traits.takes_events;
         if self.shape.traits.iter().any(can_defer_work)
             || !self.saga_steps.is_empty()
             || self.faults.held_count() + self.transport.held_count() > 0

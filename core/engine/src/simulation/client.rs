@@ -1,13 +1,13 @@
 //! Clients: open-loop arrivals at a given rate, or closed-loop users who wait for each response.
 
-use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose};
+use netsplit_base::random::{Draw, DrawKey, Purpose, RandomKey};
 
 use super::event::Event;
 use super::run::Simulation;
 use super::state::call::{CallContext, Caller};
 use crate::payload::Payload;
 use crate::plan::{Load, MixSettings, TypeSettings, WorkloadSettings};
-use crate::recording::What;
+use crate::recording::TraceEvent;
 use crate::vocabulary::{Outcome, RequestKind, Verb};
 use crate::write_values::first_value;
 
@@ -71,7 +71,7 @@ impl Simulation {
     /// Sends a client request.
     pub(super) fn send_client_request(&mut self, client: u16, user: u32, ordinal: u32) {
         let entity = self.shape.entities[client as usize];
-        let stream_key = Fortune::of_request(entity, user, ordinal);
+        let stream_key = RandomKey::of_request(entity, user, ordinal);
         let draw = |purpose| self.rng.draw(entity, purpose, DrawKey::leg(stream_key, 0, 0));
         let (Some(workload), Some(route)) =
             (self.workload(client), self.shape.client_routes[client as usize])
@@ -110,7 +110,7 @@ impl Simulation {
         };
         let (tag, value) = payload.pack();
         if traced {
-            self.recorder.trace(self.now, What::Invoked { request });
+            self.recorder.trace(self.now, TraceEvent::Invoked { request });
         }
         self.adjust_in_flight(client, 1);
         let context = CallContext {
@@ -145,7 +145,8 @@ impl Simulation {
         let (client, user, arrived) = self.recorder.sender_of(context.request);
         self.recorder.complete(self.now, context.request, outcome, value);
         if context.traced {
-            self.recorder.trace(self.now, What::Completed { request: context.request, outcome });
+            self.recorder
+                .trace(self.now, TraceEvent::Completed { request: context.request, outcome });
         }
         if context.versions.is_some() && outcome.is_success() {
             let versions = &mut self.clients.versions;

@@ -1,6 +1,6 @@
 //! Sends packets, and delivers them according to the state of the network and the receiver.
 
-use netsplit_base::luck::{DrawKey, Entity, Purpose};
+use netsplit_base::random::{DrawKey, Entity, Purpose};
 use netsplit_base::time::Instant;
 use slotmap::KeyData;
 
@@ -9,8 +9,8 @@ use super::run::Simulation;
 use super::state::call::{Attempt, Call};
 use super::state::transport::{ConnectionSharing, DeliverySink, LinkContext};
 use crate::kernel::{RETRANSMISSION_LIMIT, SegmentId, StreamId};
-use crate::letters::Letter;
 use crate::packet::{Body, Packet, Request};
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{MessageKind, Outcome, Verb};
 
 impl Simulation {
@@ -237,7 +237,7 @@ impl Simulation {
 
     /// Delivers a protocol message to a running process.
     #[inline]
-    fn receive_payload(&mut self, process: u32, packet: &Packet, letter: Letter) {
+    fn receive_payload(&mut self, process: u32, packet: &Packet, letter: PayloadHandle) {
         let sender = self.shape.topology.links[packet.link as usize].from;
         let from = self.shape.processes[sender as usize].replica;
         self.with_driver(process, |driver, run| {

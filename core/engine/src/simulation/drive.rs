@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_base::luck::{Draw, DrawKey, Fortune, Purpose, Sampler};
+use netsplit_base::random::{Draw, DrawKey, Purpose, RandomKey, Sampler};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::events::Sequences;
 use netsplit_machines::traffic::InstanceSet;
@@ -10,13 +10,15 @@ use netsplit_machines::transactions::two_phase;
 
 use super::event::Event;
 use super::run::Simulation;
-use crate::driver::{Conversation, Driver, Errand, Job, Reach, Runtime, TaskId, TimerKey, Way};
-use crate::letters::{Letter, Letters};
+use crate::driver::{
+    Address, Driver, FanOut, Job, OutboundCall, Runtime, TaskId, TimerKey, TransactionMessages,
+};
 use crate::packet::{Body, Packet, Request};
 use crate::payload::{Payload, SessionVersions};
+use crate::payload_store::{PayloadHandle, PayloadStore};
 use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
-use crate::recording::{Annotation, Stepped};
+use crate::recording::{Annotation, StepEvent};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 
 /// The runtime of one process's driver.
@@ -90,7 +92,7 @@ impl Simulation {
         &mut self,
         process: u32,
         task: TaskId,
-        reach: Reach,
+        reach: FanOut,
         request: &Request,
     ) {
         self.with_driver(process, |driver, run| {
@@ -127,16 +129,16 @@ impl Runtime for DriverRuntime<'_> {
         self.simulation.local_now(self.process)
     }
 
-    fn letters(&mut self) -> &mut Letters {
+    fn letters(&mut self) -> &mut PayloadStore {
         self.simulation.transport.payloads()
     }
 
-    fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: Letter) {
+    fn send(&mut self, to: u32, ordinal: u32, kind: MessageKind, letter: PayloadHandle) {
         let process_info = self.simulation.shape.processes[self.process as usize];
         let Some(route) = self.simulation.shape.peer_routes[process_info.node as usize] else {
             return self.simulation.transport.payloads().discard(letter);
         };
-        let stream_key = Fortune::of_request(process_info.entity, to, ordinal);
+        let stream_key = RandomKey::of_request(process_info.entity, to, ordinal);
         let link = self.simulation.shape.routes[route as usize].link(process_info.replica, to);
         let entity = self.simulation.shape.entities[0];
         let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 1, 0));
@@ -153,7 +155,13 @@ impl Runtime for DriverRuntime<'_> {
         });
     }
 
-    fn converse(&mut self, conversation: u64, address: Way, kind: MessageKind, letter: Letter) {
+    fn converse(
+        &mut self,
+        conversation: u64,
+        address: Address,
+        kind: MessageKind,
+        letter: PayloadHandle,
+    ) {
         let shape = &self.simulation.shape;
         let callee = shape.routes[address.route as usize].to as usize;
         let sender = shape.processes[self.process as usize].replica;
@@ -178,17 +186,17 @@ impl Runtime for DriverRuntime<'_> {
         }
     }
 
-    fn conversation(&mut self, conversation: u64) -> Option<&mut Conversation> {
+    fn conversation(&mut self, conversation: u64) -> Option<&mut TransactionMessages> {
         self.simulation.transport.conversation(conversation)
     }
 
-    fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool) {
+    fn begin_conversation(&mut self, conversation: u64, fortune: RandomKey, traced: bool) {
         self.simulation.transport.begin_conversation(conversation, fortune, traced);
     }
 
     fn begin_own_conversation(&mut self, conversation: u64) {
         let entity = self.simulation.shape.processes[self.process as usize].entity;
-        let stream_key = Fortune::of_request(entity, NO_REQUEST, 0);
+        let stream_key = RandomKey::of_request(entity, NO_REQUEST, 0);
         let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 0, 0));
         self.begin_conversation(conversation, stream_key, traced);
     }
@@ -222,11 +230,11 @@ impl Runtime for DriverRuntime<'_> {
         self.simulation.park(task);
     }
 
-    fn call(&mut self, errand: &Errand) {
+    fn call(&mut self, errand: &OutboundCall) {
         self.simulation.start_outbound_call(self.process, errand, None);
     }
 
-    fn call_with(&mut self, errand: &Errand, payload: Payload, endpoint: u16) {
+    fn call_with(&mut self, errand: &OutboundCall, payload: Payload, endpoint: u16) {
         self.simulation.start_outbound_call(self.process, errand, Some((payload, endpoint)));
     }
 
@@ -265,7 +273,7 @@ impl Runtime for DriverRuntime<'_> {
         }
     }
 
-    fn note_branch(&mut self, branch: two_phase::Key, change: BranchAccess) {
+    fn note_branch(&mut self, branch: two_phase::BranchId, change: BranchAccess) {
         self.simulation.record_branch(branch, change);
     }
 
@@ -368,7 +376,7 @@ impl Runtime for DriverRuntime<'_> {
     fn note_work(&mut self, task: TaskId, request: u32, duration: Span) {
         let now = self.simulation.now;
         let until = self.simulation.now + duration;
-        let step = Stepped::Works { task, until };
+        let step = StepEvent::Works { task, until };
         self.simulation.recorder.step(now, request, step);
     }
 

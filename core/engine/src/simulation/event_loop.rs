@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::{Luck, Seed};
+use netsplit_base::random::{Rng, Seed};
 use netsplit_base::time::Instant;
 use netsplit_machines::events::Sequences;
 
@@ -45,7 +45,7 @@ impl Simulation {
     pub fn at_level(plan: Arc<Plan>, seed: Seed, level: Level) -> Self {
         let shape = Arc::clone(&plan.shape);
 
-        let luck = Luck::new(seed);
+        let luck = Rng::new(seed);
         let mut simulation = Self {
             settings: Arc::clone(&plan.settings[0]),
             rng: luck,
@@ -102,7 +102,7 @@ impl Simulation {
         while self.queue.next_at().is_some_and(|next| next < moment)
             && self.advance(1) == Progress::Running
         {}
-        self.rng = Luck::new(seed);
+        self.rng = Rng::new(seed);
         self.seed = None;
         self.clients.reseed(self.rng);
         self

@@ -10,8 +10,8 @@ use super::state::transport::DeliverySink;
 use super::{controllers, replicas};
 use crate::kernel::{Class, Effect, ProcessCondition};
 use crate::plan::options::PlanOptions;
-use crate::plan::{Change, Turns};
-use crate::recording::What;
+use crate::plan::{Change, FaultSchedule};
+use crate::recording::TraceEvent;
 use crate::vocabulary::Observed;
 
 impl Simulation {
@@ -40,8 +40,8 @@ impl Simulation {
         let planned_fault = &self.plan.faults[fault as usize];
         if let Some(schedule) = planned_fault.turns {
             match schedule {
-                Turns::Outages(_) => self.begin_outages(fault, &targets.processes),
-                Turns::Rollout(settings) => {
+                FaultSchedule::Outages(_) => self.begin_outages(fault, &targets.processes),
+                FaultSchedule::Rollout(settings) => {
                     controllers::start_target_rollout(self, fault, settings, &targets.processes);
                 }
             }
@@ -109,7 +109,7 @@ impl Simulation {
     }
 
     fn record_fault(&mut self, fault: u32, begins: bool) {
-        self.recorder.trace(self.now, What::Fault { fault, begins });
+        self.recorder.trace(self.now, TraceEvent::Fault { fault, begins });
     }
 
     /// Resolves the targets of a starting fault. Leader targets depend on the current leader.

@@ -7,13 +7,13 @@
 //!
 //! Each duration's random number depends only on the process and its failure count, so nothing else in the run affects the outage schedule.
 
-use netsplit_base::luck::{DrawKey, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Purpose, Rng, Seed};
 use netsplit_base::time::Span;
 
 use super::event::{Event, Outage};
 use super::run::Simulation;
 use crate::kernel::Class;
-use crate::plan::{Outages, Plan, Turns};
+use crate::plan::{FaultSchedule, Outages, Plan};
 
 impl Simulation {
     /// Schedules the first random outage of each target process.
@@ -33,7 +33,8 @@ impl Simulation {
     }
 
     fn schedule_outage(&mut self, outage: Outage) {
-        if let Some(Turns::Outages(outages)) = self.plan.faults[outage.fault as usize].turns {
+        if let Some(FaultSchedule::Outages(outages)) = self.plan.faults[outage.fault as usize].turns
+        {
             let at = self.now + transition_delay(&self.plan, self.rng, outage, outages);
             self.queue.schedule(at, Class::Fault, Event::Outage(outage));
         }
@@ -41,7 +42,7 @@ impl Simulation {
 }
 
 /// Samples the time from a process's previous failure or repair until the transition `outage`.
-fn transition_delay(plan: &Plan, rng: Luck, outage: Outage, outages: Outages) -> Span {
+fn transition_delay(plan: &Plan, rng: Rng, outage: Outage, outages: Outages) -> Span {
     let entity = plan.shape.processes[outage.process as usize].entity;
     let key = DrawKey::ordinal(u64::from(outages.place) << 32 | u64::from(outage.number));
     outage.sample_delay(outages, rng.draw(entity, Purpose::Outage, key).uniform())
@@ -50,7 +51,7 @@ fn transition_delay(plan: &Plan, rng: Luck, outage: Outage, outages: Outages) ->
 /// The total downtime, in seconds, that a fault's random outages cause within the measurement window. It is summed over the fault's fixed targets.
 pub fn measured_downtime(plan: &Plan, seed: Seed, fault: u32, outages: Outages) -> f64 {
     let planned_fault = &plan.faults[fault as usize];
-    let rng = Luck::new(seed);
+    let rng = Rng::new(seed);
     let end = planned_fault.to.min(plan.window.1);
     let mut downtime_secs = 0.0;
     for &process in &planned_fault.processes {

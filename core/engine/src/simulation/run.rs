@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::{Luck, Seed};
+use netsplit_base::random::{Rng, Seed};
 use netsplit_base::time::Instant;
 use netsplit_machines::events::Sequences;
 
@@ -28,9 +28,9 @@ pub struct Simulation {
     pub(super) plan: Arc<Plan>,
     pub(super) shape: Arc<Shape>,
     pub(super) settings: Arc<Settings>,
-    pub(super) rng: Luck,
+    pub(super) rng: Rng,
     /// The run's original random number generator, which reseeding does not replace.
-    pub(super) initial_rng: Luck,
+    pub(super) initial_rng: Rng,
     /// The run's seed; `None` once the run has been reseeded.
     pub(super) seed: Option<Seed>,
     pub(super) now: Instant,

@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::database::Abort;
 use netsplit_machines::transactions::saga::{Effect, Phase};
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
 /// A change in the ownership of a leased lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -79,7 +79,7 @@ pub enum CommitmentChange {
         /// Index of the transaction branch (one participant's part of the transaction), from 0.
         part: u16,
         /// The branch's new state.
-        turn: Turn,
+        turn: BranchState,
     },
     /// A transaction branch (one participant's part of a money transfer) was routed to the shard that owns the bank account that it updates.
     Routed {

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::{self, Issues, Path, unknown};
-use netsplit_base::summary::{Holds, ObjectiveResult, Summary};
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan, RunLimits, check_type};
+use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, RunLimits, Slo, check_type};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_model::internal::{Caveats, evaluate, skip_fault_free_run};
 use netsplit_model::runner;
@@ -135,11 +135,11 @@ impl Case {
                 line: text.position(path.as_str()).0,
             };
             let validation =
-                Goal::parse(expectation.slo(), &catalogue).and_then(|goal| match goal {
-                    Goal::Metric { id, .. } => {
+                Slo::parse(expectation.slo(), &catalogue).and_then(|goal| match goal {
+                    Slo::Metric { id, .. } => {
                         check_type(&id, scenario.requests.keys().map(String::as_str))
                     }
-                    Goal::Verdict(_) => Ok(()),
+                    Slo::Verdict(_) => Ok(()),
                 });
             match validation {
                 Ok(()) => expectations.push(expectation),
@@ -163,7 +163,7 @@ impl Case {
     /// Simulates this case with `seed`. Pass the returned summary to [`Expectation::check`].
     pub fn run(&self, seed: u32, limits: RunLimits) -> Summary {
         let (plan, recording) = self.record_run(seed, limits);
-        runner::judge(&plan, &recording)
+        runner::evaluate_recording(&plan, &recording)
     }
 
     fn record_run(&self, seed: u32, limits: RunLimits) -> (Arc<Plan>, Recording) {
@@ -180,7 +180,7 @@ pub fn run_case(
     limits: RunLimits,
 ) -> (runner::Run, Vec<Caveat>, Vec<Caveats>) {
     let (plan, recording) = case.record_run(seed, limits);
-    let facts = Facts::new(&plan, &recording);
+    let facts = EvaluationContext::new(&plan, &recording);
     skip_fault_free_run(&facts);
     let (summary, run_caveats) = evaluate(&facts);
     let slo_caveats = Caveats::of_slos(&facts);
@@ -222,9 +222,9 @@ impl Expectation {
         let is_negated = self.slo() != self.text;
         ObjectiveResult {
             want: self.text.clone(),
-            holds: match result.map_or(Holds::Undecided, |result| result.holds) {
-                Holds::Yes if is_negated => Holds::No,
-                Holds::No if is_negated => Holds::Yes,
+            holds: match result.map_or(CheckOutcome::Undecided, |result| result.holds) {
+                CheckOutcome::Yes if is_negated => CheckOutcome::No,
+                CheckOutcome::No if is_negated => CheckOutcome::Yes,
                 outcome => outcome,
             },
             says: result.map(|result| result.says.clone()).unwrap_or_default(),

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::internal::{logged_keys, nearest_key, with_key_log};
 use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Scenario, Shown};
+use netsplit_model::scenario::{Scenario, StepTarget};
 use serde_json::{Map, Value};
 
 use super::Source;
@@ -81,7 +81,7 @@ declare! {
         /// The figure.
         figure: Option<String> = None;
         /// The metrics and verdicts to highlight.
-        shows: Vec<Shown> = Vec::new();
+        shows: Vec<StepTarget> = Vec::new();
         /// Statements about the run of this step.
         expect: Value = Value::Null;
     }

@@ -7,7 +7,9 @@ use netsplit_engine::plan::check_type;
 use netsplit_model::internal::cause::Harm;
 use netsplit_model::internal::{Origin, path_control};
 use netsplit_model::link::{DEFAULT_SEED, Link};
-use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, global_controls, located};
+use netsplit_model::scenario::{
+    Document, Scenario, StepTarget, Try, change, global_controls, located,
+};
 use netsplit_model::{evaluation, figures, runner};
 use serde_json::Value;
 
@@ -194,8 +196,8 @@ fn step_cases(
     for shown in &step.shows {
         let path = path.child("shows");
         match shown {
-            Shown::Metric(id) => check_metric(id, &scenario, &path, &mut issues),
-            Shown::Verdict(id) if !verdicts.contains(&id.as_str()) => {
+            StepTarget::Metric(id) => check_metric(id, &scenario, &path, &mut issues),
+            StepTarget::Verdict(id) if !verdicts.contains(&id.as_str()) => {
                 issues.add(
                     &path,
                     NameSource::Metrics.unknown("verdict", id, verdicts.iter().copied()),

@@ -2,7 +2,7 @@
 
 use std::io::{self, ErrorKind, Read};
 
-use super::Refusal;
+use super::InputError;
 
 /// Bytes read from the source at a time.
 const CHUNK_BYTES: u64 = 64 * 1024;
@@ -46,7 +46,7 @@ enum Encoding {
 /// Decodes a stream to UTF-8 with `\n` line ends and no byte order mark, in constant memory.
 ///
 /// It reads UTF-8, and UTF-16 with or without a byte order mark. Text whose non-ASCII bytes are all isolated and not UTF-8 is read
-/// as Windows-1252. Anything else fails with [`ErrorKind::InvalidData`] and a [`Refusal`] that gives the position and the cause.
+/// as Windows-1252. Anything else fails with [`ErrorKind::InvalidData`] and a [`InputError`] that gives the position and the cause.
 #[derive(Debug)]
 pub struct Decoder<R> {
     source: R,
@@ -58,7 +58,7 @@ pub struct Decoder<R> {
     /// Bytes of the output that the caller has already read.
     read_offset: usize,
     /// The stream's final result, or `None` until the stream ends.
-    final_result: Option<Result<(), Refusal>>,
+    final_result: Option<Result<(), InputError>>,
 }
 
 impl<R: Read> Decoder<R> {
@@ -136,7 +136,7 @@ impl<R: Read> Read for Decoder<R> {
 ///
 /// # Errors
 /// If the bytes are not text in a supported encoding.
-pub fn decode(bytes: &[u8]) -> Result<String, Refusal> {
+pub fn decode(bytes: &[u8]) -> Result<String, InputError> {
     let mut text = String::with_capacity(bytes.len());
     match Decoder::new(bytes).read_to_string(&mut text) {
         Ok(_) => Ok(text),

@@ -2,14 +2,17 @@
 //! change back into the scenario's text.
 
 mod decode;
-pub(crate) mod refusal;
+pub(crate) mod error;
 mod scenario;
 mod source;
 mod tree;
 pub(crate) mod yaml;
 
 pub use decode::{Decoder, decode};
-pub use refusal::{Choice, Refusal};
+pub use error::{Choice, InputError};
 pub use scenario::{scenario, scenario_json};
 pub(crate) use source::print_map;
 pub use source::{locate_paths, print_source, update_source};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::input::*;

@@ -7,7 +7,7 @@ use netsplit_model::scenario::{Document, LONGEST, is_yaml, located};
 use serde_json::Value;
 
 use super::tree::{self, Content, Node, Position};
-use super::{Refusal, yaml};
+use super::{InputError, yaml};
 
 /// Reads a scenario in YAML, or in JSON with optional comments and trailing commas, and checks its keys and values.
 ///
@@ -32,7 +32,7 @@ pub fn scenario(text: &str) -> Result<Document, Issues> {
 ///
 /// # Errors
 /// If YAML is invalid, exceeds a limit, or is not exactly one map.
-pub fn scenario_json(text: &str) -> Result<String, Refusal> {
+pub fn scenario_json(text: &str) -> Result<String, InputError> {
     if !is_yaml(text) {
         return Ok(text.to_owned());
     }

@@ -18,7 +18,7 @@ use netsplit_base::params::Issue;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_checker::history::Completion;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_model::evaluation::{completion, deciding_history, session_history, users_of};
@@ -47,7 +47,7 @@ pub(super) fn export_history(
     run: &Run,
     format_event: fn(&Event) -> String,
 ) -> Result<String, Issue> {
-    let facts = Facts::new(&run.plan, &run.recording);
+    let facts = EvaluationContext::new(&run.plan, &run.recording);
     let mut requests = session_history(&facts).filter(|requests| !requests.is_empty());
     let Some(calls) = deciding_history(&facts).or_else(|| requests.take()) else {
         return Err(Issue::whole(

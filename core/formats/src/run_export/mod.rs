@@ -2,16 +2,16 @@
 //!
 //! Each file writes one format: `account` (plain sentences), `jepsen`, `mermaid`, `perfetto`, `report` (Markdown) and `series` (a table).
 
-mod account;
 mod jepsen;
 mod mermaid;
+mod narrative;
 mod perfetto;
 pub(crate) mod report;
 mod series;
 #[cfg(test)]
 mod tests;
 
-pub use account::account;
+pub use narrative::notable_events;
 #[doc(inline)]
 pub use netsplit_base::internal::csv_cell as cell;
 pub use report::{markdown_text, report};
@@ -21,6 +21,9 @@ use std::str::FromStr;
 use netsplit_base::params::{Issue, choose};
 use netsplit_model::runner::Run;
 use serde::{Deserialize, Serialize};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::run_export::*;
 
 /// An export format for a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]

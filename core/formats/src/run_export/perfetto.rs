@@ -3,7 +3,7 @@
 //! Source: Google, "Trace Event Format".
 
 use netsplit_base::time::Instant;
-use netsplit_engine::recording::What;
+use netsplit_engine::recording::TraceEvent;
 use netsplit_model::runner::Run;
 use serde_json::{Value, json};
 
@@ -81,7 +81,7 @@ fn store_call_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
 fn load_counters(run: &Run) -> impl Iterator<Item = Value> {
     let topology = &run.summary.topology;
     run.recording.entries.iter().filter_map(|entry| {
-        let What::Load { process, busy, queued } = entry.what else {
+        let TraceEvent::Load { process, busy, queued } = entry.what else {
             return None;
         };
         let process = &topology.processes[process as usize];

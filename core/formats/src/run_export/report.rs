@@ -3,9 +3,9 @@
 use std::fmt::Write as _;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 
-use super::account;
+use super::notable_events;
 
 /// Characters that are markup inside a line of GitHub Flavored Markdown.
 const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', '#', '~', '&', '$'];
@@ -63,7 +63,7 @@ fn write_report(
         let mut status = status_label(slo.holds);
         let mut details = markdown_text(&slo.says);
         for warning in caveats_of(Some(&slo.want)) {
-            if slo.holds == Holds::Yes {
+            if slo.holds == CheckOutcome::Yes {
                 status = "passed, with a **warning**";
             }
             let _ = write!(details, " **Warning:** {warning}");
@@ -84,7 +84,7 @@ fn write_report(
     if let Some(note) = summary.metric("incident_cost").and_then(|metric| metric.note.as_ref()) {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
-    for (index, (seconds, description)) in account(summary).into_iter().enumerate() {
+    for (index, (seconds, description)) in notable_events(summary).into_iter().enumerate() {
         if index == 0 {
             text += "\nTimeline:\n\n";
         }
@@ -98,11 +98,11 @@ fn format_caveat(caveat: &Caveat) -> String {
     format!("{} ({})", markdown_text(&caveat.text), caveat.code)
 }
 
-fn status_label(holds: Holds) -> &'static str {
+fn status_label(holds: CheckOutcome) -> &'static str {
     match holds {
-        Holds::Yes => "passed",
-        Holds::No => "**failed**",
-        Holds::Undecided => "inconclusive",
+        CheckOutcome::Yes => "passed",
+        CheckOutcome::No => "**failed**",
+        CheckOutcome::Undecided => "inconclusive",
     }
 }
 
@@ -124,7 +124,7 @@ mod tests {
     fn a_summary_alone_keeps_each_warning_beside_its_slo() {
         let passed_slo = |want: &str| netsplit_base::summary::ObjectiveResult {
             want: want.to_owned(),
-            holds: Holds::Yes,
+            holds: CheckOutcome::Yes,
             says: String::new(),
         };
         let warning = Caveat {

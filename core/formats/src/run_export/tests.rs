@@ -1,6 +1,6 @@
 //! Tests that each export is valid in its target format.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_checker::history;
 use netsplit_checker::verdicts::linearizability::{self, Options};
 use netsplit_model::presets;
@@ -33,7 +33,10 @@ fn an_exported_history_gets_the_same_verdict_as_its_run() {
         assert_eq!(check_result.holds, verdict, "{id} on seed {seed}");
         verdicts.push(verdict);
     }
-    assert!(verdicts.contains(&Holds::Yes) && verdicts.contains(&Holds::No), "{verdicts:?}");
+    assert!(
+        verdicts.contains(&CheckOutcome::Yes) && verdicts.contains(&CheckOutcome::No),
+        "{verdicts:?}"
+    );
 }
 
 #[test]

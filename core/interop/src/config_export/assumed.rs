@@ -1,6 +1,6 @@
 //! Omits the values that an importer assumed from an export, where they would overwrite the real system's settings.
 
-use netsplit_base::params::{Issues, listed};
+use netsplit_base::params::{Issues, join_names};
 use netsplit_model::scenario::Document;
 use serde_json::{Map, Value};
 
@@ -24,7 +24,7 @@ pub(super) fn remove_policies(
             let assumed_values = document.assumed_values(&policy_path);
             if !assumed_values.is_empty() {
                 exportable_document.set(&policy_path, Value::Null)?;
-                let names = listed(
+                let names = join_names(
                     assumed_values.iter().map(|(assumed_path, _)| &assumed_path[path.len() + 1..]),
                 );
                 remarks.push(format!(

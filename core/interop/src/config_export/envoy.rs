@@ -1,6 +1,6 @@
 //! Exports a complete Envoy configuration file, with a listener for each caller and a cluster for each call.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
 use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHost};
 use serde_json::{Value, json};
@@ -324,7 +324,7 @@ fn retry_budget(call: &Call) -> Map {
 }
 
 /// A ratio as a percentage, without floating-point noise.
-pub(super) fn percent(share: Share) -> f64 {
+pub(super) fn percent(share: Ratio) -> f64 {
     f64::from(share.thousandths()) / 10.0
 }
 

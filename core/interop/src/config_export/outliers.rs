@@ -1,6 +1,6 @@
 //! Exports Envoy's outlier detection and health checks. The Istio exporter shares some of these functions.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
 use netsplit_model::scenario::{Call, CheckType, Eject, Failed};
 use serde_json::json;
@@ -84,7 +84,7 @@ pub(super) fn common_lb_config(call: &Call) -> Map {
 /// Whether the health check and outlier detection have different panic thresholds.
 pub(super) fn has_two_panic_thresholds(call: &Call) -> bool {
     let ejection_threshold = call.eject.as_ref().map(|eject| eject.panic);
-    let exported_threshold = ejection_threshold.or(call.breaker.as_ref().map(|_| Some(Share(0.0))));
+    let exported_threshold = ejection_threshold.or(call.breaker.as_ref().map(|_| Some(Ratio(0.0))));
     let mut pairs = call.health_check.iter().zip(exported_threshold);
     pairs.any(|(check, threshold)| threshold != Some(check.panic))
 }

@@ -1,6 +1,6 @@
 //! Exports Spring Boot properties for resilience4j. Each call gets its own named instance of each module that it needs.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::{SECOND, Span};
 use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
 
@@ -139,7 +139,7 @@ fn format_millis(span: Span) -> String {
 }
 
 /// A ratio as a percentage. resilience4j requires at least 1.
-fn threshold_percent(share: Share) -> f64 {
+fn threshold_percent(share: Ratio) -> f64 {
     percent(share).max(1.0)
 }
 
@@ -148,7 +148,7 @@ fn breaker_settings(call: &Call) -> Map {
         return Map::default();
     };
     let rate = breaker.rate.as_ref();
-    let slow_ratio = rate.map_or(Share(1.0), |rate| rate.slow.unwrap_or(rate.failures));
+    let slow_ratio = rate.map_or(Ratio(1.0), |rate| rate.slow.unwrap_or(rate.failures));
     let slow_percent = breaker.slow.map(|_| threshold_percent(slow_ratio));
     let slow_duration = breaker.slow.map(spring_duration);
     let probes = breaker.successes + breaker.failed_probes - 1;

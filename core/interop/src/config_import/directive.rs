@@ -5,12 +5,12 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{join_names, shorten};
 use netsplit_base::time::Span;
 
 use super::fields::Notes;
 use super::message::{NOT_MODELLED, parse_documents};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// A line and a column, both counted from 1.
 #[derive(Clone, Copy, Debug)]
@@ -21,7 +21,7 @@ pub(super) struct Position {
 
 impl Position {
     /// Builds a syntax error at this position.
-    pub(super) fn syntax_error(self, expected: &str, found: &str) -> Refusal {
+    pub(super) fn syntax_error(self, expected: &str, found: &str) -> InputError {
         format!("{self}: expected {expected}, found {found}").into()
     }
 }
@@ -66,7 +66,7 @@ impl NoteCollector<'_> {
     pub(super) fn report_skipped(self) {
         let skipped = self.skipped_directives.into_inner();
         if !skipped.is_empty() {
-            let names = listed(skipped.iter().map(String::as_str));
+            let names = join_names(skipped.iter().map(String::as_str));
             self.notes.add("no effect on calls", &names);
         }
     }

@@ -1,6 +1,6 @@
 //! Helpers that consume the fields of a configuration object one by one and build call policies from them.
 
-use netsplit_base::params::{Share, shorten};
+use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Failed;
 use serde_json::{Map, Value};
@@ -66,14 +66,14 @@ impl<'a> Fields<'a> {
     }
 
     /// A percentage, given as a number or as an object that wraps one.
-    pub(super) fn take_percent(&mut self, name: &str) -> Option<Share> {
+    pub(super) fn take_percent(&mut self, name: &str) -> Option<Ratio> {
         self.take_parsed(name, "a percentage", |value| {
             let percent = match value.as_object() {
                 // Protocol Buffers omit fields whose value is zero.
                 Some(map) if map.is_empty() => 0.0,
                 _ => parse_number(value.get("value").unwrap_or(value))?,
             };
-            Some(Share(percent / 100.0))
+            Some(Ratio(percent / 100.0))
         })
     }
 }
@@ -116,7 +116,7 @@ impl ToScenarioJson for Span {
     }
 }
 
-impl ToScenarioJson for Share {
+impl ToScenarioJson for Ratio {
     fn into_json(self) -> Value {
         self.to_string().into()
     }

@@ -4,7 +4,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Share, shorten};
+use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
 use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
@@ -13,7 +13,7 @@ use super::ImportOptions;
 use super::fields::{CallJson, Fields, Notes, UNAVAILABLE_FAILURES};
 use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
 use super::names::check_policy_count;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// The keys that only a service config has.
 const CONFIG_KEYS: &[&str] =
@@ -58,7 +58,7 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, CallJson>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, InputError> {
     let documents = parse_documents(text)?;
     let mut channels = BTreeMap::<&str, Channel>::new();
     for (name, config) in documents.iter().flat_map(channel_configs) {
@@ -174,7 +174,7 @@ struct Channel {
 }
 
 impl Channel {
-    fn add_service_config(&mut self, mut config: Fields<'_>) -> Result<(), Refusal> {
+    fn add_service_config(&mut self, mut config: Fields<'_>) -> Result<(), InputError> {
         self.is_whole |= config.has_any_key(&["methodConfig"]);
         self.read_balancer(&mut config);
         if let Some(mut throttling) = config.take_message("retryThrottling") {
@@ -193,7 +193,7 @@ impl Channel {
     }
 
     /// Reads a `MethodConfig`.
-    fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), Refusal> {
+    fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), InputError> {
         let is_named = entry.has_any_key(&["name"]);
         let mut names: Vec<_> = entry.take_messages("name").into_iter().map(method_name).collect();
         if !is_named && !self.is_whole {
@@ -273,7 +273,7 @@ impl Channel {
                 call.set("reconnect.base", Some(Span::from_millis(1000)));
                 call.set("reconnect.cap", Some(Span::from_millis(120_000)));
                 call.set("reconnect.factor", Some(1.6));
-                call.set("reconnect.jitter", Some(Share(0.2)));
+                call.set("reconnect.jitter", Some(Ratio(0.2)));
             }
             call.set("retry.tokens.most", self.max_tokens);
             call.set("retry.tokens.ratio", self.token_ratio);
@@ -343,7 +343,7 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
         }
     }
     call.set("hedge.after", Some(delay.max(MIN_DELAY)));
-    call.set("hedge.budget", Some(Share(1.0)));
+    call.set("hedge.budget", Some(Ratio(1.0)));
     policy.report_unread(&[], &["nonFatalStatusCodes"]);
 }
 

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::proxy::MAX_POOL_SIZE;
 use super::{Import, ImportFormat, names, remove_at_path, value_settings};
 use crate::config_export::Format;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// The scenario changes that merge imported policies into a call's existing policies.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -31,7 +31,7 @@ impl Import {
         format: ImportFormat,
         call: &str,
         existing: &Call,
-    ) -> Result<Merge, Refusal> {
+    ) -> Result<Merge, InputError> {
         merge(self, format, call, &existing.clone().into())
     }
 }
@@ -45,7 +45,7 @@ pub fn merge(
     format: ImportFormat,
     call: &str,
     existing: &WholeCall,
-) -> Result<Merge, Refusal> {
+) -> Result<Merge, InputError> {
     let mut policies = names::policy_for_call(&import.policies, call)?.clone();
     let mut notes = Vec::new();
     if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {

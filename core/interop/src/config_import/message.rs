@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::fields::{Fields, Notes, is_same_key, parse_number};
-use crate::input::Refusal;
+use crate::input::InputError;
 use netsplit_formats::internal::yaml;
 
 /// The note for a valid setting that the simulation does not model.
@@ -17,7 +17,7 @@ pub(super) const NOT_MODELLED: &str = "not modelled";
 const MAX_EMBEDDED_FILES: usize = 20;
 
 /// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
-pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, Refusal> {
+pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, InputError> {
     let mut objects = Vec::new();
     let text = text.trim_start_matches('\u{feff}');
     unpack_lists(yaml::read(text)?, &mut objects);

@@ -25,13 +25,13 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, listed, shorten};
+use netsplit_base::params::{Issues, join_names, shorten};
 use netsplit_formats::internal::ambiguous;
 use netsplit_model::internal::WholeCall;
 use serde_json::Value;
 
 use crate::config_export::Format;
-use crate::input::Refusal;
+use crate::input::InputError;
 use fields::{CallJson, Notes};
 pub use format::ImportFormat;
 pub use merge::Merge;
@@ -77,7 +77,7 @@ pub fn import(text: &str, format: Format) -> Result<Import, String> {
 ///
 /// # Errors
 /// If the text cannot be read, has no policies, or is ambiguous.
-pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusal> {
+pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, InputError> {
     check_size(text)?;
     let format = options.format.map_or_else(|| detect(text), Ok)?;
     check_options(options, format)?;
@@ -94,7 +94,7 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
 }
 
 /// Reads Istio resources, which may have no policies.
-pub(crate) fn import_mesh(text: &str) -> Result<Import, Refusal> {
+pub(crate) fn import_mesh(text: &str) -> Result<Import, InputError> {
     check_size(text)?;
     read_policies(text, Format::Istio.into(), &ImportOptions::default())
 }
@@ -103,7 +103,7 @@ fn read_policies(
     text: &str,
     format: ImportFormat,
     options: &ImportOptions,
-) -> Result<Import, Refusal> {
+) -> Result<Import, InputError> {
     let notes = Notes::default();
     let mut by_name = match format {
         ImportFormat::Exported(Format::Envoy) => envoy::read(text, options, &notes)?,
@@ -133,7 +133,7 @@ fn read_policies(
 ///
 /// # Errors
 /// If the text matches no product, or several; the refusal then offers them as values for the option `as`.
-pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
+pub fn detect(text: &str) -> Result<ImportFormat, InputError> {
     check_size(text)?;
     let mut candidate_formats = ImportFormat::all();
     candidate_formats.retain(|(_, format)| match format {
@@ -167,7 +167,7 @@ pub fn detect(text: &str) -> Result<ImportFormat, Refusal> {
     Err(ambiguous(problem, "as", format_names.collect()))
 }
 
-fn check_size(text: &str) -> Result<(), Refusal> {
+fn check_size(text: &str) -> Result<(), InputError> {
     match text.len() {
         0..=MAX_BYTES => Ok(()),
         size => Err(format!("expected at most {MAX_BYTES} bytes, found {size}").into()),
@@ -175,7 +175,7 @@ fn check_size(text: &str) -> Result<(), Refusal> {
 }
 
 /// Returns an error if an option does not apply to the given format.
-fn check_options(options: &ImportOptions, format: ImportFormat) -> Result<(), Refusal> {
+fn check_options(options: &ImportOptions, format: ImportFormat) -> Result<(), InputError> {
     for (flag, value, product) in [
         ("method", &options.method, Format::Grpc),
         ("profile", &options.profile, Format::Resilience4j),
@@ -238,7 +238,7 @@ impl Import {
     pub fn settings(&self, call: &str) -> Result<Vec<(String, String)>, String> {
         let policies = names::policy_for_call(&self.policies, call).map_err(|refusal| {
             let names = refusal.choice.iter().flat_map(|choice| &choice.values);
-            let names = listed(names.map(String::as_str));
+            let names = join_names(names.map(String::as_str));
             format!("cannot tell which policy applies to {call}; the configuration has policies for {names}")
         })?;
         let parts = policies.as_object().into_iter().flatten();
@@ -250,7 +250,7 @@ impl Import {
     ///
     /// # Errors
     /// If several different policies could apply. The error lists their names as values for `route` or `method`.
-    pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, Refusal> {
+    pub fn settings_for(&self, call: &str) -> Result<Vec<(String, String)>, InputError> {
         let policies = names::policy_for_call(&self.policies, call)?.clone();
         Ok(value_settings(call, policies))
     }

@@ -10,13 +10,13 @@ use serde_json::Value;
 
 use super::fields::{CallJson, Notes};
 use super::proxy::Policy;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Maximum number of routes, clusters and methods in one input.
 const MAX_POLICIES: usize = 10_000;
 
 /// Returns an error if `count` exceeds [`MAX_POLICIES`].
-pub(super) fn check_policy_count(count: usize) -> Result<(), Refusal> {
+pub(super) fn check_policy_count(count: usize) -> Result<(), InputError> {
     if count > MAX_POLICIES {
         let problem = format!(
             "the configuration is too large: at most {MAX_POLICIES} routes, clusters or methods are allowed; import a part of the file"
@@ -96,7 +96,7 @@ pub(super) fn retain_route(
     policies: &mut BTreeMap<String, CallJson>,
     route: &str,
     notes: &Notes,
-) -> Result<(), Refusal> {
+) -> Result<(), InputError> {
     let is_exact = policies.contains_key(route);
     let aliased_names = notes.policies_for_alias(route);
     let prefix = format!("{route}:");
@@ -122,7 +122,7 @@ pub(super) fn retain_route(
 pub(super) fn policy_for_call<'a>(
     policies: &'a BTreeMap<String, Value>,
     call: &str,
-) -> Result<&'a Value, Refusal> {
+) -> Result<&'a Value, InputError> {
     let (_, callee) = call.split_once("->").unwrap_or(("", call));
     let to_host_name = |name: &str| name.replace("->", "-to-").replace('_', "-");
     let mut candidates: Vec<(&String, &Value)> = Vec::new();

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::listed;
+use netsplit_base::params::join_names;
 
 /// Maximum number of notes on unsupported settings.
 const MAX_NOTES: usize = 30;
@@ -133,7 +133,7 @@ impl Notes {
         let omitted_count = seen.len() - notes.len();
         notes.extend((omitted_count > 0).then(|| format!("and {omitted_count} more")));
         for (default, names) in report.policies_by_default {
-            notes.push(match listed(names.iter().map(String::as_str)).as_str() {
+            notes.push(match join_names(names.iter().map(String::as_str)).as_str() {
                 "" => format!("default: {default}"),
                 names => format!("default: {default} ({names})"),
             });

@@ -1,6 +1,6 @@
 //! Expresses the Envoy proxy's behaviour as call policies. Istio also configures Envoy, so both importers use this module.
 
-use netsplit_base::params::{Share, shorten};
+use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
@@ -96,7 +96,7 @@ impl Policy {
             if is_hedged && retry_count > 0 && per_try.is_some() {
                 retry_count -= 1;
                 route.call.set("hedge.after", per_try.take());
-                route.call.set("hedge.budget", Some(Share(1.0)));
+                route.call.set("hedge.budget", Some(Ratio(1.0)));
             }
             if retry_count > 0 {
                 route.merge(&retries.policy);
@@ -269,15 +269,15 @@ impl Policy {
     /// Limits concurrent retries to a fixed number.
     pub(super) fn set_max_retries(&mut self, max: u32) {
         if max < UNLIMITED {
-            self.call.set("retry.active.share", Some(Share(0.0)));
+            self.call.set("retry.active.share", Some(Ratio(0.0)));
             self.call.set("retry.active.minimum", Some(max));
         }
     }
 
     /// Limits concurrent retries to a percentage of the requests in flight.
-    pub(super) fn set_retry_budget(&mut self, share: Option<Share>, minimum: Option<u32>) {
+    pub(super) fn set_retry_budget(&mut self, share: Option<Ratio>, minimum: Option<u32>) {
         let budget_ratio =
-            self.value_or_noted_default(share, Share(0.2), "the retry budget is 20%");
+            self.value_or_noted_default(share, Ratio(0.2), "the retry budget is 20%");
         let minimum = self.value_or_noted_default(
             minimum,
             3,
@@ -329,7 +329,7 @@ impl Policy {
     }
 
     /// Sets the panic threshold. A threshold of 1% is imported as unset, which means that the last instance is never ejected.
-    pub(super) fn set_panic_threshold(&mut self, threshold: Share) {
+    pub(super) fn set_panic_threshold(&mut self, threshold: Ratio) {
         if threshold.thousandths() == 10 {
             self.call.set("eject.panic", Some(Value::Null));
         } else {

@@ -6,8 +6,8 @@ use netsplit_base::time::Span;
 
 use super::request::{ImportRequest, ResolvedUnit, ambiguous_unit_error};
 use super::values::{HOUR, MILLISECOND, RawLatency};
-use super::{Measured, Reading};
-use crate::input::Refusal;
+use super::{EmpiricalDistribution, LatencyImport};
+use crate::input::InputError;
 
 /// A cumulative probability and the latency at that probability.
 pub(super) type Point = (f64, Span);
@@ -79,7 +79,7 @@ impl ExtractedLatencies {
         }
     }
 
-    pub(super) fn fit(mut self, request: &ImportRequest<'_>) -> Result<Reading, Refusal> {
+    pub(super) fn fit(mut self, request: &ImportRequest<'_>) -> Result<LatencyImport, InputError> {
         self.points.sort_by(|(left, _), (right, _)| left.total_cmp(right));
         self.points.dedup();
         self.validate_points()?;
@@ -87,7 +87,7 @@ impl ExtractedLatencies {
         let mut notes = missing_extreme_notes(&self.points);
         notes.append(&mut self.notes);
         let points = downsample(&self.points);
-        let mut measured = Measured { points, notes };
+        let mut measured = EmpiricalDistribution { points, notes };
         measured.distribution().check()?;
         measured.notes.extend(
             self.stated_mean
@@ -95,10 +95,10 @@ impl ExtractedLatencies {
         );
         self.selection.extend([unit, self.count_summary]);
         let summary = format!("Read {}: {}.", self.format, self.selection.join(", "));
-        Ok(Reading { measured, summary })
+        Ok(LatencyImport { measured, summary })
     }
 
-    fn validate_points(&self) -> Result<(), Refusal> {
+    fn validate_points(&self) -> Result<(), InputError> {
         let format = &self.format;
         let count = self.points.len();
         if count < 2 {
@@ -153,7 +153,11 @@ impl ExtractedLatencies {
 }
 
 /// Rejects a latency above one hour. If the number had no unit, the error suggests that the assumed unit is wrong.
-pub(super) fn check_range(latency: Span, is_unitless: bool, location: &str) -> Result<(), Refusal> {
+pub(super) fn check_range(
+    latency: Span,
+    is_unitless: bool,
+    location: &str,
+) -> Result<(), InputError> {
     if latency <= HOUR {
         return Ok(());
     }

@@ -11,7 +11,7 @@ use super::request::ImportRequest;
 use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::{Input, MAX_BYTES};
 use super::values::{MILLISECOND, Notation};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 const FORMAT: &str = "JMeter XML results";
 
@@ -26,7 +26,7 @@ pub(super) fn is_jmeter_xml(text: &str) -> bool {
 pub(super) fn read(
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     request.forbid_column(FORMAT)?;
     let mut samples = SampleCollector::new(request.resolve_unit(Some(MILLISECOND)))?;
     let mut filter = SeriesFilter::new(request.series);

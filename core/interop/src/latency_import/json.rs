@@ -20,7 +20,7 @@ use super::table::{Column, check_not_percentiles, choose_column};
 use super::values::{
     MILLISECOND, NANOSECOND, Notation, RawLatency, SECOND, parse_unit_cell, percent_to_probability,
 };
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// The number of leading records that are inspected to choose the latency field.
 const PREVIEW_ROWS: usize = 100;
@@ -53,7 +53,7 @@ pub(super) fn read(
     shape: JsonLayout,
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     if matches!(shape, JsonLayout::Lines) {
         let preview =
             input.preview_text().lines().filter_map(|line| serde_json::from_str(line).ok());
@@ -216,7 +216,7 @@ fn read_summary(
     document: &Json,
     mut all_series: Vec<Series>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     request.forbid_column("a JSON summary")?;
     let is_k6 = |series: &Series| {
         series.name.contains("_req_duration") || series.name.contains("iteration_duration")
@@ -271,7 +271,7 @@ fn add_oha_summary(document: &Json, all_series: &mut [Series]) {
 fn read_unknown_summary(
     all_series: &[Series],
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     let is_default =
         |name: &str| TokenizedName::new(name).is_latency() || TokenizedName::new(name).is_total();
     if let [series] = all_series
@@ -305,7 +305,7 @@ impl<'a> RecordCollector<'a> {
         preview: &[Json],
         parent_unit: Option<Span>,
         request: &ImportRequest<'a>,
-    ) -> Result<Self, Refusal> {
+    ) -> Result<Self, InputError> {
         let first_record = preview.first().unwrap_or(&Json::Null);
         let is_percentile_key = |key: &String| {
             ["percentile", "percentage", "quantile"]
@@ -358,7 +358,7 @@ impl<'a> RecordCollector<'a> {
         })
     }
 
-    fn add(&mut self, line: u64, record: &Json) -> Result<(), Refusal> {
+    fn add(&mut self, line: u64, record: &Json) -> Result<(), InputError> {
         let (series, latency) = match &self.latency_field {
             _ if !record.is_object() => (None, record),
             None if record["type"] != "Point" => return Ok(()),
@@ -382,7 +382,7 @@ impl<'a> RecordCollector<'a> {
         Ok(())
     }
 
-    fn finish(self) -> Result<ExtractedLatencies, Refusal> {
+    fn finish(self) -> Result<ExtractedLatencies, InputError> {
         let series = self.filter.describe_selection()?;
         let mut extracted = self.samples.finish(self.format)?;
         extracted.selection.extend(self.latency_field.map(|field| quoted_label("field", &field)));
@@ -395,7 +395,7 @@ impl<'a> RecordCollector<'a> {
 fn choose_field(
     preview: &[Json],
     request: &ImportRequest<'_>,
-) -> Result<(String, Option<Span>), Refusal> {
+) -> Result<(String, Option<Span>), InputError> {
     let mut fields = BTreeMap::<&str, Vec<RawLatency>>::new();
     for (key, json) in preview.iter().filter_map(Json::as_object).flatten() {
         fields.entry(key).or_default().extend(parse_latency(json));

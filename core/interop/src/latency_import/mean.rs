@@ -1,6 +1,6 @@
 //! Compares a fitted distribution's mean with the mean in the report. The mean matters because it determines a simulated service's utilisation.
 
-use netsplit_base::luck::Distribution;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 

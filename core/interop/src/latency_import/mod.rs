@@ -21,7 +21,7 @@
 //! let reading = read(table.as_bytes(), &LatencyOptions::default())?;
 //! let distribution = reading.measured.distribution();
 //! assert_eq!(distribution.to_string(), "quantiles(0%: 20ms, 50%: 30ms, 100%: 50ms)");
-//! # Ok::<(), netsplit_interop::input::Refusal>(())
+//! # Ok::<(), netsplit_interop::input::InputError>(())
 //! ```
 
 mod fit;
@@ -43,19 +43,22 @@ mod values;
 
 use std::io::BufRead;
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::shorten;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
-use crate::input::Refusal;
+use crate::input::InputError;
 use fit::ExtractedLatencies;
 use request::ImportRequest;
 use stream::Input;
 use table::Layout;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::latency_import::*;
+
 /// An empirical latency distribution, imported from measurements.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Measured {
+pub struct EmpiricalDistribution {
     /// The `(cumulative probability, latency)` points from the data, in ascending order of both.
     pub points: Vec<(f64, Span)>,
     /// Notes for the user on the importer's assumptions and the limitations of the data.
@@ -77,9 +80,9 @@ pub struct LatencyOptions {
 /// The result of a latency import: the distribution, and a summary of how the file was interpreted.
 #[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
-pub struct Reading {
+pub struct LatencyImport {
     /// The imported latency distribution.
-    pub measured: Measured,
+    pub measured: EmpiricalDistribution,
     /// One sentence with the format, the column or series, the unit, and the rows used and skipped.
     pub summary: String,
 }
@@ -88,7 +91,7 @@ pub struct Reading {
 ///
 /// # Errors
 /// If the input is unknown, ambiguous, malformed or over a size limit, or if an option does not apply to it.
-pub fn read(input: impl BufRead, options: &LatencyOptions) -> Result<Reading, Refusal> {
+pub fn read(input: impl BufRead, options: &LatencyOptions) -> Result<LatencyImport, InputError> {
     let mut input = input;
     import_latencies(&mut input, &ImportRequest::new(options))
 }
@@ -96,7 +99,7 @@ pub fn read(input: impl BufRead, options: &LatencyOptions) -> Result<Reading, Re
 fn import_latencies(
     input: &mut dyn BufRead,
     request: &ImportRequest<'_>,
-) -> Result<Reading, Refusal> {
+) -> Result<LatencyImport, InputError> {
     request.validate_unit()?;
     extract_latencies(Input::open(input)?, request)?.fit(request)
 }
@@ -105,7 +108,7 @@ fn import_latencies(
 fn extract_latencies(
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     // Fortio's output may start with log lines in JSON.
     if let Some(shape) =
         json::detect_layout(&input).filter(|_| !input.preview_text().lines().any(fortio::is_marker))
@@ -137,7 +140,7 @@ fn assumed_minimum(lowest: Span) -> Span {
     lowest.scaled(0.5)
 }
 
-fn unknown_format_error(text: &str) -> Refusal {
+fn unknown_format_error(text: &str) -> InputError {
     let first_line = shorten(text.trim().lines().next().unwrap_or_default());
     format!(
         "expected at least two percentiles (such as p50=20ms p99=180ms), a table or list of latency samples, a load test report or Prometheus metrics, found \"{first_line}\""
@@ -145,7 +148,7 @@ fn unknown_format_error(text: &str) -> Refusal {
     .into()
 }
 
-impl Measured {
+impl EmpiricalDistribution {
     /// Like [`read`] with default options. Numbers without a unit are multiples of `unit`, unless the text states their unit.
     ///
     /// # Errors

@@ -10,7 +10,7 @@ use super::values::{
     Notation, RawLatency, SECOND, is_interior_quantile, is_mean, parse_percentile,
     parse_unit_suffix,
 };
-use crate::input::Refusal;
+use crate::input::InputError;
 
 const FORMAT: &str = "a list of percentiles";
 
@@ -54,7 +54,7 @@ pub(super) fn extract_series(
     all_series: &[Series],
     is_default: impl Fn(&str) -> bool,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     if all_series.is_empty() {
         return Err(format!("expected at least two percentiles in {format}, found none").into());
     }
@@ -213,7 +213,10 @@ pub(super) fn is_percentile_list(text: &str) -> bool {
 }
 
 /// Reads percentiles. A heading, another label or a repeated percentile starts another series.
-pub(super) fn read(text: &str, request: &ImportRequest<'_>) -> Result<ExtractedLatencies, Refusal> {
+pub(super) fn read(
+    text: &str,
+    request: &ImportRequest<'_>,
+) -> Result<ExtractedLatencies, InputError> {
     request.forbid_column(FORMAT)?;
     let mut all_series: Vec<Series> = Vec::new();
     let mut heading = String::new();

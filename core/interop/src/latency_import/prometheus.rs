@@ -11,7 +11,7 @@ use super::names::TokenizedName;
 use super::request::{ImportRequest, ambiguous_unit_error, exactly_one, not_found_error};
 use super::stream::Input;
 use super::values::{MILLISECOND, RawLatency, SECOND, percent_to_probability};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Maximum number of series of histograms and summaries that match the selection.
 const MAX_SERIES: usize = 20_000;
@@ -123,7 +123,7 @@ pub(super) fn is_prometheus_text(text: &str) -> bool {
 pub(super) fn read(
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     request.forbid_column("Prometheus metrics")?;
     let mut scrape = Scrape::new(request.series.unwrap_or_default())?;
     input.for_each_line(|line_number, line| {
@@ -236,7 +236,10 @@ impl<'a> Scrape<'a> {
     }
 
     /// Chooses the requested metric, or else the only latency metric with observations. Runtime metrics are never the default.
-    fn choose_family(&self, request: &ImportRequest<'_>) -> Result<(&str, &MetricFamily), Refusal> {
+    fn choose_family(
+        &self,
+        request: &ImportRequest<'_>,
+    ) -> Result<(&str, &MetricFamily), InputError> {
         let has_data = |family: &MetricFamily| {
             let series = family.histograms.values().chain(family.summaries.values());
             series.flat_map(ValuesByBound::values).any(|value| *value > 0.0)
@@ -279,7 +282,7 @@ fn ambiguous_series_error<'a>(
     problem: String,
     name: &str,
     labels: impl Iterator<Item = &'a String>,
-) -> Refusal {
+) -> InputError {
     let values = labels.map(|labels| format!("{name}{labels}"));
     ambiguous(problem, "series", values.collect())
 }
@@ -288,7 +291,7 @@ fn ambiguous_series_error<'a>(
 fn summary_quantiles(
     name: &str,
     by_labels: &BTreeMap<String, ValuesByBound>,
-) -> Result<Quantiles, Refusal> {
+) -> Result<Quantiles, InputError> {
     let observed_series =
         by_labels.iter().filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
     let Some((_, bounds)) = exactly_one(observed_series.clone()) else {
@@ -317,7 +320,7 @@ fn summary_quantiles(
 fn histogram_quantiles(
     name: &str,
     by_labels: &BTreeMap<String, ValuesByBound>,
-) -> Result<Quantiles, Refusal> {
+) -> Result<Quantiles, InputError> {
     let mut bucket_totals = ValuesByBound::new();
     for (labels, bounds) in by_labels {
         let series_name = || shorten(&format!("{name}{labels}"));

@@ -12,7 +12,7 @@ use super::request::ImportRequest;
 use super::values::{
     MILLISECOND, Notation, RawLatency, is_mean, parse_percentile, percent_to_probability,
 };
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// A tool whose report can be read.
 pub(super) struct Tool {
@@ -136,7 +136,7 @@ impl Tool {
         &self,
         text: &str,
         request: &ImportRequest<'_>,
-    ) -> Result<ExtractedLatencies, Refusal> {
+    ) -> Result<ExtractedLatencies, InputError> {
         request.forbid_column(self.format)?;
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let mut all_series = (self.parse)(&lines.collect::<Vec<_>>());

@@ -8,7 +8,7 @@ use netsplit_formats::internal::ambiguous;
 
 use super::LatencyOptions;
 use super::values::MILLISECOND;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// The options of one import.
 pub(super) struct ImportRequest<'a> {
@@ -68,7 +68,7 @@ impl<'a> ImportRequest<'a> {
         &self,
         names: &[&str],
         is_default: impl Fn(&str) -> bool,
-    ) -> Result<usize, Refusal> {
+    ) -> Result<usize, InputError> {
         let unique_names = number_duplicates(names);
         let chosen_index = match self.series {
             Some(requested_name) => find_by_name_or_number(&unique_names, requested_name),
@@ -128,7 +128,7 @@ pub(super) fn not_found_error(
     option: &'static str,
     requested_value: &str,
     available_values: Vec<String>,
-) -> Refusal {
+) -> InputError {
     let problem = format!("found no {option} \"{}\"", shorten(requested_value));
     if available_values.is_empty() {
         return problem.into();
@@ -137,7 +137,7 @@ pub(super) fn not_found_error(
 }
 
 /// The error for numbers whose unit is unclear. It suggests values for `--unit`.
-pub(super) fn ambiguous_unit_error(problem: String) -> Refusal {
+pub(super) fn ambiguous_unit_error(problem: String) -> InputError {
     let units = ["1s", "1ms", "1us", "1ns"].map(str::to_owned);
     ambiguous(problem, "unit", units.to_vec())
 }

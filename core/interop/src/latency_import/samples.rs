@@ -9,7 +9,7 @@ use netsplit_base::time::Span;
 use super::fit::{ExtractedLatencies, Point, check_range, counted, quoted_label};
 use super::request::{ResolvedUnit, not_found_error};
 use super::values::{HOUR, RawLatency};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Percentiles are exact for up to this many samples. With more samples they have four significant digits.
 const MAX_EXACT_SAMPLES: usize = 100_000;
@@ -34,7 +34,7 @@ pub(super) struct SampleCollector {
 }
 
 impl SampleCollector {
-    pub(super) fn new(unit: ResolvedUnit) -> Result<Self, Refusal> {
+    pub(super) fn new(unit: ResolvedUnit) -> Result<Self, InputError> {
         let histogram = Histogram::new_with_max(HOUR.0, 4).map_err(|error| error.to_string())?;
         Ok(Self {
             unit,
@@ -47,7 +47,7 @@ impl SampleCollector {
         })
     }
 
-    pub(super) fn add(&mut self, line: u64, value: RawLatency) -> Result<(), Refusal> {
+    pub(super) fn add(&mut self, line: u64, value: RawLatency) -> Result<(), InputError> {
         let span = value.span_with_default_unit(self.unit.span);
         if span > HOUR {
             return check_range(span, value.is_unitless(), &format!("line {line}: "));
@@ -67,7 +67,7 @@ impl SampleCollector {
         self.first_skipped.get_or_insert_with(|| (line, describe_row()));
     }
 
-    pub(super) fn finish(mut self, format: &str) -> Result<ExtractedLatencies, Refusal> {
+    pub(super) fn finish(mut self, format: &str) -> Result<ExtractedLatencies, InputError> {
         let used_rows = self.histogram.len();
         let skipped_rows = self.skipped_rows;
         let first_skip = self.first_skipped.take();
@@ -146,7 +146,7 @@ impl<'a> SeriesFilter<'a> {
     }
 
     /// Describes the selection, unless there was nothing to select.
-    pub(super) fn describe_selection(self) -> Result<Option<String>, Refusal> {
+    pub(super) fn describe_selection(self) -> Result<Option<String>, InputError> {
         match self.requested_series {
             Some(wanted) if self.has_matched => Ok(Some(quoted_label("series", wanted))),
             Some(wanted) => {

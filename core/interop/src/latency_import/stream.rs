@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, Cursor, Read};
 
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Maximum size of a line, of a table row, and of a format that is not streamed.
 pub(super) const MAX_BYTES: usize = 2_000_000;
@@ -18,7 +18,7 @@ pub(super) struct Input<'a> {
 }
 
 impl<'a> Input<'a> {
-    pub(super) fn open(rest: &'a mut dyn BufRead) -> Result<Self, Refusal> {
+    pub(super) fn open(rest: &'a mut dyn BufRead) -> Result<Self, InputError> {
         let mut prefix = Vec::new();
         let mut prefix_reader = Read::take(&mut *rest, MAX_BYTES as u64 + 1);
         prefix_reader.read_to_end(&mut prefix).map_err(|error| read_error(&error))?;
@@ -49,7 +49,7 @@ impl<'a> Input<'a> {
     }
 
     /// The whole text, for a format that is not streamed.
-    pub(super) fn whole_text(&self, format: &str) -> Result<&str, Refusal> {
+    pub(super) fn whole_text(&self, format: &str) -> Result<&str, InputError> {
         if self.is_complete {
             return Ok(&self.preview_text);
         }
@@ -65,8 +65,8 @@ impl<'a> Input<'a> {
     /// Calls `visit` with the number and trimmed text of each non-blank line.
     pub(super) fn for_each_line(
         self,
-        mut visit: impl FnMut(u64, &str) -> Result<(), Refusal>,
-    ) -> Result<(), Refusal> {
+        mut visit: impl FnMut(u64, &str) -> Result<(), InputError>,
+    ) -> Result<(), InputError> {
         let mut reader = self.into_reader();
         let mut line = String::new();
         let mut line_number = 0;
@@ -84,11 +84,11 @@ impl<'a> Input<'a> {
     }
 }
 
-pub(super) fn line_too_long_error(line: u64) -> Refusal {
+pub(super) fn line_too_long_error(line: u64) -> InputError {
     format!("line {line}: the line is too long: at most {MAX_BYTES} bytes are allowed").into()
 }
 
-pub(super) fn read_error(error: &io::Error) -> Refusal {
+pub(super) fn read_error(error: &io::Error) -> InputError {
     format!("cannot read the input: {error}").into()
 }
 

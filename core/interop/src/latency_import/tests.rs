@@ -18,7 +18,7 @@ fn parse_options(text: &str) -> LatencyOptions {
     options
 }
 
-fn import_ok(text: &str, flags: &str) -> Reading {
+fn import_ok(text: &str, flags: &str) -> LatencyImport {
     read(text.as_bytes(), &parse_options(flags))
         .unwrap_or_else(|refusal| panic!("{text}: {refusal}"))
 }
@@ -31,7 +31,7 @@ fn imported_points(text: &str, flags: &str) -> String {
     points.collect::<Vec<_>>().join(" ")
 }
 
-fn import_error(text: &str, flags: &str) -> Refusal {
+fn import_error(text: &str, flags: &str) -> InputError {
     read(text.as_bytes(), &parse_options(flags)).expect_err(text)
 }
 
@@ -179,7 +179,8 @@ fn options_are_honoured_refused_or_reported() {
     let notes = import_ok("1ms\n2ms", "unit=1s").measured.notes;
     assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
     let one_second = Span::from_millis(1000);
-    let maximum = |text| Measured::read(text, one_second).unwrap().points[2].1.to_string();
+    let maximum =
+        |text| EmpiricalDistribution::read(text, one_second).unwrap().points[2].1.to_string();
     assert_eq!([maximum("1\n2"), maximum("latency_ms\n1\n2")], ["2s", "2ms"]);
 }
 

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_base::params::{counted, listed};
+use netsplit_base::params::{counted, join_names};
 use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
@@ -45,7 +45,7 @@ fn capacity_notes(fit: TraceFit<'_>) -> Vec<String> {
         notes.push(format!("Estimated capacity limits per replica: {}.", limits.join(", ")));
     }
     let unlimited_nodes = fit.graph.nodes.iter().filter(|node| node.capacity_limit.is_none());
-    let unlimited_names = listed(unlimited_nodes.map(|node| node.label.as_str()));
+    let unlimited_names = join_names(unlimited_nodes.map(|node| node.label.as_str()));
     if !unlimited_names.is_empty() {
         notes.push(format!(
             "The traces show no capacity limit for {unlimited_names}. The thread counts of services with no observed capacity limit are assumed, so results above the recorded load may be optimistic."
@@ -206,7 +206,7 @@ fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft)
     );
     let nodes = fit.graph.nodes.iter();
     let rare_nodes = nodes.filter(|node| draft.scenario["nodes"].get(&node.id).is_none());
-    let rare_names = listed(rare_nodes.map(|node| node.label.as_str()));
+    let rare_names = join_names(rare_nodes.map(|node| node.label.as_str()));
     note_if(
         !rare_names.is_empty(),
         format!(
@@ -215,7 +215,7 @@ fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft)
     );
     let peers = forest.spans.iter().filter(|span| span.peer.role == Role::Telemetry);
     let telemetry: BTreeSet<_> = peers.map(|span| &forest.names[span.peer.name]).collect();
-    let telemetry = listed(telemetry);
+    let telemetry = join_names(telemetry);
     note_if(!telemetry.is_empty(), format!("Telemetry calls are not simulated: {telemetry}."));
     notes
 }

@@ -3,7 +3,7 @@
 use crate::server::Packet;
 use crate::{NODES, network};
 use netsplit_machines::consensus::key_value::{Command, CommandResult};
-use netsplit_machines::consensus::{ClientCommand, ClientReply, Stamp};
+use netsplit_machines::consensus::{ClientCommand, ClientReply, CommandId};
 use serde_json::json;
 use std::path::Path;
 use std::sync::mpsc::Sender;
@@ -44,7 +44,7 @@ fn session(folder: &Path, process: u32, history: &Sender<String>) -> io::Result<
 
         // Every retry carries the same deduplication ID (`stamp`), so the write is applied once.
         let sequence = write_index.into();
-        let stamp = Some(Stamp { session, sequence, unanswered: sequence });
+        let stamp = Some(CommandId { session, sequence, unanswered: sequence });
         let command = Command::Write { key, value };
         record_event("invoke", "write", Some(value))?;
         execute(folder, &mut leader, ClientCommand::Execute { stamp, command })?;

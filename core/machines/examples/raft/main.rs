@@ -16,8 +16,8 @@ mod timers;
 #[path = "../io/wal.rs"]
 mod wal;
 
-use netsplit_checker::Holds;
-use netsplit_checker::verdicts::judge::{Question, check};
+use netsplit_checker::CheckOutcome;
+use netsplit_checker::verdicts::checker::{CheckOptions, check};
 use server::{Packet, Status};
 use std::path::{Path, PathBuf};
 use std::process::{self, Child, Stdio};
@@ -44,8 +44,8 @@ fn main() -> Result {
     restart_all(folder.path(), &history)?;
 
     let history: String = events.try_iter().collect();
-    let report = check(history.as_bytes(), &Question::default(), None, |_| {})?;
-    assert_eq!(report.judged.holds(), Holds::Yes, "{history}");
+    let report = check(history.as_bytes(), &CheckOptions::default(), None, |_| {})?;
+    assert_eq!(report.judged.holds(), CheckOutcome::Yes, "{history}");
     println!("{} operations are linearizable", history.lines().count() / 2);
     Ok(())
 }

@@ -1,6 +1,6 @@
 //! Client requests, their log payloads, and replies.
 
-use super::Stamp;
+use super::CommandId;
 
 /// A client request: a command `C` that goes through the log, or a read-only query `Q`.
 ///
@@ -11,7 +11,7 @@ pub enum ClientCommand<C, Q> {
     /// Append a command to the log and apply it.
     Execute {
         /// Deduplication ID, the same for every retry; `None` for at-least-once semantics.
-        stamp: Option<Stamp>,
+        stamp: Option<CommandId>,
         /// The command to apply to the state machine.
         command: C,
     },
@@ -28,7 +28,7 @@ pub enum Payload<C> {
     /// A client command.
     Command {
         /// Deduplication ID; `None` for at-least-once semantics.
-        stamp: Option<Stamp>,
+        stamp: Option<CommandId>,
         /// The command to apply to the state machine.
         command: C,
     },

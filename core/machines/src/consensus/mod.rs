@@ -20,5 +20,8 @@ mod state_machine;
 mod waiting;
 
 pub use client::{ClientCommand, ClientReply, Payload};
-pub use sessions::{Sessions, Stamp};
+pub use sessions::{CommandId, Sessions};
 pub use state_machine::StateMachine;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::consensus::*;

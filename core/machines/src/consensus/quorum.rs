@@ -11,6 +11,9 @@
 //!
 //! Source: Thomas 1979, "A majority consensus approach to concurrency control".
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::consensus_quorum::*;
+
 /// Result of a vote so far.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Vote {
@@ -30,14 +33,14 @@ pub const fn majority(replicas: u64) -> u64 {
 /// The highest value that a majority has reached. `marks` has one value per replica, such as its match index, or 0 if unknown.
 ///
 /// Returns `u64::MAX` if there are no replicas.
-pub fn reached(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
-    reached_by(majority(marks.clone().count() as u64), marks)
+pub fn majority_index(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
+    quorum_index(majority(marks.clone().count() as u64), marks)
 }
 
 /// The highest value that at least `needed` replicas have reached. `marks` has one value per replica, such as its match index.
 ///
 /// Returns `u64::MAX` if there are too few replicas.
-pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
+pub fn quorum_index(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     let count_at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
     let quorum_marks = marks.clone().filter(|mark| count_at_least(*mark) >= needed);
     quorum_marks.max().unwrap_or(u64::MAX)
@@ -73,9 +76,9 @@ mod tests {
 
     #[test]
     fn an_index_counts_once_a_majority_has_reached_it() {
-        assert_eq!(reached(&[5, 12, 4].into_iter()), 5);
-        assert_eq!(reached(&[5, 0].into_iter()), 0);
-        assert_eq!(reached(&[1, 2, 3, 4].into_iter()), 2);
+        assert_eq!(majority_index(&[5, 12, 4].into_iter()), 5);
+        assert_eq!(majority_index(&[5, 0].into_iter()), 0);
+        assert_eq!(majority_index(&[1, 2, 3, 4].into_iter()), 2);
     }
 
     #[test]

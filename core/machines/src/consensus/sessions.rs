@@ -6,10 +6,9 @@ use super::StateMachine;
 use super::shared_map::SharedMap;
 
 /// A command's deduplication ID: its client session and sequence number. Every retry carries the same stamp.
-#[doc(alias = "RequestId")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Stamp {
+pub struct CommandId {
     /// The client's session ID, unique among clients.
     pub session: u64,
     /// The command's sequence number within its session.
@@ -91,7 +90,7 @@ impl<S, A: Clone> Sessions<S, A> {
     /// already acknowledged that reply.
     ///
     /// `stamp` is the command's deduplication ID. With `None`, duplicates are not detected and every retry is applied.
-    pub fn apply<C>(&mut self, stamp: Option<Stamp>, command: &C) -> Option<A>
+    pub fn apply<C>(&mut self, stamp: Option<CommandId>, command: &C) -> Option<A>
     where
         S: StateMachine<C, Reply = A>,
     {
@@ -114,14 +113,14 @@ mod tests {
     use super::super::key_value::{Command, CommandResult, KeyValue};
     use super::*;
 
-    fn stamp(sequence: u64, unanswered: u64) -> Stamp {
-        Stamp { session: 7, sequence, unanswered }
+    fn stamp(sequence: u64, unanswered: u64) -> CommandId {
+        CommandId { session: 7, sequence, unanswered }
     }
 
     /// Applies a compare-and-set with the given deduplication ID, and returns the reply.
     fn apply_compare_and_set(
         store: &mut Sessions<KeyValue, CommandResult>,
-        stamp: Stamp,
+        stamp: CommandId,
         expected: Option<u32>,
     ) -> Option<CommandResult> {
         store.apply(Some(stamp), &compare_and_set(expected))

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 
-use super::Silence;
+use super::TimeoutPolicy;
 
 /// A failure detector that suspects a member when no heartbeat arrives within a fixed timeout.
 ///
@@ -34,7 +34,7 @@ impl FixedTimeout {
     }
 }
 
-impl Silence for FixedTimeout {
+impl TimeoutPolicy for FixedTimeout {
     type Settings = Span;
 
     fn begin(timeout: Span, now: Instant) -> Self {

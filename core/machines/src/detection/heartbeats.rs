@@ -1,11 +1,11 @@
 //! All-to-all heartbeats.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::Instant;
 
 use super::{
-    Detector, Input, Listener, NEXT_INTERVAL, Opinion, Output, Pace, Silence, other_members,
-    schedule_first_interval, schedule_next_interval,
+    Detector, HeartbeatMonitor, Input, MemberStatus, NEXT_INTERVAL, Output, TimeoutPolicy, Timing,
+    other_members, schedule_first_interval, schedule_next_interval,
 };
 
 /// A heartbeat message, which shows that its sender is alive.
@@ -19,29 +19,29 @@ pub struct Heartbeat;
 /// a --heartbeat--> b, c, d     every interval                b: a was silent for too long -> suspected
 /// ```
 ///
-/// The [`Silence`] policy decides when a heartbeat is overdue. Use it in small groups: each member sends n-1 messages per interval, n(n-1)
+/// The [`TimeoutPolicy`] policy decides when a heartbeat is overdue. Use it in small groups: each member sends n-1 messages per interval, n(n-1)
 /// in total.
 #[derive(Clone, Debug)]
-pub struct Heartbeats<S: Silence> {
-    timing: Pace,
+pub struct Heartbeats<S: TimeoutPolicy> {
+    timing: Timing,
     me: u32,
     member_count: u32,
-    listener: Listener<S>,
+    listener: HeartbeatMonitor<S>,
 }
 
-impl<S: Silence> Heartbeats<S> {
+impl<S: TimeoutPolicy> Heartbeats<S> {
     /// Creates the failure detector for member index `me` in a group of `size` members.
-    pub fn new(pace: Pace, settings: S::Settings, me: u32, size: u32) -> Self {
+    pub fn new(pace: Timing, settings: S::Settings, me: u32, size: u32) -> Self {
         Self {
             timing: pace,
             me,
             member_count: size,
-            listener: Listener::new(pace.grace, settings, size),
+            listener: HeartbeatMonitor::new(pace.grace, settings, size),
         }
     }
 
     /// Replaces the settings.
-    pub fn configure(&mut self, pace: Pace, settings: S::Settings) {
+    pub fn configure(&mut self, pace: Timing, settings: S::Settings) {
         self.timing = pace;
         self.listener.configure(pace.grace, settings);
     }
@@ -53,7 +53,7 @@ impl<S: Silence> Heartbeats<S> {
     }
 }
 
-impl<S: Silence> Detector for Heartbeats<S> {
+impl<S: TimeoutPolicy> Detector for Heartbeats<S> {
     type Message = Heartbeat;
 
     fn step(
@@ -78,7 +78,7 @@ impl<S: Silence> Detector for Heartbeats<S> {
         }
     }
 
-    fn opinion(&self, of: u32) -> Opinion {
+    fn opinion(&self, of: u32) -> MemberStatus {
         self.listener.opinion(of)
     }
 }

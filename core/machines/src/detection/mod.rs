@@ -20,7 +20,7 @@
 mod fixed_timeout;
 mod health_checks;
 mod heartbeats;
-mod listener;
+mod monitor;
 mod phi_accrual;
 mod probe;
 mod suspicion;
@@ -31,20 +31,22 @@ mod tests;
 pub use fixed_timeout::FixedTimeout;
 pub use health_checks::HealthChecks;
 pub use heartbeats::{Heartbeat, Heartbeats};
-pub use listener::{Listener, Silence};
+pub use monitor::{HeartbeatMonitor, TimeoutPolicy};
 pub use phi_accrual::{PhiAccrual, PhiSettings};
 pub use probe::{Probe, ProbeMessage, ProbeSettings, Probes};
 pub use suspicion::Suspicions;
-pub use swim::{Fact, Swim, SwimMessage, SwimSettings};
+pub use swim::{MembershipUpdate, Swim, SwimMessage, SwimSettings};
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::{Instant, Span};
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::detection::*;
+
 /// A member's status, as seen by another member's failure detector.
-#[doc(alias = "MemberStatus")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Opinion {
+pub enum MemberStatus {
     /// The member is considered alive.
     #[default]
     Up,
@@ -55,9 +57,8 @@ pub enum Opinion {
 }
 
 /// The timing settings common to all failure detectors.
-#[doc(alias = "Timing")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Pace {
+pub struct Timing {
     /// Interval between heartbeats or probes.
     pub interval: Span,
     /// The grace period: how long an unresponsive member stays suspected before it is marked as failed.
@@ -67,9 +68,8 @@ pub struct Pace {
 }
 
 /// A timer ID, with a generation number that identifies stale timers.
-#[doc(alias = "Timer")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Wake {
+pub struct TimerId {
     /// Which timer this is. Each detector defines its own numbering.
     pub reason: u32,
     /// The timer's generation number, which lets the detector ignore a timer that it has since replaced.
@@ -89,7 +89,7 @@ pub enum Input<M> {
         message: M,
     },
     /// A timer set by [`Output::Wake`] expires.
-    Woken(Wake),
+    Woken(TimerId),
 }
 
 /// An output of a failure detector.
@@ -105,7 +105,7 @@ pub enum Output<M> {
     /// Set a timer for a random duration between `min` and `max`.
     Wake {
         /// The timer ID to pass back in [`Input::Woken`].
-        wake: Wake,
+        wake: TimerId,
         /// Minimum delay before the timer fires.
         min: Span,
         /// Maximum delay before the timer fires.
@@ -116,7 +116,7 @@ pub enum Output<M> {
         /// Index of the member whose status is reported.
         of: u32,
         /// The new status.
-        opinion: Opinion,
+        opinion: MemberStatus,
     },
 }
 
@@ -135,11 +135,11 @@ pub trait Detector {
     );
 
     /// The status of member `of`. A member always considers itself up.
-    fn opinion(&self, of: u32) -> Opinion;
+    fn opinion(&self, of: u32) -> MemberStatus;
 }
 
 /// The periodic heartbeat or probe timer.
-const NEXT_INTERVAL: Wake = Wake { reason: u16::MAX as u32, setting: 0 };
+const NEXT_INTERVAL: TimerId = TimerId { reason: u16::MAX as u32, setting: 0 };
 
 /// All members except `me`.
 fn other_members(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
@@ -147,16 +147,16 @@ fn other_members(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
 }
 
 /// Schedules the first interval.
-fn schedule_first_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
+fn schedule_first_interval<M>(pace: Timing, out: &mut Vec<Output<M>>) {
     let max_delay = if pace.together { Span::ZERO } else { pace.interval };
     out.push(Output::Wake { wake: NEXT_INTERVAL, min: Span::ZERO, max: max_delay });
 }
 
 /// Schedules the next interval.
-fn schedule_next_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
+fn schedule_next_interval<M>(pace: Timing, out: &mut Vec<Output<M>>) {
     wake_after(pace.interval, NEXT_INTERVAL, out);
 }
 
-fn wake_after<M>(delay: Span, wake: Wake, out: &mut Vec<Output<M>>) {
+fn wake_after<M>(delay: Span, wake: TimerId, out: &mut Vec<Output<M>>) {
     out.push(Output::Wake { wake, min: delay, max: delay });
 }

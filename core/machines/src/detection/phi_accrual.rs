@@ -2,10 +2,10 @@
 
 use std::collections::VecDeque;
 
-use netsplit_base::luck::normal_quantile;
+use netsplit_base::random::normal_quantile;
 use netsplit_base::time::{Instant, Span};
 
-use super::Silence;
+use super::TimeoutPolicy;
 
 /// Settings of the [`PhiAccrual`] failure detector.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -87,7 +87,7 @@ impl PhiAccrual {
     }
 }
 
-impl Silence for PhiAccrual {
+impl TimeoutPolicy for PhiAccrual {
     type Settings = PhiSettings;
 
     fn begin(settings: PhiSettings, now: Instant) -> Self {

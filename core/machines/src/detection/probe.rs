@@ -1,11 +1,11 @@
 //! Failure detection by periodic probes.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, other_members,
-    schedule_first_interval, schedule_next_interval, wake_after,
+    Detector, Input, MemberStatus, NEXT_INTERVAL, Output, Suspicions, TimerId, Timing,
+    other_members, schedule_first_interval, schedule_next_interval, wake_after,
 };
 
 /// The timeout and the failure and success thresholds of health probes.
@@ -85,7 +85,7 @@ pub enum ProbeMessage {
 /// `successThreshold`; the active health checks of Envoy and `HAProxy` are the same.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Probes {
-    timing: Pace,
+    timing: Timing,
     settings: ProbeSettings,
     me: u32,
     /// The probe state of each member, including this one.
@@ -107,7 +107,7 @@ const PROBE_TIMER_ID: u32 = 0;
 
 impl Probes {
     /// Creates the failure detector for member index `me` in a group of `size` members.
-    pub fn new(pace: Pace, settings: ProbeSettings, me: u32, size: u32) -> Self {
+    pub fn new(pace: Timing, settings: ProbeSettings, me: u32, size: u32) -> Self {
         let initial_state = ProbedMember { probe: Probe::new(true), has_ended: false };
         Self {
             timing: pace,
@@ -120,7 +120,7 @@ impl Probes {
     }
 
     /// Replaces the settings.
-    pub fn configure(&mut self, pace: Pace, settings: ProbeSettings) {
+    pub fn configure(&mut self, pace: Timing, settings: ProbeSettings) {
         self.timing = pace;
         self.settings = settings;
         self.suspicions.configure(pace.grace);
@@ -133,7 +133,7 @@ impl Probes {
             let message = ProbeMessage::Ping(self.round_count);
             out.push(Output::Send { to, message });
         }
-        let wake = Wake { reason: PROBE_TIMER_ID, setting: self.round_count };
+        let wake = TimerId { reason: PROBE_TIMER_ID, setting: self.round_count };
         wake_after(self.settings.timeout, wake, out);
         schedule_next_interval(self.timing, out);
     }
@@ -151,7 +151,7 @@ impl Probes {
             return;
         }
         if answered {
-            self.suspicions.change(member, Opinion::Up, out);
+            self.suspicions.change(member, MemberStatus::Up, out);
         } else {
             self.suspicions.suspect(member, out);
         }
@@ -202,14 +202,14 @@ impl Detector for Probes {
             Input::Woken(wake) => match self.suspicions.member(wake) {
                 None => self.time_out_probes(wake.setting, out),
                 Some(member) if self.suspicions.is_over(member, wake) => {
-                    self.suspicions.change(member, Opinion::Failed, out);
+                    self.suspicions.change(member, MemberStatus::Failed, out);
                 }
                 Some(_) => {}
             },
         }
     }
 
-    fn opinion(&self, of: u32) -> Opinion {
+    fn opinion(&self, of: u32) -> MemberStatus {
         self.suspicions.of(of)
     }
 }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 
-use super::{Opinion, Output, Wake, wake_after};
+use super::{MemberStatus, Output, TimerId, wake_after};
 
 /// The status of each group member. An unresponsive member is suspected for a grace period before it is marked as failed.
 ///
@@ -26,13 +26,13 @@ pub struct Suspicions {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Suspicion {
-    status: Opinion,
+    status: MemberStatus,
     /// Number of times the member has been suspected. Only the latest suspicion's timer is valid.
     times_suspected: u32,
 }
 
 impl Suspicions {
-    /// Creates a table with all members up. The grace timer of member `i` gets the ID `reason + i` (see [`Wake::reason`]).
+    /// Creates a table with all members up. The grace timer of member `i` gets the ID `reason + i` (see [`TimerId::reason`]).
     pub fn new(grace: Span, reason: u32, members: u32) -> Self {
         Self {
             grace_period: grace,
@@ -52,40 +52,40 @@ impl Suspicions {
     }
 
     /// Whether the given member is considered up, suspected or failed.
-    pub fn of(&self, member: u32) -> Opinion {
+    pub fn of(&self, member: u32) -> MemberStatus {
         self.members[member as usize].status
     }
 
     /// Suspects a member, and starts its grace period. Has no effect unless the member is up.
     pub fn suspect<M>(&mut self, member: u32, out: &mut Vec<Output<M>>) {
-        if self.of(member) != Opinion::Up {
+        if self.of(member) != MemberStatus::Up {
             return;
         }
-        self.change(member, Opinion::Suspected, out);
+        self.change(member, MemberStatus::Suspected, out);
         if self.grace_period == Span::ZERO {
-            return self.change(member, Opinion::Failed, out);
+            return self.change(member, MemberStatus::Failed, out);
         }
         let suspicion = &mut self.members[member as usize];
         suspicion.times_suspected += 1;
         let wake =
-            Wake { reason: self.first_timer_id + member, setting: suspicion.times_suspected };
+            TimerId { reason: self.first_timer_id + member, setting: suspicion.times_suspected };
         wake_after(self.grace_period, wake, out);
     }
 
     /// True if the expired timer `wake` marks the end of `member`'s current grace period; false for a stale timer.
-    pub fn is_over(&self, member: u32, wake: Wake) -> bool {
+    pub fn is_over(&self, member: u32, wake: TimerId) -> bool {
         let suspicion = self.members[member as usize];
-        suspicion.status == Opinion::Suspected && suspicion.times_suspected == wake.setting
+        suspicion.status == MemberStatus::Suspected && suspicion.times_suspected == wake.setting
     }
 
     /// If `wake` is a grace period timer, returns the index of the suspected member.
-    pub fn member(&self, wake: Wake) -> Option<u32> {
+    pub fn member(&self, wake: TimerId) -> Option<u32> {
         let member = wake.reason.checked_sub(self.first_timer_id)?;
         (member < self.members.len() as u32).then_some(member)
     }
 
     /// Sets a member's status, and reports it if it changed.
-    pub fn change<M>(&mut self, member: u32, opinion: Opinion, out: &mut Vec<Output<M>>) {
+    pub fn change<M>(&mut self, member: u32, opinion: MemberStatus, out: &mut Vec<Output<M>>) {
         let suspicion = &mut self.members[member as usize];
         if suspicion.status != opinion {
             suspicion.status = opinion;

@@ -1,12 +1,12 @@
 //! The SWIM membership protocol.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{Draw, mixed};
+use netsplit_base::random::{Draw, mix64};
 use netsplit_base::time::{Instant, Span};
 
 use super::{
-    Detector, Input, NEXT_INTERVAL, Opinion, Output, Pace, Suspicions, Wake, other_members,
-    schedule_first_interval, schedule_next_interval, wake_after,
+    Detector, Input, MemberStatus, NEXT_INTERVAL, Output, Suspicions, TimerId, Timing,
+    other_members, schedule_first_interval, schedule_next_interval, wake_after,
 };
 
 /// Settings of the [`Swim`] failure detector.
@@ -21,20 +21,19 @@ pub struct SwimSettings {
 }
 
 /// A membership update, piggybacked on SWIM messages.
-#[doc(alias = "MembershipUpdate")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Fact {
+pub struct MembershipUpdate {
     /// Index of the member whose status is reported.
     pub of: u32,
     /// The member's status.
-    pub opinion: Opinion,
+    pub opinion: MemberStatus,
     /// The member's incarnation number, which it increments to refute a suspicion. An update with a higher number wins.
     pub incarnation: u32,
 }
 
 /// The updates piggybacked on a message.
-type GossipUpdates = Vec<Fact>;
+type GossipUpdates = Vec<MembershipUpdate>;
 
 /// A SWIM protocol message. Each one carries piggybacked membership updates.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -79,7 +78,7 @@ pub enum SwimMessage {
 #[doc(alias = "gossip")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Swim {
-    timing: Pace,
+    timing: Timing,
     settings: SwimSettings,
     me: u32,
     member_count: u32,
@@ -97,7 +96,7 @@ pub struct Swim {
     /// The sequence number at the start of this period. Older relays are discarded when the period ends.
     last_period: u32,
     /// Updates still being gossiped, with their transmission counts.
-    gossip_queue: Vec<(Fact, u32)>,
+    gossip_queue: Vec<(MembershipUpdate, u32)>,
 }
 
 /// The timer for the direct ping timeout.
@@ -111,7 +110,7 @@ const RETRANSMIT_MULTIPLIER: u32 = 4;
 
 impl Swim {
     /// Creates the failure detector for member index `me` in a group of `size` members.
-    pub fn new(pace: Pace, settings: SwimSettings, me: u32, size: u32) -> Self {
+    pub fn new(pace: Timing, settings: SwimSettings, me: u32, size: u32) -> Self {
         Self {
             timing: pace,
             settings,
@@ -129,7 +128,7 @@ impl Swim {
     }
 
     /// Replaces the settings.
-    pub fn configure(&mut self, pace: Pace, settings: SwimSettings) {
+    pub fn configure(&mut self, pace: Timing, settings: SwimSettings) {
         self.timing = pace;
         self.settings = settings;
         self.suspicions.configure(pace.grace);
@@ -148,7 +147,7 @@ impl Swim {
             self.last_sequence += 1;
             self.pending_probe = Some((member, self.last_sequence));
             self.send_ping(member, self.last_sequence, out);
-            let wake = Wake { reason: PING_TIMER_ID, setting: self.last_sequence };
+            let wake = TimerId { reason: PING_TIMER_ID, setting: self.last_sequence };
             wake_after(self.settings.timeout, wake, out);
         }
         schedule_next_interval(self.timing, out);
@@ -159,7 +158,7 @@ impl Swim {
         let peers = other_members(self.member_count, self.me).collect();
         let random_peer = pick_random(peers, 1, seed).pop();
         if let Some(failed_member) =
-            random_peer.filter(|peer| self.suspicions.of(*peer) == Opinion::Failed)
+            random_peer.filter(|peer| self.suspicions.of(*peer) == MemberStatus::Failed)
         {
             self.last_sequence += 1;
             self.send_ping(failed_member, self.last_sequence, out);
@@ -173,7 +172,7 @@ impl Swim {
         }
         // Skip members that have failed since the shuffle.
         while let Some(target) = self.probe_order.pop() {
-            if self.suspicions.of(target) != Opinion::Failed {
+            if self.suspicions.of(target) != MemberStatus::Failed {
                 return Some(target);
             }
         }
@@ -186,7 +185,7 @@ impl Swim {
     /// The other members that have not failed.
     fn live_members(&self) -> Vec<u32> {
         let others = other_members(self.member_count, self.me);
-        others.filter(|member| self.suspicions.of(*member) != Opinion::Failed).collect()
+        others.filter(|member| self.suspicions.of(*member) != MemberStatus::Failed).collect()
     }
 
     fn send_ping(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
@@ -224,7 +223,7 @@ impl Swim {
 
     /// Suspects a member that acknowledged neither direct nor indirect pings.
     fn suspect(&mut self, member: u32, out: &mut Vec<Output<SwimMessage>>) {
-        if self.suspicions.of(member) == Opinion::Up {
+        if self.suspicions.of(member) == MemberStatus::Up {
             self.suspicions.suspect(member, out);
             self.queue_gossip(member);
         }
@@ -236,14 +235,18 @@ impl Swim {
         self.gossip_queue.push((self.status_update(member), 0));
     }
 
-    fn status_update(&self, of: u32) -> Fact {
-        Fact { of, opinion: self.suspicions.of(of), incarnation: self.incarnations[of as usize] }
+    fn status_update(&self, of: u32) -> MembershipUpdate {
+        MembershipUpdate {
+            of,
+            opinion: self.suspicions.of(of),
+            incarnation: self.incarnations[of as usize],
+        }
     }
 
     /// The updates to piggyback: first any suspicion or failure of the receiver, then the least transmitted ones.
     fn take_gossip_updates(&mut self, to: u32) -> GossipUpdates {
         let receiver_update =
-            Some(self.status_update(to)).filter(|fact| fact.opinion != Opinion::Up);
+            Some(self.status_update(to)).filter(|fact| fact.opinion != MemberStatus::Up);
         let mut updates: GossipUpdates = receiver_update.into_iter().collect();
         netsplit_base::sort::by_key(&mut self.gossip_queue, |(_, transmissions)| *transmissions);
         let free_slots = MAX_UPDATES - updates.len();
@@ -266,11 +269,11 @@ impl Swim {
                 self.incarnations[fact.of as usize] = fact.incarnation;
                 match fact.opinion {
                     // Reset the status first, so that a newer incarnation gets a fresh grace period.
-                    Opinion::Suspected => {
-                        self.suspicions.change(fact.of, Opinion::Up, out);
+                    MemberStatus::Suspected => {
+                        self.suspicions.change(fact.of, MemberStatus::Up, out);
                         self.suspicions.suspect(fact.of, out);
                     }
-                    Opinion::Up | Opinion::Failed => {
+                    MemberStatus::Up | MemberStatus::Failed => {
                         self.suspicions.change(fact.of, fact.opinion, out);
                     }
                 }
@@ -279,15 +282,15 @@ impl Swim {
         }
     }
 
-    fn is_newer(&self, fact: Fact) -> bool {
-        let Fact { opinion, incarnation, .. } = self.status_update(fact.of);
+    fn is_newer(&self, fact: MembershipUpdate) -> bool {
+        let MembershipUpdate { opinion, incarnation, .. } = self.status_update(fact.of);
         (fact.incarnation, fact.opinion) > (incarnation, opinion)
     }
 
     /// Refutes a suspicion or failure of this member by incrementing its incarnation.
-    fn refute(&mut self, fact: Fact) {
+    fn refute(&mut self, fact: MembershipUpdate) {
         let local_incarnation = self.incarnations[self.me as usize];
-        if fact.opinion != Opinion::Up && fact.incarnation >= local_incarnation {
+        if fact.opinion != MemberStatus::Up && fact.incarnation >= local_incarnation {
             self.incarnations[self.me as usize] = fact.incarnation + 1;
             self.queue_gossip(self.me);
         }
@@ -318,7 +321,7 @@ fn pick_random(mut members: Vec<u32>, count: usize, seed: u32) -> Vec<u32> {
     let count = count.min(members.len());
     for index in 0..count {
         let remaining = (members.len() - index) as u64;
-        let offset = ((mixed((u64::from(seed) << 32) | index as u64) >> 32) * remaining) >> 32;
+        let offset = ((mix64((u64::from(seed) << 32) | index as u64) >> 32) * remaining) >> 32;
         members.swap(index, index + offset as usize);
     }
     members.truncate(count);
@@ -353,7 +356,7 @@ impl Detector for Swim {
                     self.ping_indirectly(draw, out);
                 }
                 Some(member) if self.suspicions.is_over(member, wake) => {
-                    self.suspicions.change(member, Opinion::Failed, out);
+                    self.suspicions.change(member, MemberStatus::Failed, out);
                     self.queue_gossip(member);
                 }
                 None | Some(_) => {}
@@ -361,7 +364,7 @@ impl Detector for Swim {
         }
     }
 
-    fn opinion(&self, of: u32) -> Opinion {
+    fn opinion(&self, of: u32) -> MemberStatus {
         self.suspicions.of(of)
     }
 }

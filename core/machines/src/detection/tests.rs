@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::*;
 
 const SECOND: Span = Span::from_millis(1000);
 
-const TIMING: Pace = Pace { interval: SECOND, grace: Span::ZERO, together: false };
+const TIMING: Timing = Timing { interval: SECOND, grace: Span::ZERO, together: false };
 
 const PROBE: ProbeSettings =
     ProbeSettings { timeout: Span::from_millis(300), failures: 3, successes: 1 };
@@ -26,11 +26,11 @@ struct Group<D: Detector> {
     queue: Queue<D>,
     now: Instant,
     steps: u64,
-    rng: Luck,
+    rng: Rng,
     crashed_members: Vec<u32>,
     is_lost: fn(u32, u32) -> bool,
     /// Every status change: time, observer, observed member and status.
-    status_changes: Vec<(Instant, u32, u32, Opinion)>,
+    status_changes: Vec<(Instant, u32, u32, MemberStatus)>,
 }
 
 impl<D: Detector> Group<D> {
@@ -41,7 +41,7 @@ impl<D: Detector> Group<D> {
             queue: (0..size).map(start).collect(),
             now: Instant::ZERO,
             steps: u64::from(size),
-            rng: Luck::new(Seed(1)),
+            rng: Rng::new(Seed(1)),
             crashed_members: Vec::new(),
             is_lost: |_, _| false,
             status_changes: Vec::new(),
@@ -107,7 +107,7 @@ impl<D: Detector> Group<D> {
     }
 
     /// The status of a member according to every other running member.
-    fn statuses_of(&self, subject: u32) -> Vec<Opinion> {
+    fn statuses_of(&self, subject: u32) -> Vec<MemberStatus> {
         let others = other_members(self.members.len() as u32, subject);
         others
             .filter(|member| !self.crashed_members.contains(member))
@@ -119,7 +119,7 @@ impl<D: Detector> Group<D> {
     fn first_detection_secs(&self, member: u32) -> Option<f64> {
         let mut status_changes = self.status_changes.iter();
         let first_failure =
-            status_changes.find(|change| (change.2, change.3) == (member, Opinion::Failed));
+            status_changes.find(|change| (change.2, change.3) == (member, MemberStatus::Failed));
         first_failure.map(|change| change.0.as_secs())
     }
 }
@@ -137,13 +137,13 @@ fn check_crash_and_recovery<D: Detector>(
     let detected_at = group.first_detection_secs(3).expect("somebody has noticed it");
     assert!(detected_at > 20.0, "{detected_at}");
     group.run_until(40.0);
-    assert_eq!(group.statuses_of(3), [Opinion::Failed; 7]);
+    assert_eq!(group.statuses_of(3), [MemberStatus::Failed; 7]);
     group.restart(3);
     group.run_until(60.0);
     for member in 0..8 {
-        assert_eq!(group.statuses_of(member), [Opinion::Up; 7], "of {member}");
+        assert_eq!(group.statuses_of(member), [MemberStatus::Up; 7], "of {member}");
     }
-    let is_false_positive = |change: &&(Instant, u32, u32, Opinion)| change.2 != 3;
+    let is_false_positive = |change: &&(Instant, u32, u32, MemberStatus)| change.2 != 3;
     assert_eq!(group.status_changes.iter().find(is_false_positive), None);
 }
 
@@ -164,7 +164,7 @@ fn every_detector_notices_a_crash_and_a_recovery() {
 
 #[test]
 fn silence_within_the_grace_period_is_no_failure() {
-    let pace = Pace { grace: Span::from_millis(4000), ..TIMING };
+    let pace = Timing { grace: Span::from_millis(4000), ..TIMING };
     let timeout = Span::from_millis(2000);
     for (silent_secs, expected_failures) in [(4.0, 0), (8.0, 4)] {
         let mut group = Group::new(5, |me| Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5));
@@ -174,9 +174,9 @@ fn silence_within_the_grace_period_is_no_failure() {
         group.is_lost = |_, _| false;
         group.run_until(30.0);
         let status_changes = group.status_changes.iter();
-        let failures = status_changes.filter(|change| change.3 == Opinion::Failed);
+        let failures = status_changes.filter(|change| change.3 == MemberStatus::Failed);
         assert_eq!(failures.count(), expected_failures, "silent for {silent_secs} s");
-        assert_eq!(group.statuses_of(2), [Opinion::Up; 4]);
+        assert_eq!(group.statuses_of(2), [MemberStatus::Up; 4]);
     }
 }
 
@@ -206,14 +206,14 @@ fn swim_pings_indirectly_before_it_suspects() {
 
 #[test]
 fn a_suspected_member_refutes_the_suspicion() {
-    let pace = Pace { grace: Span::from_millis(6000), ..TIMING };
+    let pace = Timing { grace: Span::from_millis(6000), ..TIMING };
     let mut group = Group::new(6, |me| Swim::new(pace, SWIM, me, 6));
     group.is_lost = |_, to| to == 4;
     group.run_until(8.0);
-    assert!(group.statuses_of(4).contains(&Opinion::Suspected));
+    assert!(group.statuses_of(4).contains(&MemberStatus::Suspected));
     group.is_lost = |_, _| false;
     group.run_until(20.0);
-    assert_eq!(group.statuses_of(4), [Opinion::Up; 5]);
+    assert_eq!(group.statuses_of(4), [MemberStatus::Up; 5]);
 }
 
 #[test]
@@ -221,11 +221,11 @@ fn a_group_merges_after_a_partition_heals() {
     let mut group = Group::new(8, |me| Swim::new(TIMING, SWIM, me, 8));
     group.is_lost = |from, to| (from < 4) != (to < 4);
     group.run_until(60.0);
-    assert_eq!(group.statuses_of(0)[3..], [Opinion::Failed; 4]);
+    assert_eq!(group.statuses_of(0)[3..], [MemberStatus::Failed; 4]);
     group.is_lost = |_, _| false;
     group.run_until(120.0);
     for member in 0..8 {
-        assert_eq!(group.statuses_of(member), [Opinion::Up; 7], "of {member}");
+        assert_eq!(group.statuses_of(member), [MemberStatus::Up; 7], "of {member}");
     }
 }
 
@@ -236,7 +236,7 @@ fn round_robin_probes_each_member_within_two_rounds() {
         let mut last_probe_period = [0; 8];
         for period in 1..200 {
             let key = DrawKey::ordinal(period);
-            let draw = Luck::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
+            let draw = Rng::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
             let mut out = Vec::new();
             detector.step(Instant::ZERO, Input::Woken(NEXT_INTERVAL), draw, &mut out);
             let Some(Output::Send { to, message: SwimMessage::Ping(number, _) }) =

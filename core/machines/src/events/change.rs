@@ -67,7 +67,7 @@ pub enum SourceChange {
         /// Number of events replayed.
         events: u32,
         /// The recovery time, including loading the snapshot.
-        took: Took,
+        took: CompactDuration,
     },
     /// A snapshot became durable.
     Snapshot {
@@ -82,23 +82,22 @@ pub enum SourceChange {
     /// A projection finished rebuilding, and now serves reads.
     Rebuilt {
         /// How long the rebuild took.
-        took: Took,
+        took: CompactDuration,
     },
 }
 
 /// A compact 32-bit duration in microseconds. Conversion from a [`Span`] saturates at about 71 minutes.
-#[doc(alias = "Duration")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
-pub struct Took(u32);
+pub struct CompactDuration(u32);
 
-impl From<Span> for Took {
+impl From<Span> for CompactDuration {
     fn from(span: Span) -> Self {
         Self(u32::try_from(span.0 / 1_000).unwrap_or(u32::MAX))
     }
 }
 
-impl From<Took> for Span {
-    fn from(took: Took) -> Self {
+impl From<CompactDuration> for Span {
+    fn from(took: CompactDuration) -> Self {
         Self(u64::from(took.0) * 1_000)
     }
 }

@@ -24,9 +24,8 @@ pub struct Entity {
 }
 
 /// The expected version of an append, for optimistic concurrency control.
-#[doc(alias = "ExpectedVersion")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Expected {
+pub enum ExpectedVersion {
     /// Append unconditionally.
     Any,
     /// Append only if this is the ID of the entity's latest event. `None` requires that it has no events.
@@ -88,11 +87,12 @@ struct Snapshot {
 
 impl EventStore {
     /// Appends an event, unless it is a duplicate or the entity's version differs from `expected` (optimistic concurrency control).
-    pub fn append(&mut self, event: EntityEvent, expected: Expected) -> Appended {
+    pub fn append(&mut self, event: EntityEvent, expected: ExpectedVersion) -> Appended {
         let newest_id = self.newest_event_by_entity.get(&event.entity).copied();
         if self.known_event_ids.contains(&event.id) {
             Appended::Known
-        } else if expected == Expected::Any || expected == Expected::Newest(newest_id) {
+        } else if expected == ExpectedVersion::Any || expected == ExpectedVersion::Newest(newest_id)
+        {
             self.index_event(event);
             Appended::New
         } else {
@@ -214,7 +214,7 @@ mod tests {
     ) {
         for id in events {
             let event = event(id % 2, id);
-            assert_eq!(store.append(event, Expected::Any), Appended::New);
+            assert_eq!(store.append(event, ExpectedVersion::Any), Appended::New);
             store.apply(event, 1);
             log.push(event);
         }
@@ -227,20 +227,20 @@ mod tests {
     #[test]
     fn a_second_append_with_the_same_expected_version_is_rejected() {
         let mut store = EventStore::default();
-        let expect_empty = Expected::Newest(None);
+        let expect_empty = ExpectedVersion::Newest(None);
         assert_eq!(store.append(event(7, 1), expect_empty), Appended::New);
         assert_eq!(store.append(event(7, 2), expect_empty), Appended::Refused);
         assert_eq!(store.append(event(8, 2), expect_empty), Appended::New);
-        let expect_event_one = Expected::Newest(Some(1));
+        let expect_event_one = ExpectedVersion::Newest(Some(1));
         assert_eq!(store.append(event(7, 3), expect_event_one), Appended::New);
         assert_eq!(store.append(event(7, 3), expect_event_one), Appended::Known);
-        assert_eq!(store.append(event(7, 4), Expected::Any), Appended::New);
+        assert_eq!(store.append(event(7, 4), ExpectedVersion::Any), Appended::New);
     }
 
     #[test]
     fn unsynced_events_reach_neither_the_state_nor_a_snapshot() {
         let mut store = EventStore::default();
-        store.append(event(7, 1), Expected::Any);
+        store.append(event(7, 1), ExpectedVersion::Any);
         assert!(store.is_ahead(7) && store.entity(7).is_none());
         assert_eq!(store.begin_snapshot(), 0);
         let applied = store.apply(event(7, 1), 1);
@@ -268,7 +268,7 @@ mod tests {
         store.crash();
         assert_eq!(store.recover(&log, |_| 1), (2, 5));
         assert_eq!(balances(&store), balances_before_crash);
-        assert_eq!(store.append(log[3], Expected::Any), Appended::Known);
+        assert_eq!(store.append(log[3], ExpectedVersion::Any), Appended::Known);
         // The next snapshot includes all changes, even those from before the crash.
         store.begin_snapshot();
         store.end_snapshot();

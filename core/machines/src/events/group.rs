@@ -53,9 +53,8 @@ pub enum GroupChange {
 ///
 /// Sources: Kreps, Narkhede and Rao 2011, "Kafka: a distributed messaging system for log processing", section 3.2; KIP-429, "Kafka
 /// Consumer Incremental Rebalance Protocol"; KIP-345, "Introduce static membership protocol".
-#[doc(alias = "ConsumerGroup")]
 #[derive(Clone, Debug)]
-pub struct Group {
+pub struct ConsumerGroup {
     rebalance: Rebalance,
     /// The owner of each partition.
     owners: Vec<Option<u16>>,
@@ -71,8 +70,8 @@ struct Member {
     partitions: SortedSet<u16>,
 }
 
-impl Group {
-    /// Creates a consumer group with all members up. Call [`Group::start`] to assign the partitions.
+impl ConsumerGroup {
+    /// Creates a consumer group with all members up. Call [`ConsumerGroup::start`] to assign the partitions.
     pub fn new(rebalance: Rebalance, partitions: u16, members: u16) -> Self {
         let member = Member { is_up: true, has_joined: false, partitions: SortedSet::new() };
         Self {
@@ -229,30 +228,30 @@ impl Group {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::*;
     use GroupChange::{GivenUp, Orphaned, Owned, Rebalances};
 
-    fn started_group(rebalance: Rebalance, partitions: u16, members: u16) -> Group {
-        let mut group = Group::new(rebalance, partitions, members);
+    fn started_group(rebalance: Rebalance, partitions: u16, members: u16) -> ConsumerGroup {
+        let mut group = ConsumerGroup::new(rebalance, partitions, members);
         group.start(&mut Vec::new());
         group
     }
 
-    fn report_heartbeat(group: &mut Group, member: u16) -> Vec<GroupChange> {
+    fn report_heartbeat(group: &mut ConsumerGroup, member: u16) -> Vec<GroupChange> {
         let mut changes = Vec::new();
         group.heard(member, &mut changes);
         changes
     }
 
-    fn report_failure(group: &mut Group, member: u16) -> Vec<GroupChange> {
+    fn report_failure(group: &mut ConsumerGroup, member: u16) -> Vec<GroupChange> {
         let mut changes = Vec::new();
         group.failed(member, &mut changes);
         changes
     }
 
-    fn owners(group: &Group) -> Vec<Option<u16>> {
+    fn owners(group: &ConsumerGroup) -> Vec<Option<u16>> {
         (0..group.owners.len() as u32).map(|partition| group.owner(partition)).collect()
     }
 
@@ -327,7 +326,7 @@ mod tests {
     #[test]
     fn partitions_end_evenly_assigned_after_random_failures() {
         for seed in 0..100 {
-            let rng = Luck::new(Seed(seed));
+            let rng = Rng::new(Seed(seed));
             let draw = |turn, bound| {
                 let key = DrawKey::ordinal(turn);
                 let draw = rng.draw(Entity::named("test"), Purpose::Timer, key);

@@ -3,8 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 
 /// The numeric event type that triggers a [`Transition`].
-#[doc(alias = "EventType")]
-pub type Meaning = u8;
+pub type EventType = u8;
 
 /// The side effect of a transition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -19,7 +18,7 @@ pub enum Effect {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Transition {
     /// The event type that triggers the transition.
-    pub on: Meaning,
+    pub on: EventType,
     /// Bit mask of the states in which the transition is allowed: bit `i` stands for state `i`.
     pub from: u32,
     /// The number of the state that the customer order enters.
@@ -85,13 +84,13 @@ struct Order {
     reserved_units: u32,
     is_refused: bool,
     /// Received events, by sequence number.
-    received_events: SortedMap<u32, Meaning>,
+    received_events: SortedMap<u32, EventType>,
     /// The highest sequence number received without a gap.
     contiguous_up_to: u32,
     /// Events buffered behind a gap.
     buffered_sequences: SortedSet<u32>,
     /// Events that wait until the order reaches a state in which they are allowed.
-    deferred_events: Vec<Meaning>,
+    deferred_events: Vec<EventType>,
     /// Number of events processed by the last replay.
     replayed_count: usize,
 }
@@ -114,7 +113,7 @@ impl Ledger {
     pub fn hear(
         &mut self,
         order: u32,
-        event: (Meaning, u32),
+        event: (EventType, u32),
         willing: bool,
         rule: Rule,
         transitions: &[Transition],
@@ -133,7 +132,7 @@ impl Ledger {
 impl Order {
     fn handle_event(
         &mut self,
-        (event_type, sequence): (Meaning, u32),
+        (event_type, sequence): (EventType, u32),
         has_stock: bool,
         rule: Rule,
         transitions: &[Transition],
@@ -172,7 +171,7 @@ impl Order {
     /// The first transition for `event_type` that is allowed in the order's current state, if any.
     fn allowed_transition<'a>(
         &self,
-        event_type: Meaning,
+        event_type: EventType,
         transitions: &'a [Transition],
     ) -> Option<&'a Transition> {
         let is_allowed = |transition: &&Transition| {
@@ -209,7 +208,7 @@ impl Order {
     /// Queues an event, then applies queued events until none is allowed in the order's state.
     fn apply_when_allowed(
         &mut self,
-        event_type: Meaning,
+        event_type: EventType,
         has_stock: bool,
         transitions: &[Transition],
     ) -> Vec<Change> {
@@ -276,18 +275,18 @@ mod tests {
 
     const RULES: [Rule; 5] =
         [Rule::Trust, Rule::Deduplicate, Rule::Sequence, Rule::State, Rule::Replay];
-    const CREATED: (Meaning, u32) = (0, 1);
-    const PAID: (Meaning, u32) = (1, 2);
-    const REFUNDED: (Meaning, u32) = (2, 3);
+    const CREATED: (EventType, u32) = (0, 1);
+    const PAID: (EventType, u32) = (1, 2);
+    const REFUNDED: (EventType, u32) = (2, 3);
 
     /// Feeds events to an order that is created, paid and refunded. Returns the changes, and the amount still reserved.
-    fn feed_events(rule: Rule, events: &[(Meaning, u32)], has_stock: bool) -> (Vec<Change>, u64) {
+    fn feed_events(rule: Rule, events: &[(EventType, u32)], has_stock: bool) -> (Vec<Change>, u64) {
         let effects = [(0, Some(Effect::Take)), (1, None), (2, Some(Effect::Return))];
         let transitions =
             effects.map(|(on, does)| Transition { on, from: 1 << on, into: on + 1, does });
         let mut ledger = Ledger::default();
         let handle_event =
-            |event: &(Meaning, u32)| ledger.hear(7, *event, has_stock, rule, &transitions);
+            |event: &(EventType, u32)| ledger.hear(7, *event, has_stock, rule, &transitions);
         let changes = events.iter().flat_map(handle_event).collect();
         (changes, ledger.taken())
     }

@@ -2,7 +2,7 @@
 //!
 //! | types | purpose |
 //! |---|---|
-//! | [`Subscription`], [`Group`], [`LogReader`] | delivery from a log or a queue, and partition assignment |
+//! | [`Subscription`], [`ConsumerGroup`], [`LogReader`] | delivery from a log or a queue, and partition assignment |
 //! | [`Sequences`] | per-entity sequence numbers |
 //! | [`Outbox`] | publishing events that were written in a database transaction |
 //! | [`EventStore`], [`Ledger`] | event sourcing, and reservations driven by events |
@@ -17,11 +17,14 @@ mod outbox;
 mod sequences;
 mod subscription;
 
-pub use change::{EventChange, SourceChange, Took};
-pub use event_store::{Appended, Entity, EntityEvent, EventStore, Expected};
-pub use group::{Group, GroupChange, Rebalance};
-pub use ledger::{Change, Effect, Ledger, Meaning, Rule, Transition};
+pub use change::{CompactDuration, EventChange, SourceChange};
+pub use event_store::{Appended, Entity, EntityEvent, EventStore, ExpectedVersion};
+pub use group::{ConsumerGroup, GroupChange, Rebalance};
+pub use ledger::{Change, Effect, EventType, Ledger, Rule, Transition};
 pub use log_reader::{LogReader, ReaderInput, ReaderOutput};
 pub use outbox::{Outbox, OutboxInput, OutboxOutput};
 pub use sequences::Sequences;
-pub use subscription::{End, Input, Order, Output, Subscription, SubscriptionSettings};
+pub use subscription::{DeliveryOrder, End, Input, Output, Subscription, SubscriptionSettings};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::events::*;

@@ -9,7 +9,7 @@ use netsplit_base::time::Span;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SubscriptionSettings {
     /// The ordering guarantee: per key (a partitioned log) or none (a queue).
-    pub order: Order,
+    pub order: DeliveryOrder,
     /// Maximum number of concurrent deliveries: the partition count of a log, or the in-flight limit of a queue.
     pub parallel: u32,
     /// True to mark an event as consumed on delivery, before it is processed (at-most-once). False marks it on acknowledgement (at-least-once).
@@ -22,7 +22,7 @@ pub struct SubscriptionSettings {
 
 /// The ordering guarantee of a [`Subscription`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Order {
+pub enum DeliveryOrder {
     /// A partitioned log: events with the same key are delivered one at a time, in publish order.
     ByKey,
     /// A queue: events are delivered concurrently and may overtake each other.
@@ -119,7 +119,7 @@ pub enum Output {
 ///
 /// The consumer of a log fetches the waiting events of a lane as one batch, and processes them in order before it fetches again.
 ///
-/// In a consumer group ([`super::Group`]), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
+/// In a [consumer group](super::ConsumerGroup), a lane is closed while it has no owner. If its owner polls, the lane delivers the events that
 /// were present at the time of the poll.
 ///
 /// An event is committed when it is acknowledged (at-least-once) or when it is delivered (at-most-once).
@@ -212,8 +212,8 @@ impl Subscription {
     /// Creates a subscription with an empty backlog.
     pub fn new(settings: SubscriptionSettings) -> Self {
         let lane_count = match settings.order {
-            Order::ByKey => settings.parallel,
-            Order::Free => 1,
+            DeliveryOrder::ByKey => settings.parallel,
+            DeliveryOrder::Free => 1,
         };
         Self {
             settings,
@@ -382,8 +382,8 @@ impl Subscription {
     /// Delivers a lane's queued events, up to its concurrency limit and its credit.
     fn deliver_next(&mut self, lane: usize, out: &mut Vec<Output>) {
         let max_in_flight = match self.settings.order {
-            Order::ByKey => 1,
-            Order::Free => self.settings.parallel,
+            DeliveryOrder::ByKey => 1,
+            DeliveryOrder::Free => self.settings.parallel,
         };
         while self.lanes[lane].unacked_count < max_in_flight
             && !self.lanes[lane].queued_events.is_empty()
@@ -395,7 +395,7 @@ impl Subscription {
                 return;
             };
             lane.unacked_count += 1;
-            if self.settings.order == Order::ByKey {
+            if self.settings.order == DeliveryOrder::ByKey {
                 lane.advance_fetch_batch();
             }
             self.deliver(event, out);

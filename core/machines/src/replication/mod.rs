@@ -14,7 +14,10 @@ pub mod quorum;
 mod single;
 mod waiting;
 
-pub use single::{Input, Output, Record, Single, SingleReply};
+pub use single::{Input, Output, Record, SingleNode, SingleReply};
 
 #[doc(hidden)]
 pub use crate::deprecated::replication::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::replication::*;

@@ -45,7 +45,7 @@ pub enum Input<T> {
     },
 }
 
-/// An action that a [`Single`] store asks its caller to execute. `T` identifies a request.
+/// An action that a [`SingleNode`] store asks its caller to execute. `T` identifies a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Output<T> {
     /// Append a record to the log.
@@ -89,9 +89,8 @@ pub enum SingleReply {
 /// while the process is down.
 ///
 /// Source: Gray and Reuter 1992, "Transaction Processing", chapter 9.
-#[doc(alias = "WAL")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Single {
+pub struct SingleNode {
     /// Volatile: the values, as of the last write.
     values: SortedMap<u32, u32>,
     /// Volatile: the number of each key's latest unsynced record.
@@ -102,7 +101,7 @@ pub struct Single {
     synced_records: u64,
 }
 
-impl Single {
+impl SingleNode {
     /// Rebuilds the store after a crash by replaying its write-ahead log.
     pub fn recover(log: &[Record]) -> Self {
         let values = log.iter().map(|record| (record.key, record.value)).collect();
@@ -187,7 +186,7 @@ mod tests {
 
     const RECORD: Record = Record { key: 7, value: 42 };
 
-    fn step(store: &mut Single, durable: bool, input: Input<char>) -> Vec<Output<char>> {
+    fn step(store: &mut SingleNode, durable: bool, input: Input<char>) -> Vec<Output<char>> {
         let mut out = Vec::new();
         store.step(durable, input, &mut out);
         out
@@ -195,7 +194,7 @@ mod tests {
 
     #[test]
     fn a_durable_write_is_confirmed_after_the_disk_has_it() {
-        let mut store = Single::default();
+        let mut store = SingleNode::default();
         let out = step(&mut store, true, Input::Write { request: 'w', record: RECORD });
         let reply = Output::Reply { request: 'w', answer: SingleReply::Written };
         assert_eq!(out, [Output::Persist(RECORD), Output::Sync, reply]);
@@ -203,7 +202,7 @@ mod tests {
 
     #[test]
     fn a_read_returns_only_durable_values() {
-        let mut store = Single::default();
+        let mut store = SingleNode::default();
         step(&mut store, true, Input::Write { request: 'w', record: RECORD });
         let reply = Output::Reply { request: 'r', answer: SingleReply::Value(Some(42)) };
         let read = Input::Read { request: 'r', key: 7 };
@@ -215,7 +214,7 @@ mod tests {
 
     #[test]
     fn records_become_durable_in_write_order() {
-        let mut store = Single::default();
+        let mut store = SingleNode::default();
         for key in [7, 8, 9] {
             let record = Record { key, value: 42 };
             let request = 'w';
@@ -233,20 +232,20 @@ mod tests {
 
     #[test]
     fn a_non_durable_write_is_acknowledged_early_and_lost_in_a_crash() {
-        let mut store = Single::default();
+        let mut store = SingleNode::default();
         let out = step(&mut store, false, Input::Write { request: 'w', record: RECORD });
         assert_eq!(
             out,
             [Output::Reply { request: 'w', answer: SingleReply::Written }, Output::Persist(RECORD)]
         );
-        let mut recovered = Single::recover(&[]);
+        let mut recovered = SingleNode::recover(&[]);
         let outputs = step(&mut recovered, false, Input::Read { request: 'r', key: 7 });
         assert_eq!(outputs, [Output::Reply { request: 'r', answer: SingleReply::Value(None) }]);
     }
 
     #[test]
     fn recovery_takes_the_last_record_of_a_key() {
-        let mut store = Single::recover(&[RECORD, Record { key: 7, value: 43 }]);
+        let mut store = SingleNode::recover(&[RECORD, Record { key: 7, value: 43 }]);
         let outputs = step(&mut store, true, Input::Read { request: 'r', key: 7 });
         assert_eq!(outputs, [Output::Reply { request: 'r', answer: SingleReply::Value(Some(43)) }]);
     }
@@ -261,7 +260,7 @@ mod tests {
 
     #[test]
     fn compare_and_set_writes_only_if_the_value_matches() {
-        let mut store = Single::default();
+        let mut store = SingleNode::default();
         let outputs = step(&mut store, true, compare_and_set(Some(1), 42));
         assert_eq!(outputs, [reply(SingleReply::Differs)]);
         let write_outputs = [Output::Persist(RECORD), Output::Sync, reply(SingleReply::Written)];

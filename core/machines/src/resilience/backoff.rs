@@ -1,6 +1,6 @@
 //! Retry backoff and jitter.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::Span;
 
 /// Exponential backoff with jitter: the delay before each retry.
@@ -108,7 +108,7 @@ fn random_between(min: Span, max: Span, draw: Draw) -> Span {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::*;
 
@@ -117,7 +117,7 @@ mod tests {
 
     fn draw(key: u64) -> Draw {
         let key = DrawKey::ordinal(key);
-        Luck::new(Seed(1)).draw(Entity::named("caller"), Purpose::Jitter, key)
+        Rng::new(Seed(1)).draw(Entity::named("caller"), Purpose::Jitter, key)
     }
 
     fn backoff(base: u64, cap: u64, jitter: Jitter) -> Backoff {

@@ -16,9 +16,8 @@ pub struct BulkheadSettings {
 }
 
 /// A bulkhead's admission decision.
-#[doc(alias = "Admission")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Entry {
+pub enum BulkheadAdmission {
     /// The call is admitted and holds a permit. Release it with [`Bulkhead::leave`] when the call ends.
     Entered,
     /// The call is queued. Remove it with [`Bulkhead::give_up`] if it is still waiting after this timeout.
@@ -63,15 +62,15 @@ impl<T: PartialEq> Bulkhead<T> {
 
     /// Requests a permit. Calls are admitted in FIFO order.
     #[doc(alias = "acquire")]
-    pub fn enter(&mut self, call: T) -> Entry {
+    pub fn enter(&mut self, call: T) -> BulkheadAdmission {
         if self.waiters.is_empty() && self.permits_in_use < self.settings.permits {
             self.permits_in_use += 1;
-            Entry::Entered
+            BulkheadAdmission::Entered
         } else if (self.waiters.len() as u32) < self.settings.queue {
             self.waiters.push_back(call);
-            Entry::Queued(self.settings.wait)
+            BulkheadAdmission::Queued(self.settings.wait)
         } else {
-            Entry::Full
+            BulkheadAdmission::Full
         }
     }
 
@@ -124,7 +123,15 @@ mod tests {
     fn calls_take_permits_then_queue_then_are_rejected() {
         let mut bulkhead = bulkhead(2, 1);
         let admissions: Vec<_> = (0..4).map(|call| bulkhead.enter(call)).collect();
-        assert_eq!(admissions, [Entry::Entered, Entry::Entered, Entry::Queued(WAIT), Entry::Full]);
+        assert_eq!(
+            admissions,
+            [
+                BulkheadAdmission::Entered,
+                BulkheadAdmission::Entered,
+                BulkheadAdmission::Queued(WAIT),
+                BulkheadAdmission::Full
+            ]
+        );
         assert_eq!((bulkhead.under_way(), bulkhead.waiting()), (2, 1));
         assert_eq!(bulkhead.enter_next(), None);
         bulkhead.leave();
@@ -138,7 +145,7 @@ mod tests {
         bulkhead.enter(0);
         bulkhead.enter(1);
         bulkhead.leave();
-        assert_eq!(bulkhead.enter(2), Entry::Queued(WAIT));
+        assert_eq!(bulkhead.enter(2), BulkheadAdmission::Queued(WAIT));
         assert_eq!(bulkhead.enter_next(), Some(1));
     }
 

@@ -53,12 +53,12 @@ impl Deadline {
     ///
     /// # Errors
     ///
-    /// Returns [`Over`] if the remaining time does not exceed the margin.
-    pub fn to_send(self, now: Instant, margin: Span) -> Result<Option<Span>, Over> {
+    /// Returns [`DeadlineExceeded`] if the remaining time does not exceed the margin.
+    pub fn to_send(self, now: Instant, margin: Span) -> Result<Option<Span>, DeadlineExceeded> {
         match self.left(now) {
             None => Ok(None),
             Some(left) if left > margin => Ok(Some(left - margin)),
-            Some(_) => Err(Over),
+            Some(_) => Err(DeadlineExceeded),
         }
     }
 
@@ -73,9 +73,8 @@ impl Deadline {
 }
 
 /// The deadline-exceeded error: too little time remains to make the call.
-#[doc(alias = "DeadlineExceeded")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Over;
+pub struct DeadlineExceeded;
 
 #[cfg(test)]
 mod tests {
@@ -121,8 +120,8 @@ mod tests {
     #[test]
     fn no_call_starts_after_the_deadline() {
         let deadline = Deadline::on_arrival(at(0), Some(ms(100)));
-        assert_eq!(deadline.to_send(at(60), ms(40)), Err(Over));
-        assert_eq!(deadline.to_send(at(200), Span::ZERO), Err(Over));
+        assert_eq!(deadline.to_send(at(60), ms(40)), Err(DeadlineExceeded));
+        assert_eq!(deadline.to_send(at(200), Span::ZERO), Err(DeadlineExceeded));
         assert_eq!(Deadline::NONE.to_send(at(200), ms(40)), Ok(None));
     }
 

@@ -10,9 +10,9 @@ mod budget;
 mod bulkhead;
 mod connections;
 mod deadline;
-mod ejection;
 mod hedging;
 mod limiter;
+mod outlier_detection;
 mod probe;
 mod recent;
 mod reconnect;
@@ -21,23 +21,27 @@ mod rules;
 
 pub use backoff::{Backoff, Growth, Jitter};
 pub use breaker::{
-    BreakerSettings, CircuitBreaker, Counts, Illegal, Permit, Rejected, Slow, State, Tally,
-    Transition, Trial, Trip, Window, first_illegal,
+    BreakerSettings, CircuitBreaker, Counts, HalfOpenPolicy, Illegal, Permit, Rejected,
+    SlowCallPolicy, State, Tally, Transition, TripCondition, Window, first_illegal,
 };
 pub use budget::{BudgetSettings, RetryBudget};
-pub use bulkhead::{Bulkhead, BulkheadSettings, Entry};
+pub use bulkhead::{Bulkhead, BulkheadAdmission, BulkheadSettings};
 pub use connections::{ConnectionPool, ConnectionSettings, Lease};
-pub use deadline::{Deadline, Over};
-pub use ejection::{Ejection, EjectionRules, EjectionSettings};
+pub use deadline::{Deadline, DeadlineExceeded};
 pub use hedging::{Hedging, HedgingSettings};
 pub use limiter::{
-    AdaptiveLimit, AdaptiveSettings, AdaptiveThrottle, Counting, Grant, RateLimiter, RateSettings,
-    Search, ThrottleSettings, TokenBucket, TokenBucketSettings, WindowLimiter, WindowSettings,
+    AdaptiveLimit, AdaptiveSettings, AdaptiveThrottle, Grant, LimitAlgorithm, RateLimiter,
+    RateSettings, ThrottleSettings, TokenBucket, TokenBucketSettings, WindowAlgorithm,
+    WindowLimiter, WindowSettings,
 };
-pub use probe::{ProbeSettings, Probed, StartupProbe};
+pub use outlier_detection::{EjectionRules, EjectionSettings, OutlierDetection};
+pub use probe::{ProbeAction, ProbeSettings, StartupProbe};
 pub use reconnect::ConnectBackoff;
 pub use retry_limits::{ActiveSettings, RetryLimitSettings, RetryLimits, TokenSettings};
 pub use rules::{CallKind, Failure, Method, Retry, RetryRules, expected_attempts};
 
 #[doc(hidden)]
 pub use crate::deprecated::resilience::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::resilience::*;

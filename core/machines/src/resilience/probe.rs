@@ -32,7 +32,7 @@ impl ProbeSettings {
 
 /// The action to take after a startup probe.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Probed {
+pub enum ProbeAction {
     /// The process is ready for traffic.
     Serves,
     /// Probe again after this delay.
@@ -86,19 +86,19 @@ impl StartupProbe {
     }
 
     /// Records a probe result, and returns the next action.
-    pub fn probed(&mut self, ready: bool, now: Instant, settings: &ProbeSettings) -> Probed {
+    pub fn probed(&mut self, ready: bool, now: Instant, settings: &ProbeSettings) -> ProbeAction {
         if ready {
             self.ready_since = Some(now);
-            return Probed::Serves;
+            return ProbeAction::Serves;
         }
         let thresholds = detection::ProbeSettings::failing_after(settings.failures);
         let probe = self.failure_detector.get_or_insert(Probe::new(true));
         probe.ended(thresholds, false);
         if probe.is_ready() {
-            return Probed::Again(settings.period);
+            return ProbeAction::Again(settings.period);
         }
         self.restarts += 1;
-        Probed::Restart(self.restart_delay(settings))
+        ProbeAction::Restart(self.restart_delay(settings))
     }
 
     /// Records that the process was killed after running for `uptime`, for example by a liveness probe. Returns the delay before its restart.
@@ -141,10 +141,10 @@ mod tests {
         assert_eq!(probe.started(Instant::ZERO, &SETTINGS), SETTINGS.delay);
         for _ in 0..2 {
             let action = probe.probed(false, Instant::ZERO, &SETTINGS);
-            assert_eq!(action, Probed::Again(SETTINGS.period));
+            assert_eq!(action, ProbeAction::Again(SETTINGS.period));
         }
-        assert_eq!(probe.clone().probed(true, Instant::ZERO, &SETTINGS), Probed::Serves);
-        assert_eq!(probe.probed(false, Instant::ZERO, &SETTINGS), Probed::Restart(Span::ZERO));
+        assert_eq!(probe.clone().probed(true, Instant::ZERO, &SETTINGS), ProbeAction::Serves);
+        assert_eq!(probe.probed(false, Instant::ZERO, &SETTINGS), ProbeAction::Restart(Span::ZERO));
     }
 
     /// The backoffs before consecutive restarts.
@@ -153,7 +153,7 @@ mod tests {
             probe.started(from, &SETTINGS);
             let actions = [(); 3].map(|()| probe.probed(false, from, &SETTINGS));
             match actions.last() {
-                Some(Probed::Restart(wait)) => wait.0 / SECOND,
+                Some(ProbeAction::Restart(wait)) => wait.0 / SECOND,
                 other => panic!("{other:?}"),
             }
         };

@@ -1,6 +1,6 @@
 //! Connection backoff.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::Span;
 
 use super::{Backoff, Growth, Jitter};

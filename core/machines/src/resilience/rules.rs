@@ -1,6 +1,6 @@
 //! Retry policies and failure classification.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::Span;
 
 use super::backoff::Backoff;
@@ -208,13 +208,13 @@ pub fn expected_attempts(failure: f64, attempts: u32) -> f64 {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::*;
 
     fn draw(seed: u64, key: u64) -> Draw {
         let key = DrawKey::ordinal(key);
-        Luck::new(Seed(seed)).draw(Entity::named("caller"), Purpose::Error, key)
+        Rng::new(Seed(seed)).draw(Entity::named("caller"), Purpose::Error, key)
     }
 
     fn call_kind(method: Method, keyed: bool) -> CallKind {

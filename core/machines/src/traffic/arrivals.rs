@@ -1,6 +1,6 @@
 //! Arrival times of requests, at a rate that changes over time.
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, ln};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, ln};
 use netsplit_base::time::{Instant, Span};
 
 /// A piecewise linear arrival rate, which may have steps.
@@ -151,19 +151,18 @@ impl Segment {
 /// The inter-arrival times of a Poisson process, normalised to a mean of 1.
 ///
 /// Each gap is computed one call ahead, so that the CPU can overlap the computation with other work.
-#[doc(alias = "interarrival")]
 #[derive(Clone, Debug)]
-pub struct Gaps {
-    rng: Luck,
+pub struct InterarrivalTimes {
+    rng: Rng,
     entity: Entity,
     next_gap: f64,
     /// Sequence number of the precomputed gap.
     ordinal: u32,
 }
 
-impl Gaps {
+impl InterarrivalTimes {
     /// Creates the inter-arrival sequence of the traffic source `entity`. `luck` is the seeded source of randomness.
-    pub fn new(luck: Luck, entity: Entity) -> Self {
+    pub fn new(luck: Rng, entity: Entity) -> Self {
         Self { rng: luck, entity, next_gap: draw_gap(luck, entity, 0), ordinal: 0 }
     }
 
@@ -176,21 +175,21 @@ impl Gaps {
     }
 
     /// Switches to the random source `luck` for all remaining inter-arrival times.
-    pub fn go_on_with(&mut self, luck: Luck) {
+    pub fn go_on_with(&mut self, luck: Rng) {
         self.rng = luck;
         self.next_gap = draw_gap(luck, self.entity, self.ordinal);
     }
 }
 
 #[inline]
-fn draw_gap(luck: Luck, entity: Entity, ordinal: u32) -> f64 {
+fn draw_gap(luck: Rng, entity: Entity, ordinal: u32) -> f64 {
     let key = DrawKey::ordinal(u64::from(ordinal));
     -ln(luck.draw(entity, Purpose::Arrival, key).uniform())
 }
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::Seed;
+    use netsplit_base::random::Seed;
 
     use super::*;
 
@@ -214,9 +213,9 @@ mod tests {
 
     #[test]
     fn gaps_are_keyed_by_their_ordinal() {
-        let luck = Luck::new(Seed(3));
+        let luck = Rng::new(Seed(3));
         let entity = Entity::named("users");
-        let mut gaps = Gaps::new(luck, entity);
+        let mut gaps = InterarrivalTimes::new(luck, entity);
         for ordinal in 0..5 {
             let key = DrawKey::ordinal(ordinal);
             let draw = luck.draw(entity, Purpose::Arrival, key);

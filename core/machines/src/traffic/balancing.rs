@@ -4,7 +4,7 @@ mod hashing;
 mod weighted;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 
 use super::minima::MinTree;
 use std::collections::VecDeque;
@@ -278,7 +278,7 @@ fn next_index(chosen: u32, count: u32) -> u32 {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::*;
 
@@ -291,7 +291,7 @@ mod tests {
     ];
 
     pub(super) fn draw(key: u64) -> Draw {
-        Luck::new(Seed(1)).draw(Entity::named("test"), Purpose::Balance, DrawKey::ordinal(key))
+        Rng::new(Seed(1)).draw(Entity::named("test"), Purpose::Balance, DrawKey::ordinal(key))
     }
 
     fn picks(policy: Policy, avoid: &[u32], times: u64) -> Vec<u32> {

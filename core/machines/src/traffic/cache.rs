@@ -1,7 +1,7 @@
 //! An LRU cache with stampede protection.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::ln;
+use netsplit_base::random::ln;
 use netsplit_base::time::{Instant, Span};
 
 /// Settings of a cache.

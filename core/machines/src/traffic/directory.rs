@@ -4,9 +4,8 @@ use netsplit_base::internal::SortedMap;
 use std::collections::VecDeque;
 
 /// The migration of one key. `from` equals `to` if the key no longer needs to move.
-#[doc(alias = "Migration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Move {
+pub struct Migration {
     /// The key being migrated.
     pub key: u32,
     /// The source shard.
@@ -16,9 +15,8 @@ pub struct Move {
 }
 
 /// The result of a directory lookup.
-#[doc(alias = "Lookup")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Asked {
+pub enum DirectoryLookup {
     /// Send the request to this shard, and call [`Directory::done`] when it ends.
     At(u16),
     /// The key is migrating, so the request is queued.
@@ -103,22 +101,22 @@ impl<T> Directory<T> {
     }
 
     /// Routes a request for a key, or queues it if the key is migrating.
-    pub fn ask(&mut self, key: u32, request: T) -> Asked {
+    pub fn ask(&mut self, key: u32, request: T) -> DirectoryLookup {
         let Some(shard) = self.shard_by_key.get(key as usize) else {
-            return Asked::Unknown;
+            return DirectoryLookup::Unknown;
         };
         let active_key = self.active_keys.entry(key).or_default();
         if active_key.is_migrating {
             active_key.waiters.push(request);
-            return Asked::Waits;
+            return DirectoryLookup::Waits;
         }
         active_key.in_flight += 1;
-        Asked::At(*shard)
+        DirectoryLookup::At(*shard)
     }
 
     /// Records the end of a request for `key`. If a migration was waiting for the key's last request in flight, returns that migration, which
     /// can now proceed.
-    pub fn done(&mut self, key: u32) -> Option<Move> {
+    pub fn done(&mut self, key: u32) -> Option<Migration> {
         let active_key = self.active_keys.get_mut(&key)?;
         active_key.in_flight = active_key.in_flight.saturating_sub(1);
         let is_drained = active_key.in_flight == 0;
@@ -133,7 +131,7 @@ impl<T> Directory<T> {
     ///
     /// Returns `None` if no migration is queued, or if the key has requests in flight. In the latter case, [`Directory::done`] returns the
     /// migration when the last request ends.
-    pub fn choose(&mut self) -> Option<Move> {
+    pub fn choose(&mut self) -> Option<Migration> {
         let key = self.migration_queue.pop_front()?;
         let active_key = self.active_keys.entry(key).or_default();
         active_key.is_migrating = true;
@@ -142,8 +140,8 @@ impl<T> Directory<T> {
     }
 
     /// Completes a migration. Returns the requests that waited for it.
-    pub fn arrive(&mut self, arrived: Move) -> Vec<T> {
-        let Move { key, from, to } = arrived;
+    pub fn arrive(&mut self, arrived: Migration) -> Vec<T> {
+        let Migration { key, from, to } = arrived;
         self.shard_by_key[key as usize] = to;
         self.keys_per_shard[from as usize] -= 1;
         if self.keys_per_shard.len() <= to as usize {
@@ -159,7 +157,7 @@ impl<T> Directory<T> {
     }
 
     /// Blocks new requests for a key that another router is migrating. Returns true if the key has no requests in flight;
-    /// otherwise [`Directory::done`] returns a [`Move`] when the last one ends.
+    /// otherwise [`Directory::done`] returns a [`Migration`] when the last one ends.
     pub fn freeze(&mut self, key: u32) -> bool {
         let active_key = self.active_keys.entry(key).or_default();
         self.migrating_count += u32::from(!std::mem::replace(&mut active_key.is_migrating, true));
@@ -202,8 +200,12 @@ impl<T> Directory<T> {
         active_key.waiters
     }
 
-    fn migration(&self, key: u32) -> Move {
-        Move { key, from: self.shard_by_key[key as usize], to: self.target_shards[key as usize] }
+    fn migration(&self, key: u32) -> Migration {
+        Migration {
+            key,
+            from: self.shard_by_key[key as usize],
+            to: self.target_shards[key as usize],
+        }
     }
 
     fn is_misplaced(&self, key: u32) -> bool {
@@ -220,22 +222,22 @@ mod tests {
     use super::*;
     use std::collections::BTreeSet;
 
-    fn migration(key: u32, from: u16, to: u16) -> Move {
-        Move { key, from, to }
+    fn migration(key: u32, from: u16, to: u16) -> Migration {
+        Migration { key, from, to }
     }
 
     #[test]
     fn a_key_migrates_once_it_has_drained() {
         let mut directory = Directory::new(vec![0, 0]);
-        assert_eq!(directory.ask(1, 'a'), Asked::At(0));
+        assert_eq!(directory.ask(1, 'a'), DirectoryLookup::At(0));
         directory.want(vec![0, 2]);
         assert_eq!(directory.misplaced(), 1);
         assert_eq!(directory.choose(), None, "a is still there");
-        assert_eq!(directory.ask(1, 'b'), Asked::Waits);
-        assert_eq!(directory.ask(0, 'c'), Asked::At(0), "other keys do not wait");
+        assert_eq!(directory.ask(1, 'b'), DirectoryLookup::Waits);
+        assert_eq!(directory.ask(0, 'c'), DirectoryLookup::At(0), "other keys do not wait");
         assert_eq!(directory.done(1), Some(migration(1, 0, 2)));
         assert_eq!(directory.arrive(migration(1, 0, 2)), ['b']);
-        assert_eq!(directory.ask(1, 'b'), Asked::At(2));
+        assert_eq!(directory.ask(1, 'b'), DirectoryLookup::At(2));
         assert!(!directory.is_unsettled());
         assert_eq!(directory.misplaced(), 0);
         assert_eq!(directory.shards().collect::<Vec<_>>(), [0, 2]);
@@ -246,9 +248,9 @@ mod tests {
         let mut directory = Directory::new(vec![0]);
         directory.want(vec![1]);
         assert_eq!(directory.choose(), Some(migration(0, 0, 1)));
-        assert_eq!(directory.ask(0, 'a'), Asked::Waits);
+        assert_eq!(directory.ask(0, 'a'), DirectoryLookup::Waits);
         assert_eq!(directory.stay(0), ['a']);
-        assert_eq!(directory.ask(0, 'a'), Asked::At(0));
+        assert_eq!(directory.ask(0, 'a'), DirectoryLookup::At(0));
         assert_eq!(directory.choose(), None);
         assert_eq!(directory.done(0), Some(migration(0, 0, 1)));
     }
@@ -266,7 +268,7 @@ mod tests {
 
     #[test]
     fn the_directory_has_the_configured_number_of_keys() {
-        assert_eq!(Directory::new(vec![0]).ask(1, 'a'), Asked::Unknown);
+        assert_eq!(Directory::new(vec![0]).ask(1, 'a'), DirectoryLookup::Unknown);
     }
 
     /// Explores every order of events for one key, two shards and three requests.
@@ -306,20 +308,20 @@ mod tests {
         to_come: u32,
         /// The shard of each request in flight.
         request_shards: Vec<u16>,
-        active_move: Option<Move>,
+        active_move: Option<Migration>,
         /// Number of times that the placement may still change.
         changes_left: u32,
     }
 
     impl World {
         fn route_request(&mut self, request: u32) {
-            if let Asked::At(shard) = self.directory.ask(0, request) {
+            if let DirectoryLookup::At(shard) = self.directory.ask(0, request) {
                 self.request_shards.push(shard);
             }
             self.assert_invariants();
         }
 
-        fn begin_move(&mut self, ready_move: Option<Move>) {
+        fn begin_move(&mut self, ready_move: Option<Migration>) {
             if ready_move.is_some() {
                 assert_eq!(self.active_move, None, "one copy at a time");
                 self.active_move = ready_move;

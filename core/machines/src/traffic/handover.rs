@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 
-use super::Move;
+use super::Migration;
 
 /// A key migration (handover) message between the coordinating shard router and another router.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,7 +54,7 @@ pub enum HandoverStep {
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Handovers {
     /// The handovers in progress by ID, each with its move and the routers that have not drained its key.
-    in_progress: SortedMap<u32, (Move, SortedSet<u32>)>,
+    in_progress: SortedMap<u32, (Migration, SortedSet<u32>)>,
     /// The ID of the handover in progress for each key.
     id_by_key: SortedMap<u32, u32>,
     last_id: u32,
@@ -64,7 +64,7 @@ pub struct Handovers {
 
 impl Handovers {
     /// Starts a key migration that waits for each of `routers` to drain its requests for the key. Returns the migration's ID.
-    pub fn start(&mut self, next: Move, routers: impl IntoIterator<Item = u32>) -> u32 {
+    pub fn start(&mut self, next: Migration, routers: impl IntoIterator<Item = u32>) -> u32 {
         self.last_id += 1;
         let routers = routers.into_iter().collect();
         self.in_progress.insert(self.last_id, (next, routers));
@@ -85,7 +85,7 @@ impl Handovers {
 
     /// Records that `router` has no more requests in flight for the key of the migration with ID `number`. Returns the move to execute if this
     /// was the last router to report.
-    pub fn drained(&mut self, number: u32, router: u32) -> Option<Move> {
+    pub fn drained(&mut self, number: u32, router: u32) -> Option<Migration> {
         let (key_move, pending_routers) = self.in_progress.get_mut(&number)?;
         let is_last = pending_routers.remove(&router) && pending_routers.is_empty();
         self.is_probing &= !is_last;
@@ -157,7 +157,7 @@ impl FrozenKeys {
 mod tests {
     use super::*;
 
-    const MOVE: Move = Move { key: 7, from: 0, to: 1 };
+    const MOVE: Migration = Migration { key: 7, from: 0, to: 1 };
 
     #[test]
     fn a_key_moves_once_every_router_has_drained_it() {

@@ -2,9 +2,9 @@
 //!
 //! | types | purpose |
 //! |---|---|
-//! | [`RateCurve`], [`Gaps`] | when requests arrive |
+//! | [`RateCurve`], [`InterarrivalTimes`] | when requests arrive |
 //! | [`LoadBalancer`], [`Endpoints`] | which instance gets a request |
-//! | [`Pool`], [`CoDel`], [`Turns`], [`Pace`] | threads, queue disciplines and slowdown under load |
+//! | [`ThreadPool`], [`CoDel`], [`FairQueue`], [`SlowdownModel`] | threads, queue disciplines and slowdown under load |
 //! | [`Cache`] | eviction, expiry and request coalescing |
 //! | [`Placement`], [`Directory`], [`Handovers`] | which shard has a key, and how keys move |
 //! | [`Autoscaler`], [`Deployment`] | how many replicas exist, and of which version |
@@ -16,29 +16,34 @@ mod cache;
 mod codel;
 mod directory;
 mod discovery;
+mod fair_queue;
 mod handover;
 mod minima;
-mod pace;
 mod placement;
 mod pool;
 mod rollout;
-mod turns;
+mod slowdown;
 
-pub use arrivals::{Gaps, RateCurve};
+pub use arrivals::{InterarrivalTimes, RateCurve};
 pub use autoscaler::{
     Autoscaler, AutoscalerSettings, Pod, ScalingDecision, ScalingRules, SelectPolicy,
 };
 pub use balancing::{LoadBalancer, Policy};
 pub use cache::{Cache, CacheSettings, Lookup};
 pub use codel::{CoDel, CoDelSettings};
-pub use directory::{Asked, Directory, Move};
+pub use directory::{Directory, DirectoryLookup, Migration};
 pub use discovery::{Endpoints, InstanceSet, Listing};
+pub use fair_queue::FairQueue;
 pub use handover::{FrozenKeys, HandoverMessage, HandoverStep, Handovers};
-pub use pace::Pace;
 pub use placement::Placement;
-pub use pool::{Admission, Next, Order, Pool, PoolSettings, STANDING};
-pub use rollout::{Adjustment, Analysis, Census, Check, Deployment, RolloutSettings, Strategy};
-pub use turns::Turns;
+pub use pool::{Admission, Dequeued, PoolSettings, QueueDiscipline, STANDING, ThreadPool};
+pub use rollout::{
+    Adjustment, Analysis, Check, Deployment, ReplicaCounts, RolloutSettings, Strategy,
+};
+pub use slowdown::SlowdownModel;
 
 #[doc(hidden)]
 pub use crate::deprecated::traffic::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::traffic::*;

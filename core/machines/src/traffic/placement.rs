@@ -1,6 +1,6 @@
 //! Sharding strategies.
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 
 /// A sharding strategy, which maps keys to shards.
 ///
@@ -77,7 +77,7 @@ struct Ring(Vec<(u64, u16)>);
 impl Ring {
     fn new(shards: &[u16], vnode_count: u32, salt: u64) -> Self {
         let vnode_position =
-            |shard: u16, point: u32| mixed(salt ^ (u64::from(shard) << 32 | u64::from(point)));
+            |shard: u16, point: u32| mix64(salt ^ (u64::from(shard) << 32 | u64::from(point)));
         let shard_vnodes = |shard: &u16| {
             let shard = *shard;
             (0..vnode_count.max(1)).map(move |point| (vnode_position(shard, point), shard))
@@ -113,7 +113,7 @@ impl Ring {
 
 /// A key's position on the ring. The top bit separates key hashes from virtual node hashes.
 fn ring_position(key: u32) -> u64 {
-    mixed(1 << 63 | u64::from(key))
+    mix64(1 << 63 | u64::from(key))
 }
 
 #[cfg(test)]
@@ -195,7 +195,7 @@ mod tests {
     fn more_virtual_nodes_even_out_the_load() {
         let mean_peak_load = |points| {
             let peak_loads = (0..400).map(|salt| {
-                let places = ring(points, mixed(salt)).places(2_000, &shards(10));
+                let places = ring(points, mix64(salt)).places(2_000, &shards(10));
                 let count = |shard| places.iter().filter(|place| **place == shard).count();
                 (0..10).map(count).max().expect("there are shards") as f64 / 200.0
             });

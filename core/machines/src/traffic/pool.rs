@@ -5,12 +5,11 @@ use std::collections::VecDeque;
 use netsplit_base::time::{Instant, Span};
 
 use super::codel::{CoDel, CoDelSettings};
-use super::turns::{TURN_COST, Turns};
+use super::fair_queue::{FairQueue, TURN_COST};
 
 /// A queue discipline: the order in which queued requests are served.
-#[doc(alias = "QueueDiscipline")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub enum Order {
+pub enum QueueDiscipline {
     /// First come, first served.
     #[default]
     Fifo,
@@ -25,15 +24,15 @@ pub enum Order {
     Shares,
 }
 
-/// The weight of a priority class under [`Order::Shares`].
+/// The weight of a priority class under [`QueueDiscipline::Shares`].
 fn priority_weight(priority: usize) -> u64 {
     (priority as u64).clamp(1, 10)
 }
 
-/// How long the queue must stay non-empty before [`Order::Adaptive`] switches to LIFO.
+/// How long the queue must stay non-empty before [`QueueDiscipline::Adaptive`] switches to LIFO.
 pub const STANDING: Span = Span::from_millis(100);
 
-/// The worker count, queue limit and queue discipline of a worker [`Pool`].
+/// The worker count, queue limit and queue discipline of a worker [`ThreadPool`].
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct PoolSettings {
     /// Number of workers (the concurrency limit); `None` for no limit.
@@ -41,7 +40,7 @@ pub struct PoolSettings {
     /// Maximum queue length; `None` for no limit.
     pub queue: Option<u32>,
     /// The queue discipline.
-    pub order: Order,
+    pub order: QueueDiscipline,
     /// Enables `CoDel` load shedding.
     pub codel: Option<CoDelSettings>,
 }
@@ -65,15 +64,14 @@ struct QueuedRequest<T> {
 /// With Poisson arrivals and exponential service times this is an M/M/c queue, or M/M/c/K if bounded (Kleinrock 1975, "Queueing Systems",
 /// volume 1, chapter 3). The discipline changes the distribution of waiting times, not their mean. LIFO serves most requests quickly and
 /// starves a few, which suits callers that time out anyway (Maurer 2015, "Fail at Scale", ACM Queue, for adaptive LIFO).
-#[doc(alias = "ThreadPool")]
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Pool<T> {
+pub struct ThreadPool<T> {
     busy_threads: u32,
     /// One queue per priority, or a single queue if the discipline ignores priorities.
     queues: Vec<VecDeque<QueuedRequest<T>>>,
     queued_count: u32,
-    /// The scheduler for [`Order::Shares`].
-    fair_scheduler: Turns,
+    /// The scheduler for [`QueueDiscipline::Shares`].
+    fair_scheduler: FairQueue,
     /// When the queue last became non-empty.
     non_empty_since: Instant,
     codel: CoDel,
@@ -94,27 +92,27 @@ pub enum Admission<T> {
 
 /// A dequeued request, which either starts or is shed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Next<T> {
+pub enum Dequeued<T> {
     /// The request was assigned a worker and starts running.
     Starts(T),
     /// The request is dropped by load shedding.
     Shed(T),
 }
 
-impl<T> Default for Pool<T> {
+impl<T> Default for ThreadPool<T> {
     fn default() -> Self {
         Self {
             busy_threads: 0,
             queues: vec![VecDeque::new()],
             queued_count: 0,
-            fair_scheduler: Turns::default(),
+            fair_scheduler: FairQueue::default(),
             non_empty_since: Instant::ZERO,
             codel: CoDel::default(),
         }
     }
 }
 
-impl<T> Pool<T> {
+impl<T> ThreadPool<T> {
     /// Starts, queues or rejects a request. A higher `priority` means a higher priority.
     pub fn arrive(
         &mut self,
@@ -128,16 +126,17 @@ impl<T> Pool<T> {
             return Admission::Started;
         }
         let queue_index = match settings.order {
-            Order::Priority | Order::Shares => usize::from(priority),
-            Order::Fifo | Order::Lifo | Order::Adaptive => 0,
+            QueueDiscipline::Priority | QueueDiscipline::Shares => usize::from(priority),
+            QueueDiscipline::Fifo | QueueDiscipline::Lifo | QueueDiscipline::Adaptive => 0,
         };
         let is_full = settings.queue.is_some_and(|queue| self.queued_count >= queue);
         let displaced = match settings.order {
             _ if !is_full => None,
-            Order::Shares => self.displace_from_longest(queue_index),
-            Order::Fifo | Order::Lifo | Order::Adaptive | Order::Priority => {
-                self.displace_lower_priority(queue_index)
-            }
+            QueueDiscipline::Shares => self.displace_from_longest(queue_index),
+            QueueDiscipline::Fifo
+            | QueueDiscipline::Lifo
+            | QueueDiscipline::Adaptive
+            | QueueDiscipline::Priority => self.displace_lower_priority(queue_index),
         };
         if is_full && displaced.is_none() {
             return Admission::Rejected;
@@ -191,35 +190,35 @@ impl<T> Pool<T> {
     }
 
     /// Dequeues a request if a worker is free. The request either starts or is shed by `CoDel`.
-    pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
+    pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Dequeued<T>> {
         if self.queued_count == 0 || settings.slots.is_some_and(|slots| self.busy_threads >= slots)
         {
             return None;
         }
         let newest_first = match settings.order {
-            Order::Fifo | Order::Priority | Order::Shares => false,
-            Order::Lifo => true,
-            Order::Adaptive => now - self.non_empty_since >= STANDING,
+            QueueDiscipline::Fifo | QueueDiscipline::Priority | QueueDiscipline::Shares => false,
+            QueueDiscipline::Lifo => true,
+            QueueDiscipline::Adaptive => now - self.non_empty_since >= STANDING,
         };
         let must_shed = settings.codel.is_some_and(|codel| self.should_shed(now, codel));
         self.queued_count -= 1;
         if must_shed {
             // Shed the oldest request of the lowest priority.
             let victim = self.queues.iter_mut().find_map(VecDeque::pop_front)?;
-            return Some(Next::Shed(victim.request));
+            return Some(Dequeued::Shed(victim.request));
         }
         let lane = self.pick_queue(settings.order)?;
         let lane = &mut self.queues[lane];
         let next = if newest_first { lane.pop_back() } else { lane.pop_front() };
         self.busy_threads += 1;
-        next.map(|next| Next::Starts(next.request))
+        next.map(|next| Dequeued::Starts(next.request))
     }
 
     /// The non-empty queue to serve next.
-    fn pick_queue(&mut self, order: Order) -> Option<usize> {
+    fn pick_queue(&mut self, order: QueueDiscipline) -> Option<usize> {
         let queues = self.queues.iter().enumerate().rev();
         let mut non_empty_lanes = queues.filter(|(_, lane)| !lane.is_empty());
-        if order == Order::Shares {
+        if order == QueueDiscipline::Shares {
             let weighted_lanes = non_empty_lanes.map(|(lane, _)| (lane, priority_weight(lane)));
             return self.fair_scheduler.take(weighted_lanes);
         }
@@ -251,15 +250,15 @@ mod tests {
     use super::*;
 
     const SETTINGS: PoolSettings =
-        PoolSettings { slots: Some(1), queue: None, order: Order::Fifo, codel: None };
+        PoolSettings { slots: Some(1), queue: None, order: QueueDiscipline::Fifo, codel: None };
 
     fn at(millis: u64) -> Instant {
         Instant(millis * 1_000_000)
     }
 
     /// A pool with one busy thread, and requests that were queued a millisecond apart.
-    fn pool_with_queue(priorities: &[u8], settings: &PoolSettings) -> Pool<usize> {
-        let mut pool = Pool::default();
+    fn pool_with_queue(priorities: &[u8], settings: &PoolSettings) -> ThreadPool<usize> {
+        let mut pool = ThreadPool::default();
         pool.arrive(99, at(0), 0, settings);
         for (request, priority) in priorities.iter().enumerate() {
             pool.arrive(request, at(request as u64), *priority, settings);
@@ -268,10 +267,10 @@ mod tests {
     }
 
     /// The order in which the requests are dequeued, starting at `now`.
-    fn dequeue_order(mut pool: Pool<usize>, now: u64, settings: &PoolSettings) -> Vec<usize> {
+    fn dequeue_order(mut pool: ThreadPool<usize>, now: u64, settings: &PoolSettings) -> Vec<usize> {
         let mut order = Vec::new();
         pool.leave();
-        while let Some(Next::Starts(next)) = pool.next(at(now), settings) {
+        while let Some(Dequeued::Starts(next)) = pool.next(at(now), settings) {
             order.push(next);
             pool.leave();
         }
@@ -281,20 +280,20 @@ mod tests {
     #[test]
     fn requests_take_threads_then_queue_then_are_rejected() {
         let settings = PoolSettings { slots: Some(2), queue: Some(1), ..SETTINGS };
-        let mut pool = Pool::default();
+        let mut pool = ThreadPool::default();
         let arrive = |request| pool.arrive(request, at(0), 0, &settings);
         assert_eq!([0, 1, 2, 3].map(arrive), [Started, Started, Queued, Rejected]);
         assert_eq!((pool.busy(), pool.queued()), (2, 1));
         assert_eq!(pool.next(at(0), &settings), None);
         pool.leave();
-        assert_eq!(pool.next(at(0), &settings), Some(Next::Starts(2)));
+        assert_eq!(pool.next(at(0), &settings), Some(Dequeued::Starts(2)));
         assert_eq!((pool.busy(), pool.queued()), (2, 0));
     }
 
     #[test]
     fn an_unlimited_pool_queues_no_request() {
         let settings = PoolSettings { slots: None, queue: Some(0), ..SETTINGS };
-        let mut pool = Pool::default();
+        let mut pool = ThreadPool::default();
         assert!((0..1000).all(|request| pool.arrive(request, at(0), 0, &settings) == Started));
     }
 
@@ -303,20 +302,20 @@ mod tests {
         let mut pool = pool_with_queue(&[0; 4], &SETTINGS);
         let three_workers = PoolSettings { slots: Some(3), ..SETTINGS };
         let started = [0; 3].map(|_| pool.next(at(5), &three_workers));
-        assert_eq!(started, [Some(Next::Starts(0)), Some(Next::Starts(1)), None]);
+        assert_eq!(started, [Some(Dequeued::Starts(0)), Some(Dequeued::Starts(1)), None]);
     }
 
     #[test]
     fn the_queue_discipline_picks_the_next_request() {
         for (discipline, now, expected) in [
-            (Order::Fifo, 10, [0, 1, 2, 3]),
-            (Order::Lifo, 10, [3, 2, 1, 0]),
+            (QueueDiscipline::Fifo, 10, [0, 1, 2, 3]),
+            (QueueDiscipline::Lifo, 10, [3, 2, 1, 0]),
             // Adaptive LIFO switches to LIFO once the queue has been non-empty for 100 ms.
-            (Order::Adaptive, 99, [0, 1, 2, 3]),
-            (Order::Adaptive, 100, [3, 2, 1, 0]),
-            (Order::Priority, 10, [1, 3, 2, 0]),
+            (QueueDiscipline::Adaptive, 99, [0, 1, 2, 3]),
+            (QueueDiscipline::Adaptive, 100, [3, 2, 1, 0]),
+            (QueueDiscipline::Priority, 10, [1, 3, 2, 0]),
             // Priority 5 has five times the weight of priorities 0 and 1.
-            (Order::Shares, 10, [1, 2, 0, 3]),
+            (QueueDiscipline::Shares, 10, [1, 2, 0, 3]),
         ] {
             let settings = PoolSettings { order: discipline, ..SETTINGS };
             let pool = pool_with_queue(&[0, 5, 1, 5], &settings);
@@ -326,7 +325,8 @@ mod tests {
 
     #[test]
     fn a_full_queue_sheds_the_lowest_priority() {
-        let settings = PoolSettings { queue: Some(2), order: Order::Priority, ..SETTINGS };
+        let settings =
+            PoolSettings { queue: Some(2), order: QueueDiscipline::Priority, ..SETTINGS };
         let mut pool = pool_with_queue(&[1, 0], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(2, 0), Rejected);
@@ -338,7 +338,7 @@ mod tests {
 
     #[test]
     fn a_full_queue_sheds_the_class_that_exceeds_its_weight() {
-        let settings = PoolSettings { queue: Some(4), order: Order::Shares, ..SETTINGS };
+        let settings = PoolSettings { queue: Some(4), order: QueueDiscipline::Shares, ..SETTINGS };
         let mut pool = pool_with_queue(&[1, 1, 1, 1], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(4, 1), Rejected);
@@ -355,9 +355,9 @@ mod tests {
         let settings = PoolSettings { codel: Some(CoDelSettings::default()), ..SETTINGS };
         let mut pool = pool_with_queue(&[0; 5], &settings);
         pool.leave();
-        assert_eq!(pool.next(at(50), &settings), Some(Next::Starts(0)));
+        assert_eq!(pool.next(at(50), &settings), Some(Dequeued::Starts(0)));
         pool.leave();
-        assert_eq!(pool.next(at(150), &settings), Some(Next::Shed(1)));
-        assert_eq!(pool.next(at(150), &settings), Some(Next::Starts(2)));
+        assert_eq!(pool.next(at(150), &settings), Some(Dequeued::Shed(1)));
+        assert_eq!(pool.next(at(150), &settings), Some(Dequeued::Starts(2)));
     }
 }

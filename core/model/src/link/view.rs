@@ -151,7 +151,8 @@ impl Link {
             (None, None) => scenario.nodes.contains_key(name),
         };
         (!is_known).then(|| {
-            let nodes = netsplit_base::params::listed(scenario.nodes.keys().map(String::as_str));
+            let nodes =
+                netsplit_base::params::join_names(scenario.nodes.keys().map(String::as_str));
             format!("a node ({nodes}), one of its instances, or a call")
         })
     }

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use netsplit_base::sort;
 
-use super::Listed;
+use super::GalleryEntry;
 
 /// Common user questions, each paired with the id of the lab (built-in example scenario) that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
@@ -57,16 +57,16 @@ const TYPO_SCORE: u32 = 3;
 
 /// Searches `all` for the labs that match the most words of `query`, best first. The returned flag is true if the matches are only approximate, as
 /// after a typo.
-pub fn search<'a>(all: &'a [Listed], query: &str) -> (Vec<&'a Listed>, bool) {
+pub fn search<'a>(all: &'a [GalleryEntry], query: &str) -> (Vec<&'a GalleryEntry>, bool) {
     search_with_keywords(all, &[], query)
 }
 
 /// Like [`search`], but also matches each lab's `story.keywords`. Pass the keywords in the same order as the labs in `all`.
 pub fn search_with_keywords<'a>(
-    all: &'a [Listed],
+    all: &'a [GalleryEntry],
     keywords: &[Vec<String>],
     query: &str,
-) -> (Vec<&'a Listed>, bool) {
+) -> (Vec<&'a GalleryEntry>, bool) {
     let lowercase = query.to_lowercase();
     let phrase = stemmed_phrase(query);
     let query = significant_words(&lowercase);
@@ -93,12 +93,12 @@ fn tokenize(text: &str) -> impl Iterator<Item = &str> {
 
 /// The labs that match the most query words, ordered by score.
 fn best_matches<'a>(
-    labs: &'a [Listed],
+    labs: &'a [GalleryEntry],
     keywords: &[Vec<String>],
     query: &[&str],
     phrase: &str,
     scorer: fn(&str, &str) -> u32,
-) -> Vec<&'a Listed> {
+) -> Vec<&'a GalleryEntry> {
     let scored = labs.iter().enumerate().map(|(index, lab)| {
         let keywords = keywords.get(index).map_or(&[][..], Vec::as_slice);
         let word_scores = query.iter().map(|word| lab_score(lab, keywords, word, scorer));
@@ -120,7 +120,7 @@ fn stemmed_phrase(text: &str) -> String {
 }
 
 /// The score of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
-fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
+fn phrase_score(lab: &GalleryEntry, keywords: &[String], query: &str) -> u32 {
     let keywords: Vec<_> = keywords.iter().map(|keyword| stemmed_phrase(keyword)).collect();
     let title = stemmed_phrase(&lab.title);
     let matches = [
@@ -135,7 +135,12 @@ fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
 }
 
 /// Scores one query word against a lab. A match in the title counts more than a match in a metric name.
-fn lab_score(lab: &Listed, keywords: &[String], query: &str, score: fn(&str, &str) -> u32) -> u32 {
+fn lab_score(
+    lab: &GalleryEntry,
+    keywords: &[String],
+    query: &str,
+    score: fn(&str, &str) -> u32,
+) -> u32 {
     let [keywords, controls, metrics] =
         [keywords, &lab.controls[..], &lab.metrics[..]].map(|words| words.join(" "));
     let name = format!("{} {}", lab.title, lab.id.replace('-', " "));
@@ -199,11 +204,11 @@ mod tests {
     use super::*;
     use crate::presets;
 
-    fn gallery_entries() -> Vec<Listed> {
+    fn gallery_entries() -> Vec<GalleryEntry> {
         let to_entry = |preset: &presets::Preset| {
             let scenario = preset.document().scenario().expect("a preset");
             let controls = scenario.controls.iter();
-            Listed {
+            GalleryEntry {
                 id: preset.id.to_owned(),
                 family: scenario.family.clone(),
                 title: scenario.title.clone(),

@@ -1,6 +1,6 @@
 //! End-to-end cache tests: load on the store, staleness, and data loss on a crash.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::internal::tested::plan::Settings;
 use serde_json::{Value, json};
 
@@ -25,7 +25,7 @@ fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> 
     let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
         let must_pass = verdict.id != "nothing-lost";
-        assert!(!must_pass || verdict.holds == Holds::Yes, "{}", verdict.says);
+        assert!(!must_pass || verdict.holds == CheckOutcome::Yes, "{}", verdict.says);
     }
     run
 }
@@ -154,7 +154,7 @@ fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     assert!(write_through.summary.metric("writes_lost").is_none());
     let mut verdicts = write_behind.summary.verdicts.iter();
     let verdict = verdicts.find(|verdict| verdict.id == "nothing-lost").unwrap();
-    assert_eq!(verdict.holds, Holds::No);
+    assert_eq!(verdict.holds, CheckOutcome::No);
     assert!(verdict.says.contains("was lost at 10.000 s"), "{}", verdict.says);
 }
 

@@ -1,7 +1,7 @@
 //! End-to-end tests of database transactions and their verdicts.
 
 use crate::measured::Counts;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
@@ -62,7 +62,7 @@ fn bank_scenario(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
+fn verdict_and_message(run: &Run, id: &str) -> (CheckOutcome, String) {
     let verdict = measured::verdict(run, id);
     let evidence = verdict.evidence.as_ref();
     let evidence = evidence.map_or("", |evidence| &evidence.says);
@@ -72,10 +72,10 @@ fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
 #[test]
 fn each_isolation_level_keeps_its_guarantees() {
     for (isolation, serializable, anomaly, broken_invariant) in [
-        ("read-committed", Holds::No, "a lost update", ""),
-        ("snapshot", Holds::No, "write skew", "checking + savings >= 0"),
-        ("serializable", Holds::Yes, "equivalent to a serial execution", ""),
-        ("serializable-snapshot", Holds::Yes, "equivalent to a serial execution", ""),
+        ("read-committed", CheckOutcome::No, "a lost update", ""),
+        ("snapshot", CheckOutcome::No, "write skew", "checking + savings >= 0"),
+        ("serializable", CheckOutcome::Yes, "equivalent to a serial execution", ""),
+        ("serializable-snapshot", CheckOutcome::Yes, "equivalent to a serial execution", ""),
     ] {
         let changes = [("nodes.bank.isolation", json!(isolation))];
         let run = run(&bank_scenario(&changes), 1).unwrap();
@@ -85,8 +85,8 @@ fn each_isolation_level_keeps_its_guarantees() {
         let (holds, message) = verdict_and_message(&run, "rules-hold");
         assert_eq!(holds, serializable, "{isolation}: {message}");
         assert!(message.contains(broken_invariant), "{isolation}: {message}");
-        assert_eq!(metric_value(&run, "anomalies") > 0.0, serializable == Holds::No);
-        assert_eq!(verdict_and_message(&run, "conservation").0, Holds::Yes);
+        assert_eq!(metric_value(&run, "anomalies") > 0.0, serializable == CheckOutcome::No);
+        assert_eq!(verdict_and_message(&run, "conservation").0, CheckOutcome::Yes);
         assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
     }
 }
@@ -116,7 +116,7 @@ fn acknowledged_commits_survive_a_crash() {
         let run = run(&bank_scenario(&changes), 1).unwrap();
         for id in ["serializable", "rules-hold", "conservation"] {
             let (holds, message) = verdict_and_message(&run, id);
-            assert_eq!(holds, Holds::Yes, "{isolation}: {message}");
+            assert_eq!(holds, CheckOutcome::Yes, "{isolation}: {message}");
         }
         assert!(run.ended(Outcome::Error) > 10, "{isolation}");
     }

@@ -5,7 +5,7 @@ use netsplit_checker::verdicts::isolation::Anomaly;
 use netsplit_machines::transactions::database::{
     Abort, Commit, Database, Execution, Expression, Formula, Isolation, Statement, Stop,
 };
-use netsplit_scenario::internal::tested::database_fold::Ended;
+use netsplit_scenario::internal::tested::database_fold::EndedTransaction;
 use netsplit_scenario::internal::tested::isolation::history;
 
 use netsplit_checker::verdicts::isolation::{self};
@@ -61,7 +61,7 @@ fn step_transaction(
 }
 
 /// Runs six randomly interleaved transactions on one row, at most four at a time.
-fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
+fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<EndedTransaction> {
     let log: [Vec<(u32, i64)>; 0] = [];
     let mut database = Database::recover(isolation, vec![0; 3], &log);
     let mut open = Vec::<OpenTransaction>::new();
@@ -89,7 +89,7 @@ fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
         }
         if let Some(end) = outcome {
             let commit = end.clone().unwrap_or_default();
-            ended.push(Ended {
+            ended.push(EndedTransaction {
                 at: Instant::ZERO,
                 process: 0,
                 request: open.remove(index).id,

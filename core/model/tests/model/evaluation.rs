@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use netsplit_engine::recording::{NodeTotals, NodeWindow, ProcessSeries, Recording, RouteSeries};
 use serde_json::{Value, json};
 
-use netsplit_engine::observer::{Facts, Shown};
+use netsplit_engine::observer::{DisplayPriority, EvaluationContext};
 use netsplit_model::evaluation::*;
 use netsplit_model::presets;
 use netsplit_model::runner;
@@ -24,8 +24,8 @@ fn general_metrics_are_listed_first() {
     let ids: Vec<_> = metrics().map(|metric| metric.id).collect();
     let general_ids = ["availability", "goodput", "p50", "p99", "amplification"];
     assert_eq!(ids[..general_ids.len()], general_ids);
-    let other_metrics = metrics().skip_while(|metric| metric.shown == Shown::First);
-    assert!(other_metrics.into_iter().all(|metric| metric.shown == Shown::Later));
+    let other_metrics = metrics().skip_while(|metric| metric.shown == DisplayPriority::First);
+    assert!(other_metrics.into_iter().all(|metric| metric.shown == DisplayPriority::Later));
 }
 
 #[test]
@@ -58,7 +58,7 @@ fn verdict_ids(nodes: &Value, calls: &Value, to: &str) -> Vec<String> {
         routes: vec![RouteSeries::default(); topology.routes.len()],
         ..Recording::default()
     };
-    let verdicts = check(&Facts::new(&plan, &recording));
+    let verdicts = check(&EvaluationContext::new(&plan, &recording));
     verdicts.into_iter().map(|verdict| verdict.id).collect()
 }
 

@@ -2,9 +2,9 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::{Outcome, Verb};
-use netsplit_scenario::internal::tested::conservation::judge;
+use netsplit_scenario::internal::tested::conservation::check_counts;
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::recording::{ClientRequest, Recording};
 
 fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
@@ -28,8 +28,8 @@ fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
 
 #[test]
 fn a_request_that_ends_once_or_is_in_flight_passes() {
-    let verdict = judge(&recording(&[1, 1, 0], 1));
-    assert_eq!(verdict.holds, Holds::Yes);
+    let verdict = check_counts(&recording(&[1, 1, 0], 1));
+    assert_eq!(verdict.holds, CheckOutcome::Yes);
     assert_eq!(
         verdict.says,
         "Every request completed exactly once or was still in flight at the end (3 sent, 1 in flight)."
@@ -39,8 +39,8 @@ fn a_request_that_ends_once_or_is_in_flight_passes() {
 
 #[test]
 fn a_request_that_ends_twice_is_a_violation() {
-    let verdict = judge(&recording(&[1, 1, 2], 0));
-    assert_eq!(verdict.holds, Holds::No);
+    let verdict = check_counts(&recording(&[1, 1, 2], 0));
+    assert_eq!(verdict.holds, CheckOutcome::No);
     let evidence = verdict.evidence.unwrap();
     assert_eq!(evidence.requests, [2]);
     assert!(evidence.says.ends_with("completed more than once."));
@@ -48,8 +48,8 @@ fn a_request_that_ends_twice_is_a_violation() {
 
 #[test]
 fn a_request_that_vanishes_is_a_violation() {
-    let verdict = judge(&recording(&[1, 1, 0, 0, 1], 1));
-    assert_eq!(verdict.holds, Holds::No);
+    let verdict = check_counts(&recording(&[1, 1, 0, 0, 1], 1));
+    assert_eq!(verdict.holds, CheckOutcome::No);
     assert_eq!(
         verdict.says,
         "The request counts are inconsistent: 5 sent, 3 completed, 1 in flight at the end."
@@ -61,6 +61,6 @@ fn a_request_that_vanishes_is_a_violation() {
 
 #[test]
 fn an_excess_in_flight_count_is_a_violation_without_a_witness() {
-    let verdict = judge(&recording(&[1, 1], 1));
-    assert_eq!((verdict.holds, verdict.evidence), (Holds::No, None));
+    let verdict = check_counts(&recording(&[1, 1], 1));
+    assert_eq!((verdict.holds, verdict.evidence), (CheckOutcome::No, None));
 }

@@ -1,12 +1,12 @@
 //! Tests of `evaluation::accounting::little`.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::internal::tested::little::check;
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::NodeTotals;
 use netsplit_model::scenario::Document;
 
@@ -41,8 +41,8 @@ fn recording() -> Recording {
 
 #[test]
 fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
-    let verdict = check(&Facts::new(&service_plan(), &recording()));
-    assert_eq!(verdict.holds, Holds::Yes);
+    let verdict = check(&EvaluationContext::new(&service_plan(), &recording()));
+    assert_eq!(verdict.holds, CheckOutcome::Yes);
     let equation = "1.000 = 2.0/s x 500.000 ms.";
     assert!(verdict.says.ends_with(equation), "{}", verdict.says);
     assert!(verdict.evidence.is_none());
@@ -52,8 +52,8 @@ fn both_sides_of_littles_law_are_reported_for_the_busiest_node() {
 fn a_one_nanosecond_mismatch_cites_all_processes_of_the_node() {
     let mut recording = recording();
     recording.nodes[1].area += 1;
-    let verdict = check(&Facts::new(&service_plan(), &recording));
-    assert_eq!(verdict.holds, Holds::No);
+    let verdict = check(&EvaluationContext::new(&service_plan(), &recording));
+    assert_eq!(verdict.holds, CheckOutcome::No);
     assert!(verdict.says.contains("is violated"), "{}", verdict.says);
     assert_eq!(verdict.evidence.unwrap().processes, [1, 2, 3]);
 }

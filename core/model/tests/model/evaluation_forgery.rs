@@ -1,7 +1,7 @@
 //! Tests of `evaluation::forgery`.
 
 use crate::measured::Counts;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict};
@@ -40,7 +40,7 @@ fn a_trusting_service_executes_forged_writes_even_if_their_sender_times_out() {
         assert_eq!(metric_value(&run, "forgeries_accepted"), 5.0);
         assert_eq!(run.recording.store_calls.len(), 15);
         let verdict = verdict(&run, "no-forgery");
-        assert_eq!(verdict.holds, Holds::No);
+        assert_eq!(verdict.holds, CheckOutcome::No);
         let request = verdict.evidence.as_ref().unwrap().requests[0];
         assert_eq!(run.recording.kinds[request as usize], RequestKind(2));
     }
@@ -50,7 +50,7 @@ fn a_trusting_service_executes_forged_writes_even_if_their_sender_times_out() {
 fn authentication_rejects_only_forged_requests_and_costs_its_work() {
     let run = run_with_forgeries(&[("nodes.app.authenticate", json!({ "work": "3ms" }))]);
     assert_eq!(metric_value(&run, "forgeries_accepted"), 0.0);
-    assert_eq!(verdict(&run, "no-forgery").holds, Holds::Yes);
+    assert_eq!(verdict(&run, "no-forgery").holds, CheckOutcome::Yes);
     assert_eq!(run.recording.store_calls.len(), 10);
     assert_eq!(run.ended(Outcome::Unauthorized), 5);
     assert_eq!(metric_value(&run, "availability of pay"), 1.0);
@@ -62,5 +62,5 @@ fn authentication_rejects_only_forged_requests_and_costs_its_work() {
 #[test]
 fn the_verdict_is_inconclusive_if_forgeries_fail_for_other_reasons() {
     let run = run_with_forgeries(&[("global", json!({ "errors": "100%" }))]);
-    assert_eq!(verdict(&run, "no-forgery").holds, Holds::Undecided);
+    assert_eq!(verdict(&run, "no-forgery").holds, CheckOutcome::Undecided);
 }

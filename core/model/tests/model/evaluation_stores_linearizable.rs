@@ -1,19 +1,19 @@
 //! Tests of `evaluation::stores::linearizable`.
 
 use netsplit_base::time::Instant;
-use netsplit_checker::history::{Call, Moment, Value};
+use netsplit_checker::history::{Call, Timestamp, Value};
 use netsplit_engine::observer::Derived;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::evaluation::completion;
 use netsplit_scenario::internal::tested::history::{for_checker, value};
-use netsplit_scenario::internal::tested::linearizable::Judged;
+use netsplit_scenario::internal::tested::linearizable::StoresVerdict;
 
 use Verb::{CompareAndSet, Read, Write};
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_checker::history::Completion;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Verb;
 use netsplit_model::scenario::Document;
@@ -65,8 +65,8 @@ fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
         panic!("two calls are two operations");
     };
     assert_eq!((read.process, read.key, &read.call), (0, 1, &Call::Read));
-    assert_eq!(read.invoked, Moment::nanos(1));
-    assert_eq!(read.completed, Some(Moment::nanos(2)));
+    assert_eq!(read.invoked, Timestamp::nanos(1));
+    assert_eq!(read.completed, Some(Timestamp::nanos(2)));
     let expected = Value::Int(4);
     let new = Value::Int(5);
     assert_eq!((swap.process, swap.key), (1, 0));
@@ -101,8 +101,8 @@ fn the_non_linearizable_store_is_reported_among_several() {
             store_calls: vec![read(faulty_store, 5), read(1 - faulty_store, 0)],
             ..Recording::default()
         };
-        let verdict = Judged::of(&Facts::new(&plan, &recording)).0;
-        assert_eq!(verdict.holds, Holds::No);
+        let verdict = StoresVerdict::of(&EvaluationContext::new(&plan, &recording)).0;
+        assert_eq!(verdict.holds, CheckOutcome::No);
         let label = ["left: ", "right: "][usize::from(faulty_store)];
         assert!(verdict.says.starts_with(label), "{}", verdict.says);
         let evidence = verdict.evidence.expect("what is wrong is shown");

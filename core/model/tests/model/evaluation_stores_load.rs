@@ -1,7 +1,7 @@
 //! Tests of `evaluation::stores::load`.
 
 use netsplit_engine::vocabulary::{Outcome, Verb};
-use netsplit_scenario::internal::tested::load::at_once;
+use netsplit_scenario::internal::tested::load::peak_concurrency;
 
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::StoreCall;
@@ -22,7 +22,7 @@ fn calls_count_as_load_while_in_flight() {
     };
     let peak_load = |times: &[(u64, u64)]| {
         let calls: Vec<_> = times.iter().copied().map(call).collect();
-        at_once(calls.iter())
+        peak_concurrency(calls.iter())
     };
     assert_eq!(peak_load(&[(0, 10), (5, 15), (10, 20), (30, 40)]), 2);
     assert_eq!(peak_load(&[(5, 5), (6, 6)]), 0, "refused at once");

@@ -1,13 +1,13 @@
 //! Session verdicts of simulated stores.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use serde_json::{Value, json};
 
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 
 /// Returns the read-your-writes and monotonic-reads verdicts for users who share a few keys on replicas 50 ms apart.
-fn session_verdicts(replication: &Value, balance: &str, workload: &Value) -> [Holds; 2] {
+fn session_verdicts(replication: &Value, balance: &str, workload: &Value) -> [CheckOutcome; 2] {
     verdicts_of(&scenario(replication, balance, workload))
 }
 
@@ -28,12 +28,12 @@ fn scenario(replication: &Value, balance: &str, workload: &Value) -> Value {
     })
 }
 
-fn verdicts_of(value: &Value) -> [Holds; 2] {
+fn verdicts_of(value: &Value) -> [CheckOutcome; 2] {
     let run = runner::run(&Document::from_value(value.clone()).unwrap(), 1).unwrap();
     ["read-your-writes", "monotonic-reads"].map(|id| {
         let mut verdicts = run.summary.verdicts.iter();
         let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
-        assert_eq!(verdict.evidence.is_some(), verdict.holds == Holds::No);
+        assert_eq!(verdict.evidence.is_some(), verdict.holds == CheckOutcome::No);
         verdict.holds
     })
 }
@@ -45,18 +45,24 @@ fn closed_loop_workload() -> Value {
 #[test]
 fn switching_replicas_can_violate_session_guarantees() {
     let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(session_verdicts(&multi_leader, "random", &closed_loop_workload()), [Holds::No; 2]);
+    assert_eq!(
+        session_verdicts(&multi_leader, "random", &closed_loop_workload()),
+        [CheckOutcome::No; 2]
+    );
     assert_eq!(
         session_verdicts(&multi_leader, "nearest", &closed_loop_workload()),
-        [Holds::Yes; 2]
+        [CheckOutcome::Yes; 2]
     );
     let follower_reads = json!({ "mode": "leader-follower", "reads": "any", "lag": "500ms" });
     assert_eq!(
         session_verdicts(&follower_reads, "random", &closed_loop_workload()),
-        [Holds::No; 2]
+        [CheckOutcome::No; 2]
     );
     let leader_reads = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
-    assert_eq!(session_verdicts(&leader_reads, "random", &closed_loop_workload()), [Holds::Yes; 2]);
+    assert_eq!(
+        session_verdicts(&leader_reads, "random", &closed_loop_workload()),
+        [CheckOutcome::Yes; 2]
+    );
 }
 
 #[test]
@@ -70,7 +76,7 @@ fn every_replicated_store_can_provide_session_guarantees() {
     for mode in modes {
         let mut scenario_json = scenario(&mode, "random", &closed_loop_workload());
         scenario_json["network"]["links"] = json!({ "db->db": { "latency": "exp(200ms)" } });
-        assert_eq!(verdicts_of(&scenario_json), [Holds::No; 2], "{mode}");
+        assert_eq!(verdicts_of(&scenario_json), [CheckOutcome::No; 2], "{mode}");
         let replication = &mut scenario_json["nodes"]["db"]["replication"];
         if mode["reads"].is_null() {
             replication["sessions"] = json!(true);
@@ -79,7 +85,7 @@ fn every_replicated_store_can_provide_session_guarantees() {
         }
         assert_eq!(
             verdicts_of(&scenario_json),
-            [Holds::Yes; 2],
+            [CheckOutcome::Yes; 2],
             "{replication}",
             replication = scenario_json["nodes"]["db"]["replication"]
         );
@@ -122,7 +128,7 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
 fn session_guarantees_are_undecided_without_sessions() {
     let open_loop = json!({ "loop": "open", "rate": "50/s" });
     let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(session_verdicts(&multi_leader, "random", &open_loop), [Holds::Undecided; 2]);
+    assert_eq!(session_verdicts(&multi_leader, "random", &open_loop), [CheckOutcome::Undecided; 2]);
 }
 
 #[test]
@@ -135,6 +141,10 @@ fn the_linear_budget_decides_long_runs_of_many_users() {
             "workload": { "users": { "loop": "open", "to": "db", "rate": "400/s", "users": users, "mix": { "reads": "60%", "keys": keys } } }
         });
         let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
-        assert_eq!(run.summary.verdict("sequential").unwrap().holds, Holds::Yes, "{users} users");
+        assert_eq!(
+            run.summary.verdict("sequential").unwrap().holds,
+            CheckOutcome::Yes,
+            "{users} users"
+        );
     }
 }

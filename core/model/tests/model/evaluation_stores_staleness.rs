@@ -3,7 +3,7 @@
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
-use netsplit_scenario::internal::tested::staleness::{Read, between, reads, share};
+use netsplit_scenario::internal::tested::staleness::{Read, between, reads, stale_ratio};
 
 fn store_call(kind: Verb, value: u32, times: (u64, u64)) -> StoreCall {
     StoreCall {
@@ -88,6 +88,6 @@ fn ratios_count_only_calls_that_began_in_the_window() {
         outdated: Span::ZERO,
     };
     let reads = [read(1, 1), read(2, 0), read(3, 0)];
-    assert_eq!(share(between(&reads, Instant(1), Instant(3))), Some(0.5));
-    assert_eq!(share(between(&reads, Instant(4), Instant(9))), None);
+    assert_eq!(stale_ratio(between(&reads, Instant(1), Instant(3))), Some(0.5));
+    assert_eq!(stale_ratio(between(&reads, Instant(4), Instant(9))), None);
 }

@@ -1,4 +1,4 @@
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_model::figures::Body;
 use netsplit_model::figures::consensus::*;
@@ -100,7 +100,7 @@ fn an_uncommitted_entry_on_a_majority_is_overwritten() {
         "workload": { "users": { "loop": "closed", "to": "db", "users": 1, "requests": 1, "think_time": "6.6s" } },
     });
     let run = runner::run(&Document::from_value(scenario).unwrap(), 1).unwrap();
-    assert_eq!(run.summary.objectives[0].holds, Holds::Yes);
+    assert_eq!(run.summary.objectives[0].holds, CheckOutcome::Yes);
     let replay = Replay::new(run.plan, run.recording);
     let first_terms = |seconds| -> Vec<_> {
         let members = consensus_at(&replay, seconds).members;

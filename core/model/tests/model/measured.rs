@@ -1,6 +1,6 @@
 //! Test accessors for the results of a run. They panic with the name of a missing result.
 
-use netsplit_base::summary::{Holds, Verdict};
+use netsplit_base::summary::{CheckOutcome, Verdict};
 use netsplit_engine::vocabulary::Outcome;
 
 use netsplit_model::runner::Run;
@@ -19,13 +19,13 @@ pub(crate) fn verdict<'a>(run: &'a Run, id: &str) -> &'a Verdict {
 
 /// True if a verdict holds.
 pub(crate) fn verdict_passed(run: &Run, id: &str) -> bool {
-    verdict(run, id).holds == Holds::Yes
+    verdict(run, id).holds == CheckOutcome::Yes
 }
 
 /// Returns true if the verdict passed, or was inconclusive because the run gave it nothing to check.
 pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
     let nothing_to_check = verdict.says.starts_with("Nothing to check");
-    verdict.holds == if nothing_to_check { Holds::Undecided } else { Holds::Yes }
+    verdict.holds == if nothing_to_check { CheckOutcome::Undecided } else { CheckOutcome::Yes }
 }
 
 /// Asserts that every verdict passed or had nothing to check. `case` identifies the run in the failure message.

@@ -4,16 +4,16 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Comparison;
 
 use netsplit_base::params::Path;
-use netsplit_engine::plan::{Goal, Notice};
+use netsplit_engine::plan::{Notice, Slo};
 
 #[test]
 fn slos_parse_in_common_notations() {
     let catalogue = netsplit_model::runner::catalogue();
-    let parse = |text| Goal::parse(text, &catalogue);
+    let parse = |text| Slo::parse(text, &catalogue);
     let goal = parse("p99 <= 250ms").unwrap();
     assert_eq!(
         goal,
-        Goal::Metric { id: "p99".to_owned(), comparison: Comparison::AtMost, bound: 0.25 }
+        Slo::Metric { id: "p99".to_owned(), comparison: Comparison::AtMost, bound: 0.25 }
     );
     assert!(parse("availability >= 99.9%").is_ok());
     assert!(parse("conservation").is_ok());
@@ -35,7 +35,7 @@ fn slos_parse_in_common_notations() {
 fn trivially_true_or_false_slos_are_reported() {
     let catalogue = netsplit_model::runner::catalogue();
     let notice = |slo: &str| {
-        let goal = Goal::parse(slo, &catalogue).unwrap();
+        let goal = Slo::parse(slo, &catalogue).unwrap();
         let path = Path::root().child("objectives");
         Notice::settled(&path, slo, &goal, &catalogue, Span::from_millis(30_000))
     };

@@ -2,17 +2,17 @@
 
 mod generated;
 
-use netsplit_base::summary::Holds;
-use netsplit_engine::recording::{Asked, Observation, Told};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::recording::{BreakerAdmission, BreakerResult, Observation};
 use netsplit_engine::vocabulary::{BreakerState, Feedback};
 use netsplit_scenario::internal::tested::breaker_observer::has_breakers;
 use netsplit_scenario::internal::tested::rules::check;
 
 use BreakerState::{Closed, HalfOpen, Open};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Guarded, Recording};
+use netsplit_engine::recording::{BreakerCall, Recording};
 use netsplit_engine::vocabulary::{Cause, Observed};
 use netsplit_model::scenario::Document;
 
@@ -35,8 +35,8 @@ fn plan_with_faults(breaker: &serde_json::Value, faults: &serde_json::Value) -> 
     netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
-fn check_recording(plan: &Plan, recording: &Recording) -> Judgement {
-    check(&Facts::new(plan, recording))
+fn check_recording(plan: &Plan, recording: &Recording) -> CheckResult {
+    check(&EvaluationContext::new(plan, recording))
 }
 
 fn default_plan() -> Plan {
@@ -62,7 +62,7 @@ impl History {
 
     fn begin_call(&mut self, seconds: u64, is_admitted: bool) -> usize {
         let sequence_number = self.next_sequence_number();
-        let admission = Asked {
+        let admission = BreakerAdmission {
             process: 1,
             route: 0,
             request: sequence_number,
@@ -70,7 +70,7 @@ impl History {
             local: at(seconds),
             passed: is_admitted,
         };
-        self.recording.guarded.push(Guarded {
+        self.recording.guarded.push(BreakerCall {
             asked: admission,
             turn: sequence_number,
             told: None,
@@ -80,7 +80,7 @@ impl History {
 
     fn end_call(&mut self, seconds: u64, call: usize, success: bool) {
         let sequence_number = self.next_sequence_number();
-        self.recording.guarded[call].told = Some(Told {
+        self.recording.guarded[call].told = Some(BreakerResult {
             at: at(seconds),
             local: at(seconds),
             turn: sequence_number,
@@ -124,13 +124,13 @@ impl History {
         history
     }
 
-    fn verdict(&self) -> Judgement {
+    fn verdict(&self) -> CheckResult {
         check_recording(&default_plan(), &self.recording)
     }
 
     fn assert_violates(&self, rule: &str) {
         let verdict = self.verdict();
-        assert_eq!(verdict.holds, Holds::No, "{rule}: {}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::No, "{rule}: {}", verdict.says);
         assert!(verdict.says.contains(rule), "{rule}: {}", verdict.says);
         let evidence = verdict.evidence.expect("what is wrong is shown");
         assert_eq!(evidence.processes, [1]);
@@ -159,7 +159,7 @@ fn a_legal_cycle_through_all_states_passes() {
     history.record_transition(26, Closed, Cause::Crash);
     history.record_call(27, false);
     let verdict = history.verdict();
-    assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+    assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     assert_eq!(
         verdict.says,
         "Every state change of the circuit breaker was valid (5 in total). Calls admitted: 7 while closed, \
@@ -262,9 +262,9 @@ fn failure_ratios_and_slow_calls_are_checked() {
     let slow_call = history.begin_call(22, true);
     history.end_call(23, slow_call, true);
     let verdict_of = |history: &History| check_recording(&ratio_plan, &history.recording).holds;
-    assert_eq!(verdict_of(&history), Holds::No, "it had to open");
+    assert_eq!(verdict_of(&history), CheckOutcome::No, "it had to open");
     history.record_transition(23, Open, Cause::Calls);
-    assert_eq!(verdict_of(&history), Holds::Yes);
+    assert_eq!(verdict_of(&history), CheckOutcome::Yes);
 }
 
 #[test]
@@ -274,7 +274,9 @@ fn changed_settings_apply_from_the_time_of_the_change() {
     ]);
     let plan =
         plan_with_faults(&serde_json::json!({ "failures": 2, "open": "10s" }), &setting_change);
-    for (probe_time, expected) in [(4, Holds::No), (5, Holds::Yes), (6, Holds::Yes)] {
+    for (probe_time, expected) in
+        [(4, CheckOutcome::No), (5, CheckOutcome::Yes), (6, CheckOutcome::Yes)]
+    {
         let mut history = History::opened();
         history.record_transition(probe_time, HalfOpen, Cause::Time);
         let verdict = check_recording(&plan, &history.recording);

@@ -1,6 +1,6 @@
 //! Tests of `replay::log`.
 
-use netsplit_base::panel::{EventKind, Sought};
+use netsplit_base::panel::{EventKind, LogFilter};
 use netsplit_base::time::Instant;
 use netsplit_model::presets;
 use netsplit_model::replay::Replay;
@@ -13,7 +13,7 @@ fn lines_can_be_filtered_by_text_kind_and_node() {
     let replay = Replay::new(run.plan.clone(), run.recording);
     let log = |text: &str, kind, node| {
         let text = text.to_owned();
-        let filter = Sought { text, node, kind };
+        let filter = LogFilter { text, node, kind };
         replay.log_of(Instant::from_secs(12.0), usize::MAX, &filter)
     };
     let all_lines = log("", EventKind::All, None);

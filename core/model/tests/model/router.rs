@@ -1,6 +1,6 @@
 //! End-to-end sharding tests: keys migrate without loss when a shard joins or leaves.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use serde_json::{Value, json};
 
@@ -38,7 +38,7 @@ fn sharded_scenario(changes: &[(&str, Value)]) -> Document {
     document
 }
 
-fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
+fn verdict_and_message(run: &Run, id: &str) -> (CheckOutcome, String) {
     let result = measured::verdict(run, id);
     let evidence = result.evidence.as_ref().map(|evidence| &evidence.says);
     (result.holds, evidence.unwrap_or(&result.says).clone())
@@ -107,7 +107,7 @@ fn data_leaves_its_region_unless_sharded_by_region() {
     let residency_slo = ("objectives", json!([{ "want": "data-at-home" }]));
     let run = run_sharded(&[remote_shard.clone(), residency_slo]).unwrap();
     let (holds, message) = verdict_and_message(&run, "data-at-home");
-    assert_eq!(holds, Holds::No);
+    assert_eq!(holds, CheckOutcome::No);
     assert!(message.contains("to two, in region us"), "{message}");
     let region_sharding = [remote_shard, ("nodes.router.by", json!("region"))];
     assert_verdicts_pass(&run_sharded(&region_sharding).unwrap(), "region");
@@ -133,7 +133,7 @@ fn inconsistent_routers_are_detected() {
     ];
     let run = run_sharded(&changes).unwrap();
     let (holds, message) = verdict_and_message(&run, "one-shard-a-key");
-    assert_eq!(holds, Holds::No);
+    assert_eq!(holds, CheckOutcome::No);
     assert!(message.contains("had not been migrated"), "{message}");
 }
 
@@ -212,9 +212,9 @@ fn reseeding_moves_no_key() {
     let restart = json!([{ "fault": "restart", "at": "3s", "target": "router", "boot": "100ms" }]);
     let document = sharded_scenario(&[("nodes.router.by", json!("ring")), ("faults", restart)]);
     let plan = std::sync::Arc::new(runner::plan(&document).unwrap());
-    let other_seed = netsplit_base::luck::Seed(1 << 32 | 1);
+    let other_seed = netsplit_base::random::Seed(1 << 32 | 1);
     let simulation =
         runner::simulation(&plan, 1, None).with_luck_from(Instant::from_secs(2.0), other_seed);
-    let summary = runner::judge(&plan, &simulation.run());
+    let summary = runner::evaluate_recording(&plan, &simulation.run());
     assert_eq!(summary.metric("keys_moved").unwrap().value, Some(0.0));
 }

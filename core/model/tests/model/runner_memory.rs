@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
+use netsplit_base::random::Seed;
 use netsplit_engine::recording::Budget;
 use netsplit_engine::simulation::{Progress, Simulation};
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::transactions::saga;
@@ -182,11 +182,11 @@ fn a_dead_participant_blocks_a_saga_and_giving_up_loses_money() {
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "b" }]);
     let blocked_run = run_transfers("10/s", &[("faults", crash.clone())]);
     let results = VERDICTS.map(|id| verdict(&blocked_run, id).holds);
-    assert_eq!(results, [Holds::Undecided, Holds::Undecided, Holds::No]);
+    assert_eq!(results, [CheckOutcome::Undecided, CheckOutcome::Undecided, CheckOutcome::No]);
     let compensation_limit = ("nodes.transfer.compensations", json!(2));
     let abandoned_run = run_transfers("10/s", &[("faults", crash), compensation_limit]);
     let results = VERDICTS.map(|id| verdict(&abandoned_run, id).holds);
-    assert_eq!(results, [Holds::No, Holds::No, Holds::No]);
+    assert_eq!(results, [CheckOutcome::No, CheckOutcome::No, CheckOutcome::No]);
     let verdicts = abandoned_run.summary.verdicts.iter();
     let saga_verdicts = verdicts.filter(|verdict| VERDICTS.contains(&verdict.id.as_str()));
     for evidence in saga_verdicts.map(|verdict| verdict.evidence.as_ref().unwrap()) {

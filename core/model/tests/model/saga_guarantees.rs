@@ -8,12 +8,12 @@ use netsplit_scenario::internal::tested::saga_guarantees::{
 };
 
 use Effect::{Acted, Compensated, Refused};
-use netsplit_base::summary::Holds;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
-use netsplit_model::node_kinds::saga::params::Moves;
+use netsplit_model::node_kinds::saga::params::BalanceChange;
 use netsplit_model::scenario::Document;
 
 const COMPLETED: Phase = Phase::Ended(SagaOutcome::Completed);
@@ -38,8 +38,8 @@ fn transfer_plan() -> Plan {
     netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
-fn atomicity_verdict(sagas: &[Saga]) -> Judgement {
-    all_or_compensated(&Facts::new(&transfer_plan(), &Recording::default()), sagas)
+fn atomicity_verdict(sagas: &[Saga]) -> CheckResult {
+    all_or_compensated(&EvaluationContext::new(&transfer_plan(), &Recording::default()), sagas)
 }
 
 fn at(millis: u64) -> Instant {
@@ -50,7 +50,7 @@ fn at(millis: u64) -> Instant {
 fn saga(phase: Phase, effects: [Option<Effect>; 2]) -> Saga {
     let step = |(participant, effect): (u32, Option<Effect>)| SagaStep {
         participant,
-        moves: if participant == 0 { Moves::Debit } else { Moves::Credit },
+        moves: if participant == 0 { BalanceChange::Debit } else { BalanceChange::Credit },
         effect: effect.map(|effect| (effect, at(1_000))),
         moved: match (effect, participant) {
             (Some(Acted), 0) => -100,
@@ -87,13 +87,16 @@ fn compensating_saga() -> Saga {
 #[test]
 fn a_finished_saga_must_be_atomic() {
     for (saga, expected) in [
-        (saga(COMPLETED, [Some(Acted), Some(Acted)]), Holds::Yes),
-        (saga(COMPLETED, [Some(Acted), None]), Holds::No),
-        (saga(COMPENSATED, [Some(Compensated), Some(Refused)]), Holds::Yes),
-        (saga(COMPENSATED, [Some(Acted), Some(Refused)]), Holds::No),
-        (debited_saga(), Holds::Undecided),
-        (abandoned(compensating_saga()), Holds::No),
-        (abandoned(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])), Holds::Yes),
+        (saga(COMPLETED, [Some(Acted), Some(Acted)]), CheckOutcome::Yes),
+        (saga(COMPLETED, [Some(Acted), None]), CheckOutcome::No),
+        (saga(COMPENSATED, [Some(Compensated), Some(Refused)]), CheckOutcome::Yes),
+        (saga(COMPENSATED, [Some(Acted), Some(Refused)]), CheckOutcome::No),
+        (debited_saga(), CheckOutcome::Undecided),
+        (abandoned(compensating_saga()), CheckOutcome::No),
+        (
+            abandoned(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
+            CheckOutcome::Yes,
+        ),
     ] {
         let verdict = atomicity_verdict(std::slice::from_ref(&saga));
         assert_eq!(verdict.holds, expected, "{saga:?}");
@@ -120,13 +123,13 @@ fn outcomes_are_counted_and_leftover_effects_are_reported() {
 fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
     let completed_saga = saga(COMPLETED, [Some(Acted); 2]);
     let verdict = money_conserved(&transfer_plan(), &[completed_saga, debited_saga()]);
-    assert_eq!(verdict.holds, Holds::Yes);
+    assert_eq!(verdict.holds, CheckOutcome::Yes);
     assert_eq!(
         verdict.says,
         "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $100."
     );
     let verdict = money_conserved(&transfer_plan(), &[abandoned(compensating_saga())]);
-    assert_eq!(verdict.holds, Holds::No);
+    assert_eq!(verdict.holds, CheckOutcome::No);
     assert_eq!(
         verdict.says,
         "The accounts held $60,000 at the start and $59,900 at the end, and unfinished sagas are still transferring $0: $100 is unaccounted for."
@@ -137,10 +140,10 @@ fn money_in_flight_is_conserved_but_abandoned_money_is_lost() {
 fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
     // The limit is 1.5 times the sum of 50, 100 and 200 ms.
     for (saga, end, expected) in [
-        (debited_saga(), 1_525, Holds::Undecided),
-        (debited_saga(), 1_526, Holds::No),
-        (abandoned(compensating_saga()), 1_001, Holds::No),
-        (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),
+        (debited_saga(), 1_525, CheckOutcome::Undecided),
+        (debited_saga(), 1_526, CheckOutcome::No),
+        (abandoned(compensating_saga()), 1_001, CheckOutcome::No),
+        (saga(COMPLETED, [Some(Acted); 2]), 9_000, CheckOutcome::Yes),
     ] {
         let recording = Recording { end: at(end), ..Recording::default() };
         let verdict = nothing_stuck(&transfer_plan(), &recording, std::slice::from_ref(&saga));

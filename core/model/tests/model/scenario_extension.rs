@@ -110,7 +110,7 @@ fn forms_sliders_and_links_include_a_setting() {
     let field = fields.iter().find(|field| field.name == DELAY_PATH).unwrap();
     for state in [field, &scenario::controls(&changed, &original)[0]] {
         assert_eq!((&*state.text, &*state.original), ("6s", "500ms"));
-        assert!(matches!(state.editor, scenario::Editor::Slider { .. }));
+        assert!(matches!(state.editor, scenario::Widget::Slider { .. }));
     }
     let differences = scenario::differences(&original, &changed);
     assert_eq!(differences, Some(vec![(DELAY_PATH.to_owned(), "6s".to_owned())]));

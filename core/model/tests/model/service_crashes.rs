@@ -1,6 +1,6 @@
 //! Tests of `node_kinds::service::crashes`.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use serde_json::json;
 
 use netsplit_model::runner;
@@ -23,6 +23,6 @@ fn repeated_kills_are_a_crash_loop_without_a_startup_probe() {
             "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s" } }
         }));
         let run = runner::run(&document.unwrap(), 1).unwrap();
-        assert_eq!(verdict(&run, "no-crash-loop").holds, Holds::No, "{app}");
+        assert_eq!(verdict(&run, "no-crash-loop").holds, CheckOutcome::No, "{app}");
     }
 }

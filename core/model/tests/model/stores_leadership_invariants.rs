@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
-use netsplit_scenario::internal::tested::invariants::{How, InvariantChecker};
+use netsplit_scenario::internal::tested::invariants::{InvariantChecker, ViolationKind};
 
 use netsplit_model::stores::leadership::LogEntry;
 
@@ -75,7 +75,7 @@ fn two_leaders_of_one_term_break_election_safety() {
     assert_eq!(violations(&checker), [true, false, false, false]);
     let violation = checker.election_safety().broken.unwrap();
     assert_eq!((violation.at, violation.processes), (Instant(2), vec![10, 12]));
-    assert_eq!(violation.how, How::TwoLeaders { term: 3 });
+    assert_eq!(violation.how, ViolationKind::TwoLeaders { term: 3 });
     let same_leader_twice =
         [(0, became_leader(3)), (0, role_change(ReplicaRole::Follower, 3)), (0, became_leader(3))];
     assert_eq!(violations(&check_history(&same_leader_twice)), [false; 4]);
@@ -97,7 +97,7 @@ fn a_different_prefix_breaks_log_matching() {
     let checker = check_history(&history);
     assert_eq!(violations(&checker), [false, true, false, false]);
     let violation = checker.log_matching().broken.unwrap();
-    assert_eq!(violation.how, How::Mismatch { index: 2, term: 3 });
+    assert_eq!(violation.how, ViolationKind::Mismatch { index: 2, term: 3 });
     assert_eq!(violation.processes, [10, 11]);
 }
 
@@ -108,7 +108,7 @@ fn a_leader_without_a_committed_entry_breaks_leader_completeness() {
     assert_eq!(violations(&checker), [false, false, true, false]);
     let missing = LogEntry { term: 1, key: 1, value: 8 };
     let violation = checker.leader_completeness().broken.unwrap();
-    assert_eq!(violation.how, How::Incomplete { term: 2, index: 2, missing });
+    assert_eq!(violation.how, ViolationKind::Incomplete { term: 2, index: 2, missing });
 }
 
 #[test]
@@ -189,15 +189,15 @@ fn processes_outside_the_group_are_ignored() {
 #[test]
 fn a_violation_message_names_its_processes() {
     let first = LogEntry { term: 1, key: 1, value: 8 };
-    let entry_mismatch = |other| How::Differs { index: 2, first, other };
+    let entry_mismatch = |other| ViolationKind::Differs { index: 2, first, other };
     for (violation, expected_parts) in [
-        (How::TwoLeaders { term: 3 }, ["y becomes a second leader of term 3", "after x"]),
+        (ViolationKind::TwoLeaders { term: 3 }, ["y becomes a second leader of term 3", "after x"]),
         (
-            How::Mismatch { index: 2, term: 3 },
+            ViolationKind::Mismatch { index: 2, term: 3 },
             ["y appends an entry of term 3 at index 2", "the log of x"],
         ),
         (
-            How::Incomplete { term: 3, index: 2, missing: first },
+            ViolationKind::Incomplete { term: 3, index: 2, missing: first },
             ["x becomes leader of term 3 without entry 2 of term 1", "y has applied"],
         ),
         (entry_mismatch(None), ["y applies no entry at index 2", "where x"]),

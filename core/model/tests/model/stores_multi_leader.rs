@@ -1,6 +1,6 @@
 //! End-to-end multi-leader tests: conflicts and convergence.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use serde_json::{Value, json};
 
@@ -45,7 +45,7 @@ fn writes_stay_local_and_replicas_converge_after_a_partition() {
         assert_eq!(metric_value(&run, "availability"), 1.0);
         assert!(metric_value(&run, "p99") < 0.01);
         let convergence = verdict(&run, "converges");
-        assert_eq!(convergence.holds, Holds::Yes, "{conflicts}: {}", convergence.says);
+        assert_eq!(convergence.holds, CheckOutcome::Yes, "{conflicts}: {}", convergence.says);
         let catch_up_time = metric_value(&run, "convergence");
         assert!((0.02..1.3).contains(&catch_up_time), "{catch_up_time}");
         assert!(metric_value(&run, "everywhere") > 4.0);

@@ -1,6 +1,6 @@
 //! End-to-end Multi-Paxos tests: safety with any intersecting quorums, and rejection of invalid quorum sizes.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use serde_json::{Value, json};
 
 use netsplit_model::runner::{self, Run};
@@ -43,7 +43,7 @@ fn invariants_hold_under_crashes_and_partitions() {
             for id in INVARIANTS {
                 let mut verdicts = summary.verdicts.iter();
                 let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
-                assert_eq!(verdict.holds, Holds::Yes, "{quorum}, {seed}: {}", verdict.says);
+                assert_eq!(verdict.holds, CheckOutcome::Yes, "{quorum}, {seed}: {}", verdict.says);
             }
             let availability = summary.metric("availability").unwrap().value.unwrap();
             assert!(availability > 0.8, "{quorum}, {seed}: {availability}");

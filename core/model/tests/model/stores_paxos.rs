@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
 use netsplit_base::panel::Tone;
-use netsplit_base::summary::{Holds, Summary, Verdict};
+use netsplit_base::random::Seed;
+use netsplit_base::summary::{CheckOutcome, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Simulation;
 use serde_json::{Value, json};
@@ -54,7 +54,7 @@ fn crash_acceptor(seed: u64, loses_disk: bool) -> Summary {
     if loses_disk {
         (1..5).for_each(|process| simulation.lose_disk(process));
     }
-    runner::judge(&plan, &simulation.run())
+    runner::evaluate_recording(&plan, &simulation.run())
 }
 
 #[test]
@@ -63,13 +63,13 @@ fn acceptors_that_lose_their_disk_choose_a_second_value() {
         let with_disks = crash_acceptor(seed, false);
         assert_eq!(
             agreement_verdict(&with_disks).holds,
-            Holds::Yes,
+            CheckOutcome::Yes,
             "{:?}",
             agreement_verdict(&with_disks)
         );
         let without_disks = crash_acceptor(seed, true);
         let verdict = agreement_verdict(&without_disks);
-        assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::No, "{}", verdict.says);
         let evidence = verdict.evidence.as_ref().unwrap();
         assert!(evidence.at > 3.5 && evidence.processes.len() > 1, "{}", evidence.says);
     }

@@ -6,9 +6,9 @@ mod snapshots;
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
 use netsplit_base::panel::{StateTimelineSpan, Tone};
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::random::Seed;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::simulation::Simulation;
 use serde_json::{Value, json};
@@ -46,7 +46,9 @@ fn partition_lab(read_mode: &str) -> Document {
 fn violations(summary: &Summary) -> Vec<&str> {
     let verdicts = summary.verdicts.iter();
     verdicts
-        .filter(|verdict| INVARIANTS.contains(&verdict.id.as_str()) && verdict.holds == Holds::No)
+        .filter(|verdict| {
+            INVARIANTS.contains(&verdict.id.as_str()) && verdict.holds == CheckOutcome::No
+        })
         .map(|verdict| verdict.id.as_str())
         .collect()
 }
@@ -73,7 +75,7 @@ fn crash_majority(seed: u64, loses_disk: bool) -> Summary {
         simulation.lose_disk(1);
         simulation.lose_disk(2);
     }
-    runner::judge(&plan, &simulation.run())
+    runner::evaluate_recording(&plan, &simulation.run())
 }
 
 #[test]
@@ -84,7 +86,7 @@ fn disk_loss_violates_every_safety_invariant() {
         let outcome = crash_majority(seed, true);
         assert!(violations(&outcome).contains(&"state-machine-safety"), "seed {seed}");
         violated_ids.extend(violations(&outcome).into_iter().map(str::to_owned));
-        for verdict in outcome.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
+        for verdict in outcome.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No) {
             let evidence = verdict.evidence.as_ref().unwrap();
             assert!(evidence.at >= 4.0, "{}", evidence.says);
         }

@@ -1,12 +1,12 @@
 //! Tests of `node_kinds::two_phase::observer::guarantees`.
 
 use netsplit_base::time::Instant;
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
-use netsplit_scenario::internal::tested::two_phase_fold::{Part, Transaction};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
+use netsplit_scenario::internal::tested::two_phase_fold::{BranchSnapshot, Transaction};
 use netsplit_scenario::internal::tested::two_phase_guarantees::is_torn;
 
-fn branch(is_prepared: bool, end: Option<Turn>) -> Part {
-    Part {
+fn branch(is_prepared: bool, end: Option<BranchState>) -> BranchSnapshot {
+    BranchSnapshot {
         participant: 0,
         promised: is_prepared.then_some(Instant(1)),
         ready: None,
@@ -15,7 +15,7 @@ fn branch(is_prepared: bool, end: Option<Turn>) -> Part {
     }
 }
 
-fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
+fn transaction(decision: Option<Decision>, parts: [BranchSnapshot; 2]) -> Transaction {
     Transaction {
         number: 7,
         process: 2,
@@ -28,7 +28,7 @@ fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
 
 #[test]
 fn a_commit_requires_every_other_participant_to_be_prepared() {
-    use Turn::{Aborted, Committed};
+    use BranchState::{Aborted, Committed};
     let commit = Some(Decision::Committed);
     let abort = Some(Decision::Aborted);
     let [committed, aborted] = [Committed, Aborted].map(|turn| branch(true, Some(turn)));

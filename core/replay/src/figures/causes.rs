@@ -4,10 +4,10 @@
 
 mod state;
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
@@ -15,7 +15,7 @@ use netsplit_scenario::internal::cause::words::{self, Extent, callouts, locate, 
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
 
 use super::cursor::{Cursor, playback_second};
-use super::request::journey::Outage;
+use super::request::call_tree::Outage;
 
 /// The cause of a harm to one request.
 #[derive(Clone, Copy, Debug)]
@@ -74,7 +74,7 @@ impl CauseIndex {
             by_time: causes,
             by_request,
             vacancies: if has_vacancy {
-                vacancies(&Facts::new(plan, recording))
+                vacancies(&EvaluationContext::new(plan, recording))
             } else {
                 Vec::new()
             },
@@ -95,7 +95,7 @@ pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>)
 pub(super) fn cause_sentence(plan: &Plan, harm: Harm, cause: Cause) -> String {
     let (victims, fate) = words::effect(harm, cause.mechanism);
     words::state(cause.mechanism).map_or_else(String::new, |state| {
-        let phrase = format!("{state}. {} {fate}", capital(victims));
+        let phrase = format!("{state}. {} {fate}", capitalize(victims));
         words::sentence(&phrase, cause.place, true, &plan.shape)
     })
 }

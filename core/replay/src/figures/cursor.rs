@@ -7,7 +7,7 @@ use std::fmt;
 use std::ops::Deref;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
@@ -103,7 +103,7 @@ impl fmt::Display for Query<'_> {
 
 /// The moment that a figure draws.
 pub(super) struct Cursor<'a> {
-    pub moment: &'a Moment<'a>,
+    pub moment: &'a RunSnapshot<'a>,
     /// `None` until the causes have been measured.
     pub causes: Option<&'a super::causes::CauseIndex>,
     pub is_playing: bool,
@@ -111,9 +111,9 @@ pub(super) struct Cursor<'a> {
 }
 
 impl<'a> Deref for Cursor<'a> {
-    type Target = Moment<'a>;
+    type Target = RunSnapshot<'a>;
 
-    fn deref(&self) -> &Moment<'a> {
+    fn deref(&self) -> &RunSnapshot<'a> {
         self.moment
     }
 }
@@ -141,9 +141,9 @@ impl<'a> Cursor<'a> {
     }
 
     /// The moment at which to read a value that would flicker during playback.
-    pub(super) fn sampled_moment(&self) -> Moment<'a> {
+    pub(super) fn sampled_moment(&self) -> RunSnapshot<'a> {
         let at = self.sample_time(Span(playback_second(self.plan).0 / 5 + 1));
-        Moment { at, ..*self.moment }
+        RunSnapshot { at, ..*self.moment }
     }
 
     /// The time range over which recent outcomes are counted: at most one playback second, since the last fault change.

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Recording, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, ReplicaRole, ReportName, Status};
 
 use super::cursor::{Cursor, playback_second};
@@ -52,7 +52,7 @@ impl History {
         let mut current = vec![LoadSample::default(); processes];
         for entry in &recording.entries {
             match entry.what {
-                What::Load { process, busy, queued } => {
+                TraceEvent::Load { process, busy, queued } => {
                     let index = process as usize;
                     let load = (entry.at, busy, queued);
                     sample_load(
@@ -62,11 +62,11 @@ impl History {
                         playback_second,
                     );
                 }
-                What::Sent { link, kind, .. } => {
+                TraceEvent::Sent { link, kind, .. } => {
                     history.record_send(plan, entry.at, link, kind, playback_second);
                 }
-                What::Status { process, .. }
-                | What::Report {
+                TraceEvent::Status { process, .. }
+                | TraceEvent::Report {
                     process,
                     name: ReportName::Version | ReportName::Role | ReportName::Leader,
                     ..
@@ -115,17 +115,17 @@ impl History {
         }
     }
 
-    fn record_state_change(&mut self, plan: &Plan, now: Instant, process: u32, what: What) {
+    fn record_state_change(&mut self, plan: &Plan, now: Instant, process: u32, what: TraceEvent) {
         let before = self.process_state_at(process, Instant::NEVER);
         let mut state = before;
         match what {
-            What::Status { status: Status::Crashed, .. }
+            TraceEvent::Status { status: Status::Crashed, .. }
                 if now == Instant::ZERO && is_rollout_target(plan, process) =>
             {
                 state.status = Status::Absent;
             }
-            What::Status { status, .. } => state.status = status,
-            What::Report { name, value, .. } => match name {
+            TraceEvent::Status { status, .. } => state.status = status,
+            TraceEvent::Report { name, value, .. } => match name {
                 ReportName::Version => state.version = value,
                 ReportName::Role => state.leads = value == ReplicaRole::Leader as u64,
                 _ => {

@@ -29,7 +29,7 @@ use std::fmt;
 use std::sync::OnceLock;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
 pub use netsplit_scenario::internal::DIAGRAM;
@@ -212,7 +212,7 @@ impl Figures {
     pub(crate) fn at(
         &self,
         query: &str,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         causes: Option<&causes::CauseIndex>,
     ) -> Option<Figure> {
         let Query { id, is_playing, focus } = Query::parse(query);
@@ -242,7 +242,7 @@ impl Figures {
 }
 
 /// Names the region of each lane and cluster member, if they are in several. Cards have bands instead.
-fn add_regions(moment: &Moment<'_>, drawing: &mut Drawing) {
+fn add_regions(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     let processes = &moment.plan.shape.topology.processes;
     let lanes = drawing.lanes.iter_mut().map(|lane| (&lane.id, &mut lane.region));
     let members = drawing.cards.iter_mut().filter(|_| drawing.is_cluster);
@@ -270,7 +270,7 @@ impl FigureName {
 }
 
 /// The name of a process as the target of a fault, such as `db/2`.
-fn process_id(moment: &Moment<'_>, process: u32) -> String {
+fn process_id(moment: &RunSnapshot<'_>, process: u32) -> String {
     let processes = &moment.plan.shape.topology.processes;
     processes[process as usize].name.clone()
 }

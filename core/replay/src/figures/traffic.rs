@@ -8,7 +8,7 @@ use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_scenario::internal::MESSAGE_LOSS;
 
@@ -49,7 +49,7 @@ pub(super) fn entries_within(recording: &Recording, from: Instant, to: Instant) 
 fn is_aimed_at(plan: &Plan, recording: &Recording, link: u32, at: Instant) -> bool {
     let earliest_start = Instant(at.0.saturating_sub(MESSAGE_LOSS.0));
     entries_within(recording, earliest_start, at).iter().any(|entry| {
-        let What::Fault { fault, begins: true } = entry.what else {
+        let TraceEvent::Fault { fault, begins: true } = entry.what else {
             return false;
         };
         let fault = &plan.faults[fault as usize];
@@ -62,14 +62,14 @@ fn is_aimed_at(plan: &Plan, recording: &Recording, link: u32, at: Instant) -> bo
 impl Transit {
     /// What one entry tells of a message. Only its departure has both times, and only its delivery or loss has its fate.
     pub(super) fn of(plan: &Plan, recording: &Recording, entry: &Entry) -> Option<Self> {
-        let (What::Sent { link, kind, request, attempt, .. }
-        | What::Received { link, kind, request, attempt }
-        | What::Lost { link, kind, request, attempt }) = entry.what
+        let (TraceEvent::Sent { link, kind, request, attempt, .. }
+        | TraceEvent::Received { link, kind, request, attempt }
+        | TraceEvent::Lost { link, kind, request, attempt }) = entry.what
         else {
             return None;
         };
         let ends = &plan.shape.topology.links[link as usize];
-        let is_lost = matches!(entry.what, What::Lost { .. });
+        let is_lost = matches!(entry.what, TraceEvent::Lost { .. });
         Some(Self {
             ends: [ends.from, ends.to],
             link,
@@ -77,8 +77,12 @@ impl Transit {
             request,
             attempt,
             sent: entry.at,
-            arrives: if let What::Sent { arrives, .. } = entry.what { arrives } else { entry.at },
-            is_delivered: matches!(entry.what, What::Received { .. }),
+            arrives: if let TraceEvent::Sent { arrives, .. } = entry.what {
+                arrives
+            } else {
+                entry.at
+            },
+            is_delivered: matches!(entry.what, TraceEvent::Received { .. }),
             is_lost,
             is_dropped: is_lost && is_aimed_at(plan, recording, link, entry.at),
         })

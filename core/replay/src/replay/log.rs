@@ -2,11 +2,11 @@
 
 use std::iter;
 
-use netsplit_base::panel::{EventKind, LogLine, Sought};
+use netsplit_base::panel::{EventKind, LogFilter, LogLine};
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::recording::{Entry, Observation, Recording, What};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{NO_REQUEST, Status};
 
 use super::Replay;
@@ -15,8 +15,8 @@ use netsplit_scenario::evaluation;
 /// True for faults, process status changes, lost messages and failed requests.
 fn is_notable(entry: &Entry) -> bool {
     match entry.what {
-        What::Fault { .. } | What::Status { .. } | What::Lost { .. } => true,
-        What::Completed { outcome, .. } => !outcome.is_success(),
+        TraceEvent::Fault { .. } | TraceEvent::Status { .. } | TraceEvent::Lost { .. } => true,
+        TraceEvent::Completed { outcome, .. } => !outcome.is_success(),
         _ => false,
     }
 }
@@ -24,9 +24,11 @@ fn is_notable(entry: &Entry) -> bool {
 /// True if `entry` matches the filter `kind`.
 fn has_kind(kind: EventKind, entry: &Entry) -> bool {
     let entry_kind = match entry.what {
-        What::Sent { .. } | What::Received { .. } | What::Lost { .. } => EventKind::Message,
-        What::Invoked { .. } | What::Completed { .. } => EventKind::Request,
-        What::Fault { .. } | What::Status { .. } => EventKind::Fault,
+        TraceEvent::Sent { .. } | TraceEvent::Received { .. } | TraceEvent::Lost { .. } => {
+            EventKind::Message
+        }
+        TraceEvent::Invoked { .. } | TraceEvent::Completed { .. } => EventKind::Request,
+        TraceEvent::Fault { .. } | TraceEvent::Status { .. } => EventKind::Fault,
         _ => EventKind::Step,
     };
     match kind {
@@ -39,11 +41,11 @@ fn has_kind(kind: EventKind, entry: &Entry) -> bool {
 /// The request that an entry belongs to, if it belongs to one.
 fn request_of(entry: &Entry) -> Option<u32> {
     let request = match entry.what {
-        What::Sent { request, .. }
-        | What::Received { request, .. }
-        | What::Lost { request, .. }
-        | What::Invoked { request }
-        | What::Completed { request, .. } => request,
+        TraceEvent::Sent { request, .. }
+        | TraceEvent::Received { request, .. }
+        | TraceEvent::Lost { request, .. }
+        | TraceEvent::Invoked { request }
+        | TraceEvent::Completed { request, .. } => request,
         _ => NO_REQUEST,
     };
     (request != NO_REQUEST).then_some(request)
@@ -52,11 +54,11 @@ fn request_of(entry: &Entry) -> Option<u32> {
 impl Replay {
     /// The run's human-readable event log around `at`: up to `lines` lines before that time, and as many after.
     pub fn log(&self, at: Instant, lines: usize) -> Vec<LogLine> {
-        self.log_of(at, lines, &Sought::default())
+        self.log_of(at, lines, &LogFilter::default())
     }
 
     /// Like [`Self::log`], but only the lines that match the filter.
-    pub fn log_of(&self, at: Instant, lines: usize, filter: &Sought) -> Vec<LogLine> {
+    pub fn log_of(&self, at: Instant, lines: usize, filter: &LogFilter) -> Vec<LogLine> {
         let Recording { entries, observations, .. } = &*self.recording;
         let entry_split = entries.partition_point(|entry| entry.at <= at);
         let observation_split = observations.partition_point(|observation| observation.at <= at);
@@ -65,7 +67,7 @@ impl Replay {
             let line = is_match.then(|| self.format_entry(entry))?;
             line.filter(|line| filter.has(line))
         };
-        let facts = Facts::new(&self.plan, &self.recording);
+        let facts = EvaluationContext::new(&self.plan, &self.recording);
         let observation_kinds = [EventKind::All, EventKind::Notable, EventKind::Step];
         let observation_line = |observation: &Observation| {
             let observed_node = self.plan.shape.processes[observation.process as usize].node;
@@ -108,7 +110,7 @@ impl Replay {
     /// omitted.
     pub fn events(&self, from: Instant, to: Instant) -> Vec<LogLine> {
         let is_within = |at: Instant| (from..=to).contains(&at);
-        let facts = Facts::new(&self.plan, &self.recording);
+        let facts = EvaluationContext::new(&self.plan, &self.recording);
         let entries = self.recording.entries.iter();
         let entries = entries.filter(|entry| is_within(entry.at)).filter(|entry| is_notable(entry));
         let observations = self.recording.observations.iter();
@@ -122,7 +124,11 @@ impl Replay {
     }
 
     /// The log line of an observation, if an observer formats it.
-    fn format_observation(&self, facts: &Facts<'_>, observation: &Observation) -> Option<LogLine> {
+    fn format_observation(
+        &self,
+        facts: &EvaluationContext<'_>,
+        observation: &Observation,
+    ) -> Option<LogLine> {
         let mut formatters = evaluation::all().flat_map(|observer| observer.tells);
         let (says, bad) = formatters.find_map(|formatter| formatter(facts, observation))?;
         Some(LogLine {
@@ -144,17 +150,17 @@ impl Replay {
             is_in_node(link.from) || is_in_node(link.to)
         };
         match entry.what {
-            What::Sent { link, .. } | What::Received { link, .. } | What::Lost { link, .. } => {
-                touches_node(link)
-            }
-            What::Status { process, .. } => is_in_node(process),
-            What::Fault { fault, .. } => {
+            TraceEvent::Sent { link, .. }
+            | TraceEvent::Received { link, .. }
+            | TraceEvent::Lost { link, .. } => touches_node(link),
+            TraceEvent::Status { process, .. } => is_in_node(process),
+            TraceEvent::Fault { fault, .. } => {
                 let fault = &self.plan.faults[fault as usize];
                 let mut links = fault.links.iter();
                 fault.processes.iter().any(|process| is_in_node(*process))
                     || links.any(|link| touches_node(*link))
             }
-            What::Invoked { request } | What::Completed { request, .. } => {
+            TraceEvent::Invoked { request } | TraceEvent::Completed { request, .. } => {
                 u32::from(self.recording.operations[request as usize].client) == node
             }
             _ => false,
@@ -165,38 +171,40 @@ impl Replay {
     fn format_entry(&self, entry: &Entry) -> Option<LogLine> {
         let name = |link, kind| message_name(&self.plan.shape, link, kind);
         let (place, says, bad) = match entry.what {
-            What::Sent { link, request, kind, attempt, .. } => (
+            TraceEvent::Sent { link, request, kind, attempt, .. } => (
                 self.plan.shape.topology.way(link),
                 format!("sends {}", describe_message(name(link, kind), request, attempt)),
                 kind.is_bad(),
             ),
-            What::Received { link, request, kind, attempt } => (
+            TraceEvent::Received { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
                 format!("delivers {}", describe_message(name(link, kind), request, attempt)),
                 kind.is_bad(),
             ),
-            What::Lost { link, request, kind, attempt } => (
+            TraceEvent::Lost { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
                 format!("drops {}", describe_message(name(link, kind), request, attempt)),
                 true,
             ),
-            What::Status { process, status } => (
+            TraceEvent::Status { process, status } => (
                 self.plan.process_label(process).to_owned(),
                 format!("is {}", status.word()),
                 !matches!(status, Status::Up | Status::Terminating | Status::Absent),
             ),
-            What::Fault { fault, .. } if !self.plan.faults[fault as usize].does_something() => {
+            TraceEvent::Fault { fault, .. }
+                if !self.plan.faults[fault as usize].does_something() =>
+            {
                 return None;
             }
-            What::Fault { fault, begins } => {
+            TraceEvent::Fault { fault, begins } => {
                 let verb = if begins { "starts" } else { "ends" };
                 let label = self.fault_label(fault);
                 ("fault".to_owned(), format!("{label}: {verb}"), begins)
             }
-            What::Invoked { request } => {
+            TraceEvent::Invoked { request } => {
                 (self.client_of(request), self.describe_request(request), false)
             }
-            What::Completed { request, outcome } => {
+            TraceEvent::Completed { request, outcome } => {
                 let says = format!("request {request} completes: {}", outcome.word());
                 (self.client_of(request), says, !outcome.is_success())
             }

@@ -13,12 +13,12 @@ pub(crate) mod spares;
 use std::cell::OnceCell;
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::frame::{Flight, Frame, ProcessFrame, RouteFrame};
+use netsplit_base::frame::{Frame, InFlightMessage, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, StateTable, Tone};
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
 use netsplit_engine::kernel::Conditions;
-use netsplit_engine::observer::{Course, FlightState, Moment, NodeTable, State, ratio};
+use netsplit_engine::observer::{FlightState, NodeTable, RunSnapshot, State, TimeAxis, ratio};
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
@@ -148,11 +148,11 @@ impl Replay {
         self.with_moment(at, |moment| self.frame_of(moment))
     }
 
-    fn with_moment<T>(&self, at: Instant, callback: impl FnOnce(&Moment<'_>) -> T) -> T {
+    fn with_moment<T>(&self, at: Instant, callback: impl FnOnce(&RunSnapshot<'_>) -> T) -> T {
         let state = self.state_at(at);
         let conditions =
             self.plan.conditions(|fault| state.active[fault], &self.recording.resolved_targets);
-        callback(&Moment {
+        callback(&RunSnapshot {
             plan: &self.plan,
             recording: &self.recording,
             at,
@@ -161,13 +161,13 @@ impl Replay {
         })
     }
 
-    fn frame_of(&self, moment: &Moment<'_>) -> Frame {
-        let Moment { at, state, conditions, .. } = *moment;
+    fn frame_of(&self, moment: &RunSnapshot<'_>) -> Frame {
+        let RunSnapshot { at, state, conditions, .. } = *moment;
         let links = self.route_links(conditions);
         let window = OnceCell::new();
         Frame {
             at: at.as_secs(),
-            window: Course::of(&self.recording).window().as_secs(),
+            window: TimeAxis::of(&self.recording).window().as_secs(),
             processes: (0..state.processes.len() as u32)
                 .map(|process| process_frame(moment, process))
                 .collect(),
@@ -223,13 +223,13 @@ impl Replay {
 
     fn route_frame(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         links: &RouteLinks,
         index: usize,
         window: &OnceCell<RetryWindow>,
     ) -> RouteFrame {
         let series = &self.recording.routes[index];
-        let time_bins = Course::of(&self.recording);
+        let time_bins = TimeAxis::of(&self.recording);
         let position = time_bins.before(moment.at);
         let window_sum = |counts: &[u32]| time_bins.sum(position, |bin| u64::from(counts[bin]));
         let zero_if_nan = |value: f64| if value.is_nan() { 0.0 } else { value };
@@ -268,7 +268,7 @@ impl Replay {
     }
 }
 
-fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
+fn process_frame(moment: &RunSnapshot<'_>, process: u32) -> ProcessFrame {
     let state = &moment.state.processes[process as usize];
     let rows = evaluation::all().flat_map(|observer| observer.rows);
     let marks = evaluation::all().flat_map(|observer| observer.marks);
@@ -286,12 +286,12 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
 }
 
 /// The thread utilisation of a process over the trailing window.
-pub(crate) fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
+pub(crate) fn utilisation(moment: &RunSnapshot<'_>, process: u32) -> f64 {
     let node = moment.plan.shape.processes[process as usize].node as usize;
     let Some(capacity) = Capacity::of(moment.plan, node) else {
         return 0.0;
     };
-    let time_bins = Course::of(moment.recording);
+    let time_bins = TimeAxis::of(moment.recording);
     let position = time_bins.before(moment.at);
     let bins = &moment.recording.processes[process as usize].bins;
     let busy_time = time_bins.sum(position, |bin| bins[bin].slot_area);
@@ -315,10 +315,10 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
 }
 
 /// A message in flight at a moment.
-fn flight_at(plan: &Plan, flight: &FlightState, at: Instant) -> Flight {
+fn flight_at(plan: &Plan, flight: &FlightState, at: Instant) -> InFlightMessage {
     let elapsed = (at - flight.sent).0 as f64;
     let transit_nanos = (flight.arrives - flight.sent).0 as f64;
-    Flight {
+    InFlightMessage {
         link: flight.link,
         progress: if transit_nanos > 0.0 { (elapsed / transit_nanos).clamp(0.0, 1.0) } else { 1.0 },
         kind: message_name(&plan.shape, flight.link, flight.kind).to_owned(),

@@ -2,9 +2,9 @@
 
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::MessageKind;
 
 /// Whether a call's additional attempts are retries or hedges.
@@ -51,7 +51,7 @@ pub(crate) fn entries_between(recording: &Recording, from: Instant, to: Instant)
 pub(super) fn repeated_route(plan: &Plan, entry: &Entry) -> Option<usize> {
     use MessageKind::{CompareAndSet, Drop, Event, Read, Write};
     match entry.what {
-        What::Sent {
+        TraceEvent::Sent {
             link,
             attempt: 2..,
             kind: Read | Write | CompareAndSet | Drop | Event,
@@ -70,8 +70,8 @@ pub(crate) struct RetryWindow {
 }
 
 impl RetryWindow {
-    pub(crate) fn before(moment: &Moment<'_>) -> Self {
-        let time_bins = Course::of(moment.recording);
+    pub(crate) fn before(moment: &RunSnapshot<'_>) -> Self {
+        let time_bins = TimeAxis::of(moment.recording);
         let (from, to) = time_bins.range_before(time_bins.before(moment.at));
         let mut repeats_by_route = vec![0; moment.plan.shape.routes.len()];
         let mut any_succeeded = false;
@@ -79,7 +79,7 @@ impl RetryWindow {
         for entry in entries_between(moment.recording, from, to) {
             if let Some(route) = repeated_route(moment.plan, entry) {
                 repeats_by_route[route] += 1;
-            } else if let What::Completed { outcome, .. } = entry.what {
+            } else if let TraceEvent::Completed { outcome, .. } = entry.what {
                 any_succeeded |= outcome.is_success();
                 any_failed |= !outcome.is_success();
             }

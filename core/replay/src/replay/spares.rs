@@ -2,12 +2,12 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::observer::Moment;
-use netsplit_engine::plan::{Plan, Turns};
+use netsplit_engine::observer::RunSnapshot;
+use netsplit_engine::plan::{FaultSchedule, Plan};
 use netsplit_engine::vocabulary::Status;
 
 /// True while a crash at time zero keeps a process from starting.
-pub(crate) fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
+pub(crate) fn is_unstarted(moment: &RunSnapshot<'_>, process: u32) -> bool {
     let faults = moment.plan.faults.iter().zip(&moment.state.active);
     let mut initial_faults =
         faults.filter(|(fault, active)| **active && fault.from == Instant::ZERO);
@@ -19,12 +19,12 @@ pub(crate) fn is_unstarted(moment: &Moment<'_>, process: u32) -> bool {
 /// True if a rollout targets the process. Such a process is a spare while a crash at time zero keeps it from starting.
 pub(crate) fn is_rollout_target(plan: &Plan, process: u32) -> bool {
     plan.faults.iter().any(|fault| {
-        matches!(fault.turns, Some(Turns::Rollout(_))) && fault.processes.contains(&process)
+        matches!(fault.turns, Some(FaultSchedule::Rollout(_))) && fault.processes.contains(&process)
     })
 }
 
 /// The status of a process as pictures show it. A process that only a rollout would start is a spare, and so is absent.
-pub(crate) fn shown_status(moment: &Moment<'_>, process: u32) -> Status {
+pub(crate) fn shown_status(moment: &RunSnapshot<'_>, process: u32) -> Status {
     match moment.status(process) {
         Status::Crashed
             if is_unstarted(moment, process) && is_rollout_target(moment.plan, process) =>

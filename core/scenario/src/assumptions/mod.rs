@@ -7,11 +7,11 @@ mod capacity;
 use std::sync::Arc;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
-use netsplit_base::params::listed;
-use netsplit_base::summary::{Holds, Metric, ObjectiveResult};
+use netsplit_base::params::join_names;
+use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult};
 pub use netsplit_engine::internal::Assumptions;
 use netsplit_engine::internal::PlanOptions;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::plan::{Plan, Slo};
 
 use crate::node_kinds;
 use crate::scenario::recorded::Fit;
@@ -23,12 +23,12 @@ const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match t
 /// the SLO itself is assumed.
 pub(crate) fn downgrade_assumed_pass(
     assumptions: &Assumptions,
-    goal: &Goal,
+    goal: &Slo,
     result: &mut ObjectiveResult,
 ) -> Option<Caveat> {
-    let is_downgraded = prevents_pass(assumptions, goal) && result.holds == Holds::Yes;
+    let is_downgraded = prevents_pass(assumptions, goal) && result.holds == CheckOutcome::Yes;
     if is_downgraded {
-        result.holds = Holds::Undecided;
+        result.holds = CheckOutcome::Undecided;
         result.says = format!("The result depends on assumed capacity: {}", result.says);
     }
     if assumptions.is_assumed_slo(&result.want) {
@@ -41,8 +41,8 @@ pub(crate) fn downgrade_assumed_pass(
     })
 }
 
-fn prevents_pass(assumptions: &Assumptions, goal: &Goal) -> bool {
-    assumptions.capacity.is_some() && matches!(goal, Goal::Metric { id, .. } if id != "cost")
+fn prevents_pass(assumptions: &Assumptions, goal: &Slo) -> bool {
+    assumptions.capacity.is_some() && matches!(goal, Slo::Metric { id, .. } if id != "cost")
 }
 
 /// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.
@@ -91,7 +91,7 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
         options.is_lab = scenario.id.is_some() && !scenario.story.tries.0.is_empty();
         options.shown_metrics.clone_from(&scenario.story.tiles);
         for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {
-            if let crate::scenario::Shown::Metric(id) = shown {
+            if let crate::scenario::StepTarget::Metric(id) = shown {
                 options.shown_metrics.push(id.clone());
             }
         }
@@ -112,6 +112,6 @@ fn placeholder_price_caveat(document: &Document, scenario: &Scenario) -> Option<
     let first_name = *unpriced_nodes.first()?;
     Some(format!(
         "The cost uses placeholder prices for {}. Set each node's monthly price, such as `nodes.{first_name}.price`.",
-        listed(unpriced_nodes)
+        join_names(unpriced_nodes)
     ))
 }

@@ -8,7 +8,7 @@
 
 pub mod callouts;
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -47,7 +47,7 @@ pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> Stri
 
 /// Like [`locate`], but gives a whole sentence. A label keeps its case.
 pub fn sentence(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> String {
-    locate(&capital(phrase), place, is_exact, shape) + "."
+    locate(&capitalize(phrase), place, is_exact, shape) + "."
 }
 
 /// Like [`locate`], for a cause that may involve every replica of its node.

@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::Chart;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Facts, ratio};
+use netsplit_engine::observer::{EvaluationContext, TimeAxis, ratio};
 use netsplit_engine::plan::{Load, Op, Plan, Program};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
@@ -190,7 +190,7 @@ pub(super) fn needs_chart(id: &str) -> bool {
 }
 
 /// Any backlog that shows that a run has not reached a steady state.
-pub(super) fn find_unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backlog> {
+pub(super) fn find_unsteady(facts: &EvaluationContext<'_>, charts: &[Chart]) -> Option<Backlog> {
     let chart = |id| charts.iter().find(|chart| chart.id == id);
     let queues = chart(CHARTS[1])?;
     let values = |id| chart(id).and_then(|chart| Some(chart.lines.first()?.values.clone()));
@@ -217,7 +217,11 @@ pub(super) fn find_unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backl
 }
 
 /// The queue of a node that an open loop overloads so slightly that its growth looks like a random walk.
-fn saturated_queue(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Option<Backlog> {
+fn saturated_queue(
+    facts: &EvaluationContext<'_>,
+    queues: &Chart,
+    utilisation: &Chart,
+) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.2;
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
@@ -239,10 +243,10 @@ fn saturated_queue(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Op
 }
 
 /// The node whose unfinished work grows faster than the load. Its callers' work grows with it, so the last such node is the cause.
-fn in_flight_backlog(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
+fn in_flight_backlog(facts: &EvaluationContext<'_>, axis: &Chart) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.5;
     let shape = &facts.plan.shape;
-    let time_axis = Course::of(facts.recording);
+    let time_axis = TimeAxis::of(facts.recording);
     let offered = quarter_means(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
     let min_rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
     let growth_rate = |node: &NodeShape| {

@@ -68,7 +68,7 @@ pub fn upper_bound(requests: u64, misses: u64) -> f64 {
 }
 
 /// The number of requests that would confirm `allowed`, at the observed miss ratio; `None` if no run is long enough.
-pub fn needed(requests: u64, misses: u64, allowed: f64) -> Option<f64> {
+pub fn required_sample_size(requests: u64, misses: u64, allowed: f64) -> Option<f64> {
     let miss_ratio = misses as f64 / requests as f64;
     let confirms = |count: f64| excludes(count as u64, (count * miss_ratio).ceil() as u64, allowed);
     let mut high = requests as f64;

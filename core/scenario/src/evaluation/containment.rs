@@ -5,7 +5,7 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::{Capacity, PlannedFault};
 
 use super::fault_free::{FaultFreeRun, Rerun};
@@ -23,7 +23,7 @@ const OWN_FAULT_WINDOW: Span = Span::from_millis(1_000);
 const FAULT_FREE_WINDOW: Span = Span::from_millis(5_000);
 
 /// The ends of the bins in which a node's threads are exhausted.
-fn exhausted_times(facts: &Facts<'_>, node: usize) -> Vec<Instant> {
+fn exhausted_times(facts: &EvaluationContext<'_>, node: usize) -> Vec<Instant> {
     let recording = facts.recording;
     let shape = &facts.plan.shape.topology.nodes[node];
     let Some(capacity) = Capacity::of(facts.plan, node) else {
@@ -48,7 +48,11 @@ fn is_recent(times: &[Instant], at: Instant, window: Span) -> bool {
 }
 
 /// The part of a fault that hits a node itself, if any.
-fn own_part(facts: &Facts<'_>, node: usize, fault: &PlannedFault) -> Option<PlannedFault> {
+fn own_part(
+    facts: &EvaluationContext<'_>,
+    node: usize,
+    fault: &PlannedFault,
+) -> Option<PlannedFault> {
     let shape = &facts.plan.shape.topology.nodes[node];
     let mut part = fault.clone();
     part.processes.retain(|process| shape.processes().contains(process));
@@ -76,7 +80,7 @@ enum Finding {
     Exhausted(Instant),
 }
 
-fn examine(facts: &Facts<'_>, node: usize) -> Finding {
+fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
     let faults = (0..).zip(&facts.plan.faults).filter(|(index, fault)| {
         fault.from < facts.recording.end && facts.recording.does_something(facts.plan, *index)
     });
@@ -111,7 +115,7 @@ fn examine(facts: &Facts<'_>, node: usize) -> Finding {
     }
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let shape = &facts.plan.shape;
     let is_caller = |node: &usize| {
         let mut routes = shape.routes.iter().zip(&facts.recording.routes);
@@ -135,12 +139,12 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         );
         let processes = node.endpoints().map(|replica| node.first + replica).collect();
         let evidence = Evidence { at, requests: Vec::new(), processes, says: says.clone() };
-        return Judgement::failed(says, evidence);
+        return CheckResult::failed(says, evidence);
     }
     if let Some((node, _)) =
         findings.iter().find(|(_, finding)| matches!(finding, Finding::Unknown))
     {
-        return Judgement::inconclusive(format!(
+        return CheckResult::inconclusive(format!(
             "Fault containment cannot be checked, because {} exhausts its thread pool without faults too.",
             node.label
         ));
@@ -148,7 +152,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let exposed = findings.iter().filter(|(_, finding)| matches!(finding, Finding::Contained));
     let says =
         "No cascading failure: no node exhausted its thread pool because of a fault elsewhere.";
-    Judgement::checked(
+    CheckResult::checked(
         exposed.count(),
         "faults outside a node that calls others",
         says.to_owned(),

@@ -1,8 +1,10 @@
 //! The cost of the running instances.
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always, no_note};
+use netsplit_engine::observer::{
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, always, no_note,
+};
 
 use super::replica_counts::mean_monthly_price;
 
@@ -14,8 +16,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "cost",
         name: "Cost",
         unit: Unit::Dollars,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Total monthly price of all instances. If the number of replicas changes, the monthly cost is averaged over the measurement window.",
         applies: always,
@@ -26,8 +28,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "cost_per_million",
         name: "Cost per million requests",
         unit: Unit::Dollars,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Cost of serving one million successful requests, based on this run's monthly cost and goodput.",
         applies: always,
@@ -36,7 +38,7 @@ const METRICS: [MetricDefinition; 2] = [
     },
 ];
 
-fn cost_per_million(facts: &Facts<'_>) -> Option<f64> {
+fn cost_per_million(facts: &EvaluationContext<'_>) -> Option<f64> {
     const SECONDS_PER_MONTH: f64 = 730.0 * 3600.0;
     let goodput = super::requests::goodput(facts).filter(|goodput| *goodput > 0.0)?;
     Some(mean_monthly_price(facts) / (goodput * SECONDS_PER_MONTH) * 1e6)

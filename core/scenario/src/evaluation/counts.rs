@@ -1,9 +1,9 @@
 //! The metrics that count the violations of a check.
 
-use netsplit_base::summary::{Better, Holds};
+use netsplit_base::summary::{CheckOutcome, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, VerdictDefinition, no_note,
 };
 
 use crate::violations::{COUNTS, Count, check};
@@ -32,8 +32,8 @@ const fn metric<const INDEX: usize>() -> MetricDefinition {
         id: COUNTS[INDEX].id,
         name: COUNTS[INDEX].name,
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: COUNTS[INDEX].text,
         applies: |plan| COUNTS[INDEX].definition().is_some_and(|verdict| (verdict.applies)(plan)),
@@ -48,8 +48,8 @@ impl Count {
     }
 
     /// An inconclusive check has no count, so that an SLO on it cannot pass.
-    fn measure(&self, facts: &Facts<'_>) -> Option<f64> {
+    fn measure(&self, facts: &EvaluationContext<'_>) -> Option<f64> {
         let (verdict, count) = check(facts, self.definition()?)?;
-        (verdict.holds != Holds::Undecided).then_some(count as f64)
+        (verdict.holds != CheckOutcome::Undecided).then_some(count as f64)
     }
 }

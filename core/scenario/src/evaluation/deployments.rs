@@ -2,11 +2,12 @@
 
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::params::Path;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, MetricDefinition, Moment, Observer, Shown, no_note,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, RunSnapshot,
+    TimeAxis, no_note,
 };
 use netsplit_engine::plan::{DeploymentPlan, Notice, Plan};
 use netsplit_engine::recording::{Observation, Recording};
@@ -43,8 +44,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "peak_replicas",
         name: "Peak replicas",
         unit: Unit::Count,
-        better: Better::Neither,
-        shown: Shown::First,
+        better: Polarity::Neither,
+        shown: DisplayPriority::First,
         line: None,
         text: "The highest number of replicas in the measurement window, including replicas that are starting or terminating. Each service that scales or rolls out a new version adds its own peak.",
         applies: has_deployments,
@@ -61,8 +62,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "final_replicas",
         name: "Replicas at the end",
         unit: Unit::Count,
-        better: Better::Neither,
-        shown: Shown::Later,
+        better: Polarity::Neither,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The total number of replicas at the end of the run, over all services that scale or roll out a new version.",
         applies: has_deployments,
@@ -76,8 +77,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "scaling_reversals",
         name: "Scaling reversals",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The number of times that a service switched from scaling up to scaling down or back, over the whole run. Frequent changes of scaling direction mean that the autoscaler is oscillating (flapping).",
         applies: has_autoscalers,
@@ -92,8 +93,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "aborted_at_shutdown",
         name: "Aborted at shutdown",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Number of requests that were aborted because their replica was removed before they finished, over the whole run.",
         applies: has_deployments,
@@ -111,8 +112,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "updated_replicas",
         name: "Updated replicas",
         unit: Unit::Count,
-        better: Better::Neither,
-        shown: Shown::First,
+        better: Polarity::Neither,
+        shown: DisplayPriority::First,
         line: None,
         text: "The number of replicas that run a newly deployed version at the end of the run.",
         applies: has_releases,
@@ -132,8 +133,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "rollbacks",
         name: "Rollbacks",
         unit: Unit::Count,
-        better: Better::Neither,
-        shown: Shown::First,
+        better: Polarity::Neither,
+        shown: DisplayPriority::First,
         line: None,
         text: "The number of rollouts that were rolled back because the new version's error rate was too high.",
         applies: has_releases,
@@ -148,8 +149,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "rollout_time",
         name: "Rollout time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The duration of the longest rollout, including its error rate checks and any rollback. For an unfinished rollout, the rollout time is measured until the run ends.",
         applies: has_releases,
@@ -176,7 +177,10 @@ fn has_releases(plan: &Plan) -> bool {
 }
 
 /// The changes of one deployment, in order.
-fn changes(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Vec<(Instant, DeploymentChange)> {
+fn changes(
+    facts: &EvaluationContext<'_>,
+    deployment: &DeploymentPlan,
+) -> Vec<(Instant, DeploymentChange)> {
     let observations =
         facts.observations_of(&facts.plan.shape.topology.nodes[deployment.node as usize]);
     let changes = observations.filter_map(|seen| match seen.what {
@@ -186,13 +190,13 @@ fn changes(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Vec<(Instant, Depl
     changes.collect()
 }
 
-fn sum_over_changes(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
+fn sum_over_changes(facts: &EvaluationContext<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
     let deployments = facts.plan.deployments.iter();
     let all_changes = deployments.flat_map(|deployment| changes(facts, deployment));
     all_changes.map(|(_, change)| u64::from(count(change))).sum::<u64>() as f64
 }
 
-fn scaling_reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
+fn scaling_reversals(facts: &EvaluationContext<'_>, deployment: &DeploymentPlan) -> usize {
     let mut directions = Vec::new();
     for (_, change) in changes(facts, deployment) {
         if let DeploymentChange::Scaled { from, to } = change {
@@ -203,7 +207,7 @@ fn scaling_reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
     directions.len().saturating_sub(1)
 }
 
-fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Span> {
+fn longest_rollout(facts: &EvaluationContext<'_>, deployment: &DeploymentPlan) -> Option<Span> {
     let mut started = None;
     let mut longest = None;
     for (at, change) in changes(facts, deployment) {
@@ -219,13 +223,17 @@ fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Spa
 }
 
 /// A chart line that samples `value` at each point of the time axis.
-fn sampled_line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line {
-    let time_axis = Course::of(facts.recording);
+fn sampled_line(
+    facts: &EvaluationContext<'_>,
+    name: String,
+    value: impl Fn(Instant) -> f64,
+) -> Line {
+    let time_axis = TimeAxis::of(facts.recording);
     let times = time_axis.moments().map(|moment| time_axis.range_before(moment).1);
     Line::new(name, times.map(value).collect::<Vec<_>>())
 }
 
-fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
+fn replica_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let replica_counts = facts.get::<ReplicaCounts>();
     let mut lines = Vec::new();
     for (deployment, counts) in facts.plan.deployments.iter().zip(replica_counts.0.values()) {
@@ -239,7 +247,7 @@ fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
     lines
 }
 
-fn autoscaler_lines(facts: &Facts<'_>) -> Vec<Line> {
+fn autoscaler_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let mut lines = Vec::new();
     for deployment in &facts.plan.deployments {
         let Some(settings) = deployment.autoscale else {
@@ -278,7 +286,7 @@ pub(crate) fn postponed_replica_notice(plan: &Plan, recording: &Recording) -> Op
     ))
 }
 
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Deployment(change) = observation.what else {
         return None;
     };
@@ -290,7 +298,7 @@ fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
 }
 
 /// Marks the replicas that run a new version.
-fn version_mark(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+fn version_mark(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let version = moment.report(process, ReportName::Version)?;
     (version > 1 && moment.status(process) != Status::Absent).then(|| Mark {
         letter: "N".to_owned(),

@@ -2,10 +2,10 @@
 //!
 //! No single component guarantees recovery or fault isolation, so these are checked only if an objective names them.
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -20,8 +20,8 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
             id: "recovery",
             name: "Recovery time",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: Some(("availability", "availability")),
             text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once the ratio of complete responses to each request type stays at or above 95 % of its baseline, allowing for sampling error. A fallback is not a complete response. The baseline is the same run without faults if an SLO names `recovery` or `recovers`, and otherwise the time before the first fault. The resolution is 1 s or 20 requests, whichever is longer. Recovery time is not reported if the system never recovers.",
             applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
@@ -32,8 +32,8 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
             id: "duplicates",
             name: "Duplicate writes",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: None,
             text: "Duplicate writes: the number of times that a service or store re-executed a write because it received a duplicate request, over the whole run. Duplicate writes are counted at stores, databases, brokers and services that call no other node; not at caches, locks, or consumers that only publish transactionally.",
             applies: |plan| may_repeat(plan) || plan.wants("duplicates"),
@@ -60,7 +60,10 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
 };
 
 /// The log line for an ejection by outlier detection.
-fn ejection_log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn ejection_log_line(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Ejected { callee, lasts } = observation.what else {
         return None;
     };

@@ -4,7 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND, Span};
-use netsplit_engine::observer::{Derived, Facts, share};
+use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
 use netsplit_engine::plan::{Change, Plan, PlannedFault};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
@@ -32,7 +32,7 @@ pub(super) struct FailureRatios {
 pub(super) struct FaultFreeRatios(pub(super) Option<FailureRatios>);
 
 impl Derived for FaultFreeRatios {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(if facts.recording.truncated.is_some() {
             None
         } else if fails_only_in_incident(facts) {
@@ -46,13 +46,13 @@ impl Derived for FaultFreeRatios {
 struct IsSkipped(Cell<bool>);
 
 impl Derived for IsSkipped {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(Cell::new(facts.recording.events > MAX_EVENTS))
     }
 }
 
 /// Skips the fault-free run unless an SLO needs it. This suits studies that do not show the cost of an incident.
-pub fn skip_fault_free_run(facts: &Facts<'_>) {
+pub fn skip_fault_free_run(facts: &EvaluationContext<'_>) {
     facts.get::<IsSkipped>().0.set(true);
 }
 
@@ -63,7 +63,7 @@ pub(super) fn is_incident(plan: &Plan, fault: &PlannedFault) -> bool {
 
 /// True if no request fails outside the incident. If any fail during it, the other requests must see a similar load and be numerous enough to confirm
 /// the SLO.
-fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
+fn fails_only_in_incident(facts: &EvaluationContext<'_>) -> bool {
     let faults = facts.plan.faults.iter().filter(|fault| is_incident(facts.plan, fault));
     let (from, to) = faults.fold((Instant::NEVER, Instant::ZERO), |(from, to), fault| {
         (from.min(fault.from), to.max(fault.to))
@@ -88,7 +88,7 @@ fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
         || requests == successes && is_confirmed && starts_clean && 4 * peaks[0] <= 5 * peaks[1]
 }
 
-fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
+fn simulate(facts: &EvaluationContext<'_>) -> Option<FailureRatios> {
     if facts.get::<IsSkipped>().0.get()
         && !super::metrics()
             .any(|metric| is_incident_metric(metric.id) && facts.plan.wants(metric.id))
@@ -112,7 +112,7 @@ pub(super) struct Rerun {
 impl Rerun {
     /// Simulates with the faults that `keep` returns. The result is `None` if the run cannot be repeated, or the rerun is truncated.
     pub(super) fn with(
-        facts: &Facts<'_>,
+        facts: &EvaluationContext<'_>,
         keep: impl Fn(&PlannedFault) -> Option<PlannedFault>,
     ) -> Option<Self> {
         let mut plan = facts.plan.clone();
@@ -136,8 +136,8 @@ impl Rerun {
         recording.truncated.is_none().then_some(Self { plan, recording })
     }
 
-    pub(super) fn facts(&self) -> Facts<'_> {
-        Facts::new(&self.plan, &self.recording)
+    pub(super) fn facts(&self) -> EvaluationContext<'_> {
+        EvaluationContext::new(&self.plan, &self.recording)
     }
 }
 
@@ -145,12 +145,12 @@ impl Rerun {
 pub(super) struct FaultFreeRun(pub(super) Option<Rerun>);
 
 impl Derived for FaultFreeRun {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(Rerun::with(facts, |_| None))
     }
 }
 
-fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
+fn failure_ratios(facts: &EvaluationContext<'_>) -> Option<FailureRatios> {
     let counts = facts.get::<MeasuredRequests>();
     let totals = facts.get::<Totals>();
     let mut requests = counts.known_outcomes;
@@ -167,6 +167,6 @@ fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
     }
     Some(FailureRatios {
         measured: counts.failure_ratio()?,
-        steady_state: share(requests.saturating_sub(successes), requests)?,
+        steady_state: checked_ratio(requests.saturating_sub(successes), requests)?,
     })
 }

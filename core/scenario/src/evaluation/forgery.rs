@@ -1,10 +1,11 @@
 //! Counts the forged requests that were executed, and reports the first execution.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    CheckResult, DisplayPriority, EvaluationContext, MetricDefinition, Observer, VerdictDefinition,
+    no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -16,8 +17,8 @@ pub(super) const FORGERY: Observer = Observer {
         id: "forgeries_accepted",
         name: "Forged requests accepted",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of forged requests that at least one service or store executed successfully, over the whole run. A forged request counts as executed even if its sender timed out before the response.",
         applies: |plan| !forged_types(plan).is_empty() || plan.wants("forgeries_accepted"),
@@ -41,7 +42,7 @@ fn forged_types(plan: &Plan) -> &[RequestKind] {
 
 /// Each execution of a forged request, with the request.
 fn forged_executions<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|seen| match seen.what {
@@ -50,13 +51,13 @@ fn forged_executions<'a>(
     })
 }
 
-fn accepted_count(facts: &Facts<'_>) -> usize {
+fn accepted_count(facts: &EvaluationContext<'_>) -> usize {
     let requests = forged_executions(facts).map(|(_, request)| request);
     requests.collect::<SortedSet<_>>().len()
 }
 
 /// A pass needs a forged request that was rejected as unauthorised: one that merely failed proves nothing.
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let types = forged_types(facts.plan);
     let request_kinds = facts.recording.kinds.iter();
     let requests = request_kinds.zip(&facts.recording.operations);
@@ -68,7 +69,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
         let message = format!(
             "No forged request was executed ({sent} sent, {rejected} rejected with HTTP 401)."
         );
-        return Judgement::checked(rejected, "rejected forged requests", message, None);
+        return CheckResult::checked(rejected, "rejected forged requests", message, None);
     };
     let evidence = Evidence {
         at: execution.at.as_secs(),
@@ -84,10 +85,10 @@ fn check(facts: &Facts<'_>) -> Judgement {
         "{} of {sent} forged requests were executed as if they were genuine.",
         accepted_count(facts)
     );
-    Judgement::failed(message, evidence)
+    CheckResult::failed(message, evidence)
 }
 
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Forged { request } = observation.what else {
         return None;
     };

@@ -1,6 +1,6 @@
 //! Breaks each harm down by cause.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Observed, Outcome};
 
@@ -13,7 +13,7 @@ use crate::stores::parts as store_parts;
 
 impl Harm {
     /// The occurrences of this harm in a complete run. A mechanism that only a traced rerun shows is [`Mechanism::Unknown`].
-    pub fn parts(self, facts: &Facts<'_>) -> Vec<Part> {
+    pub fn parts(self, facts: &EvaluationContext<'_>) -> Vec<Part> {
         match self {
             Self::StaleHolders => stale_holders(facts),
             Self::LostWrites => losses::attribute_lost_writes(facts),
@@ -62,7 +62,10 @@ impl Harm {
     }
 }
 
-fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Vec<Part> {
+fn harmed_requests(
+    facts: &EvaluationContext<'_>,
+    is_harmed: &dyn Fn(&ClientRequest) -> bool,
+) -> Vec<Part> {
     let (from, to) = facts.window();
     let nodes = &facts.plan.shape.topology.nodes;
     let requests = (0..).zip(&facts.recording.operations);
@@ -75,7 +78,7 @@ fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool
     divide_by_total(facts.get::<MeasuredRequests>().known_outcomes as usize, parts.collect())
 }
 
-fn stale_holders(facts: &Facts<'_>) -> Vec<Part> {
+fn stale_holders(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let observations = facts.recording.observations.iter();
     let parts = observations.filter_map(|seen| match seen.what {
         Observed::Outdated { request, refused: false, .. } => {

@@ -1,10 +1,10 @@
 //! Metrics, a chart and log lines for health checks and for readiness and liveness probes.
 
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Facts, MetricDefinition, Observer, Shown, no_note,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -28,8 +28,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "marked_down",
         name: "Instances marked down",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of times that health checks took an instance out of load balancing, over the whole run. If several callers mark the same instance unhealthy, the removal is counted once per caller.",
         applies: has_health_checks,
@@ -40,8 +40,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "readiness_failures",
         name: "Readiness failures",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of times that a replica stopped receiving traffic because it failed its readiness probe, over the whole run.",
         applies: has_readiness,
@@ -52,8 +52,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "liveness_restarts",
         name: "Liveness restarts",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of restarts caused by failed liveness probes, over the whole run.",
         applies: has_liveness,
@@ -78,7 +78,7 @@ fn has_liveness(plan: &Plan) -> bool {
 }
 
 fn changes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
 ) -> impl Iterator<Item = (&'a Observation, HealthChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|seen| match seen.what {
@@ -87,12 +87,12 @@ fn changes<'a>(
     })
 }
 
-fn count_changes(facts: &Facts<'_>, wanted: HealthChange) -> f64 {
+fn count_changes(facts: &EvaluationContext<'_>, wanted: HealthChange) -> f64 {
     let matching = changes(facts).filter(|(_, change)| *change == wanted);
     matching.count() as f64
 }
 
-fn ready_replicas(facts: &Facts<'_>) -> Vec<Line> {
+fn ready_replicas(facts: &EvaluationContext<'_>) -> Vec<Line> {
     facts.levels(changes(facts).filter_map(|(seen, change)| match change {
         HealthChange::Ready => Some((seen, 1)),
         HealthChange::NotReady | HealthChange::Exited => Some((seen, 0)),
@@ -103,7 +103,7 @@ fn ready_replicas(facts: &Facts<'_>) -> Vec<Line> {
     }))
 }
 
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Health { of, change } = observation.what else {
         return None;
     };

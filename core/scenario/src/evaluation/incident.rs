@@ -5,10 +5,12 @@
 //! incidents a year                = (allowed failure ratio - fault-free failure ratio) x one year / cost
 //! ```
 
-use netsplit_base::summary::{Better, Metric};
+use netsplit_base::summary::{Metric, Polarity};
 use netsplit_base::time::{Instant, SECOND};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Facts, MetricDefinition, Observer, Shown, share};
+use netsplit_engine::observer::{
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis, checked_ratio,
+};
 use netsplit_engine::plan::{Load, Plan};
 use serde::Serialize;
 
@@ -24,8 +26,8 @@ pub(super) const INCIDENT: Observer = Observer {
             id: "incident_cost",
             name: "Full outage per incident",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: None,
             text: "The cost of the run's faults, taken as one incident, in seconds of full outage: the failed requests beyond those of the same run without the faults, divided by the request rate. The cost assumes that a real fault lasts as long as the simulated one. The cost is a lower bound if the system has not recovered by the end of the run, or if the workload is a closed loop.",
             applies,
@@ -36,8 +38,8 @@ pub(super) const INCIDENT: Observer = Observer {
             id: "incidents_per_year",
             name: "Incidents a year within the SLO",
             unit: Unit::Count,
-            better: Better::Higher,
-            shown: Shown::Later,
+            better: Polarity::Higher,
+            shown: DisplayPriority::Later,
             line: None,
             text: "Number of incidents like this run's that the availability SLO allows in a year: the yearly error budget, less the failures that occur without faults, divided by `incident_cost`. The number assumes that a real fault lasts as long as the simulated one. There is no limit, and no value, if the incident makes no request fail.",
             applies,
@@ -66,7 +68,7 @@ pub(super) fn has_timed_fault(plan: &Plan) -> bool {
         .any(|fault| fault.does_something() && (is_inside(fault.from) || is_inside(fault.to)))
 }
 
-fn note(facts: &Facts<'_>) -> Option<String> {
+fn note(facts: &EvaluationContext<'_>) -> Option<String> {
     Some(Incident::of(facts)?.sentence())
 }
 
@@ -97,7 +99,7 @@ impl Incident {
         }
     }
 
-    fn of(facts: &Facts<'_>) -> Option<Self> {
+    fn of(facts: &EvaluationContext<'_>) -> Option<Self> {
         let baseline = facts.get::<FaultFreeRatios>().0?;
         let ratios = [
             baseline.steady_state,
@@ -135,16 +137,17 @@ impl Incident {
 }
 
 /// True if the failures of the measurement window understate an incident: it has not ended, or blocked users sent fewer requests.
-pub fn may_cost_more(facts: &Facts<'_>) -> bool {
+pub fn may_cost_more(facts: &EvaluationContext<'_>) -> bool {
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
     let ends = facts.get::<CompletionCounts>();
     let last_second = facts.window().1.0.saturating_sub(SECOND);
-    let first_bin = Course::of(facts.recording).bin_of(Instant(last_second));
+    let first_bin = TimeAxis::of(facts.recording).bin_of(Instant(last_second));
     let overdue = facts.get::<MeasuredRequests>().overdue_ages.len() as u64;
     let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;
     let before_faults = facts.get::<Totals>().0.before_faults;
-    let expected_failures = share(before_faults.failures, before_faults.requests).unwrap_or(0.0)
+    let expected_failures = checked_ratio(before_faults.failures, before_faults.requests)
+        .unwrap_or(0.0)
         * ends.completed[first_bin..].iter().sum::<u64>() as f64;
     failures as f64 > expected_failures + 3.0 * expected_failures.sqrt()
         || facts.recording.truncated.is_some()
@@ -152,7 +155,7 @@ pub fn may_cost_more(facts: &Facts<'_>) -> bool {
 }
 
 /// Marks the metrics of an incident that may cost more. The mark is in the name, which every table and tile shows.
-pub(super) fn mark_bounds(facts: &Facts<'_>, metrics: &mut [Metric]) {
+pub(super) fn mark_bounds(facts: &EvaluationContext<'_>, metrics: &mut [Metric]) {
     for (definition, mark) in INCIDENT.metrics.iter().zip([" (at least)", " (at most)"]) {
         let metric = metrics.iter_mut().find(|metric| metric.id == definition.id);
         if let Some(metric) = metric.filter(|metric| metric.value.is_some() && may_cost_more(facts))

@@ -2,13 +2,14 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::{accesses, ordinal_of};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::{
-    Derived, Facts, Judgement, Loss, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    CheckResult, Derived, DisplayPriority, EvaluationContext, Loss, MetricDefinition, Observer,
+    VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
@@ -30,8 +31,8 @@ pub(super) const LOSSES: Observer = Observer {
         id: "writes_lost",
         name: "Lost writes",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Number of acknowledged writes that are missing at the end of the run. Use the number of lost writes to check whether a design meets its recovery point objective (RPO), the maximum acceptable data loss.",
         applies: may_lose_writes,
@@ -60,7 +61,7 @@ fn may_lose_writes(plan: &Plan) -> bool {
 struct AllLosses(Vec<Loss>);
 
 impl Derived for AllLosses {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         // If any node makes the check apply, the losses of all nodes count.
         let mut losses = facts.get::<StoreLosses>().0.clone();
         let other_loss_sources = node_kinds::OBSERVERS.iter().flat_map(|observer| observer.losses);
@@ -71,7 +72,7 @@ impl Derived for AllLosses {
 }
 
 /// The number of acknowledged writes to unreplicated stores that are down at the end of the run.
-fn writes_on_lost_hosts(facts: &Facts<'_>) -> usize {
+fn writes_on_lost_hosts(facts: &EvaluationContext<'_>) -> usize {
     let stores = unreplicated_stores(facts.plan);
     let down_stores = stores.filter(|(_, node)| facts.recording.unfinished.is_unready(node.first));
     let calls = down_stores.flat_map(|(index, _)| facts.calls_of(index));
@@ -79,29 +80,29 @@ fn writes_on_lost_hosts(facts: &Facts<'_>) -> usize {
 }
 
 /// The number of acknowledged writes that are lost unless a replica returns.
-fn stranded_write_count(facts: &Facts<'_>) -> usize {
+fn stranded_write_count(facts: &EvaluationContext<'_>) -> usize {
     stranded_writes(facts) + writes_on_lost_hosts(facts)
 }
 
 /// The node of each acknowledged write, unless it is a cache-aside cache or a service.
-fn acknowledging_nodes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = u16> + use<'a> {
+fn acknowledging_nodes<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = u16> + use<'a> {
     let traits = &facts.plan.shape.traits;
     let writes = accesses(facts.recording).filter(|access| is_acknowledged_write(&access.call));
     writes.map(|access| access.call.store).filter(|node| traits[usize::from(*node)].keeps_writes)
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let losses = facts.get::<AllLosses>();
     let Some(first_loss) = losses.0.first() else {
         let stranded = stranded_write_count(facts);
         if stranded > 0 {
-            return Judgement::inconclusive(format!(
+            return CheckResult::inconclusive(format!(
                 "Some acknowledged writes exist only on replicas that are down or unreachable at the end of the run (writes: {stranded}). The writes are lost unless those replicas return."
             ));
         }
         let message = "No acknowledged write was lost.".to_owned();
         let count = acknowledging_nodes(facts).count();
-        let judgement = Judgement::checked(count, "acknowledged writes", message, None);
+        let judgement = CheckResult::checked(count, "acknowledged writes", message, None);
         return scope::covering(judgement, facts, acknowledging_nodes(facts))
             .unless_unfinished(unconfirmed_flushes(facts), "write-behind flushes");
     };
@@ -125,11 +126,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
         processes: vec![first_loss.process],
         says: message,
     };
-    Judgement::failed(summary, evidence)
+    CheckResult::failed(summary, evidence)
 }
 
 /// The lost writes, each at the first process of its node. A kind of node has one detector, which finds one mechanism.
-pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
+pub(super) fn attribute_lost_writes(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let plan = facts.plan;
     let shape = &facts.plan.shape;
     let part = |loss: &Loss| {
@@ -177,7 +178,7 @@ pub(super) fn has_clock_fault(plan: &Plan, store: usize, at: Instant) -> bool {
 struct DiscardedValues(SortedSet<u32>);
 
 impl Derived for DiscardedValues {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let observations = facts.recording.observations.iter();
         let values = observations.filter_map(|seen| match seen.what {
             Observed::Replaced { value, .. } | Observed::Merged { value, counts: false, .. } => {

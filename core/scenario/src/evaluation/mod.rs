@@ -39,7 +39,7 @@ pub use totals::{node_summaries, route_summaries};
 use netsplit_base::panel::StateTimeline;
 use netsplit_base::summary::{Chart, Curve, Metric, Verdict};
 use netsplit_engine::observer::{
-    Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition,
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis, VerdictDefinition,
 };
 use netsplit_engine::recording::Recording;
 
@@ -83,7 +83,7 @@ fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static O
 }
 
 /// True if the metric or verdict `id` applies to a run, but needs records that sampling has dropped.
-pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
+pub(crate) fn needs_all_requests(facts: &EvaluationContext<'_>, id: &str) -> bool {
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
     let mut exact_metrics = REQUEST_OBSERVERS.iter().flat_map(|observer| observer.metrics);
@@ -93,7 +93,7 @@ pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
 }
 
 /// True if any request succeeded, measured or not.
-pub(crate) fn has_successes(facts: &Facts<'_>) -> bool {
+pub(crate) fn has_successes(facts: &EvaluationContext<'_>) -> bool {
     let totals = facts.get::<requests::Totals>();
     let mut bins = totals.0.types.iter().flat_map(|request_type| &request_type.ended);
     bins.any(|(_, successes)| *successes > 0)
@@ -107,7 +107,7 @@ fn metrics_of(
         let metrics = observers.clone().flat_map(|observer| observer.metrics);
         metrics.filter(move |metric| metric.shown == place)
     };
-    shown_at(Shown::First).chain(shown_at(Shown::Later))
+    shown_at(DisplayPriority::First).chain(shown_at(DisplayPriority::Later))
 }
 
 /// Every metric definition, in display order.
@@ -122,13 +122,13 @@ pub fn verdicts() -> impl Iterator<Item = &'static VerdictDefinition> {
 
 /// Computes the metrics of a run. Metrics that an SLO refers to come first, then the other overall metrics, then the metrics per
 /// request type.
-pub fn measure(facts: &Facts<'_>) -> Vec<Metric> {
+pub fn measure(facts: &EvaluationContext<'_>) -> Vec<Metric> {
     measure_only(facts, None)
 }
 
 /// Like [`measure`], but if `ids` is `Some`, computes only the metrics with those ids.
 #[doc(hidden)]
-pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
+pub fn measure_only(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
     let is_asked = |id: &str| ids.is_none_or(|ids| ids.contains(&id));
     let selected =
         metrics_of(supported_observers(facts.recording)).filter(|metric| is_asked(metric.id));
@@ -149,29 +149,29 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
 }
 
 /// Evaluates the built-in checks that apply to a run, and returns their results.
-pub fn check(facts: &Facts<'_>) -> Vec<Verdict> {
+pub fn check(facts: &EvaluationContext<'_>) -> Vec<Verdict> {
     check_only(facts, &|_| true)
 }
 
 /// Like [`check`], but evaluates only the checks whose id satisfies `is_asked`.
 #[doc(hidden)]
-pub fn check_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+pub fn check_only(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
     let verdicts = supported_observers(facts.recording).flat_map(|observer| observer.verdicts);
     let selected = verdicts.filter(|verdict| is_asked(verdict.id));
     selected.filter_map(|verdict| Some(violations::check(facts, verdict)?.0)).collect()
 }
 
 /// Computes the time series charts of a run.
-pub fn charts(facts: &Facts<'_>) -> Vec<Chart> {
+pub fn charts(facts: &EvaluationContext<'_>) -> Vec<Chart> {
     charts_only(facts, &|_| true)
 }
 
 /// Like [`charts`], but computes only the charts whose id satisfies `is_asked`.
 #[doc(hidden)]
-pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
+pub fn charts_only(facts: &EvaluationContext<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Chart> {
     let charts = supported_observers(facts.recording).flat_map(|observer| observer.charts);
     let applicable = charts.filter(|chart| is_asked(chart.id) && (chart.applies)(facts.plan));
-    let time_axis = Course::of(facts.recording);
+    let time_axis = TimeAxis::of(facts.recording);
     let chart = applicable.map(|chart| Chart {
         id: chart.id.to_owned(),
         title: chart.title.to_owned(),
@@ -184,7 +184,7 @@ pub fn charts_only(facts: &Facts<'_>, is_asked: &dyn Fn(&str) -> bool) -> Vec<Ch
 }
 
 /// Computes the curves of a run: plots whose x axis is not simulated time, such as read freshness.
-pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
+pub fn curves(facts: &EvaluationContext<'_>) -> Vec<Curve> {
     let curves = supported_observers(facts.recording).flat_map(|observer| observer.curves);
     let mut curves: Vec<Curve> = curves.filter_map(|curve| curve.of(facts)).collect();
     for model in supported_observers(facts.recording).flat_map(|observer| observer.expectations) {
@@ -196,7 +196,7 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
 }
 
 /// Computes a run's state timelines, which show how the states of components change over time.
-pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let definitions = supported_observers(facts.recording).flat_map(|observer| observer.timelines);
     let applicable = definitions.filter(|timelines| (timelines.applies)(facts.plan));
     applicable.flat_map(|timelines| (timelines.find)(facts)).collect()

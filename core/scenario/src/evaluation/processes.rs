@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, Tone};
-use netsplit_engine::observer::{Moment, Observer};
+use netsplit_engine::observer::{Observer, RunSnapshot};
 use netsplit_engine::vocabulary::{ReportName, Status};
 
 /// Conditions and reports of processes.
@@ -10,7 +10,7 @@ pub(super) const PROCESSES: Observer =
     Observer { rows: &[condition_rows, report_rows], marks: &[auxiliary_badge], ..Observer::NONE };
 
 /// The badge of a process that stores no data.
-fn auxiliary_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+fn auxiliary_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let instance = &moment.plan.shape.processes[process as usize];
     let node = &moment.plan.shape.topology.nodes[instance.node as usize];
     let is_auxiliary = instance.replica >= node.members();
@@ -31,7 +31,7 @@ fn row(label: &str, value: String) -> Row {
     Row { label: label.to_owned(), value }
 }
 
-fn condition_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+fn condition_rows(moment: &RunSnapshot<'_>, process: u32) -> Vec<Row> {
     let condition = moment.condition(process);
     let mut rows = Vec::new();
     if condition.slowness != 1.0 {
@@ -50,7 +50,7 @@ fn condition_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
     rows
 }
 
-fn report_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+fn report_rows(moment: &RunSnapshot<'_>, process: u32) -> Vec<Row> {
     let names = ReportName::ALL.into_iter();
     let reported = names.filter_map(|name| Some((name, moment.report(process, name)?)));
     let first_process = process - moment.plan.shape.processes[process as usize].replica;

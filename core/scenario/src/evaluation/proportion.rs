@@ -2,8 +2,8 @@
 
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Comparison, Goal};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Comparison, Slo};
 
 use super::confidence;
 use super::incident::has_timed_fault;
@@ -27,8 +27,8 @@ pub(super) struct SloSample {
 }
 
 impl SloSample {
-    pub(super) fn of(facts: &Facts<'_>, goal: &Goal) -> Option<Self> {
-        let Goal::Metric { id, comparison, bound } = goal else {
+    pub(super) fn of(facts: &EvaluationContext<'_>, goal: &Slo) -> Option<Self> {
+        let Slo::Metric { id, comparison, bound } = goal else {
             return None;
         };
         let (metric, counts) = resolve_metric_id(facts, id)?;
@@ -52,7 +52,7 @@ impl SloSample {
     }
 
     fn of_percentile(
-        facts: &Facts<'_>,
+        facts: &EvaluationContext<'_>,
         metric: &str,
         counts: &MeasuredRequests,
         bound: f64,
@@ -119,7 +119,7 @@ impl SloSample {
             || "meet it".to_owned(),
             |limit| format!("take {} or less", Unit::Seconds.print(limit)),
         );
-        let remedy = confidence::needed(requests, misses, allowed).map_or_else(
+        let remedy = confidence::required_sample_size(requests, misses, allowed).map_or_else(
             || "The result is too close to the SLO for a larger sample to decide it.".to_owned(),
             |needed| {
                 let count = format_rounded_up(needed);
@@ -155,8 +155,8 @@ pub(crate) enum InFlightEffect {
 
 impl InFlightEffect {
     /// Classifies an SLO on a request metric, given whether it has passed.
-    pub(crate) fn of(facts: &Facts<'_>, goal: &Goal, has_passed: bool) -> Self {
-        let Goal::Metric { id, comparison, bound } = goal else {
+    pub(crate) fn of(facts: &EvaluationContext<'_>, goal: &Slo, has_passed: bool) -> Self {
+        let Slo::Metric { id, comparison, bound } = goal else {
             return Self::Irrelevant;
         };
         let selected =
@@ -191,7 +191,7 @@ impl InFlightEffect {
 }
 
 /// The mean latency if pending requests take as long as the slowest usual one, and overdue requests never end; 0 for other metrics.
-fn worst_case_mean(facts: &Facts<'_>, metric: &str, counts: &MeasuredRequests) -> f64 {
+fn worst_case_mean(facts: &EvaluationContext<'_>, metric: &str, counts: &MeasuredRequests) -> f64 {
     let mean = counts.latencies.mean();
     let usual = facts.get::<UsualLatency>().0;
     let remaining_times = counts.pending_ages.iter().map(|age| usual.as_secs() - age.as_secs());

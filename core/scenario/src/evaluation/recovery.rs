@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
@@ -73,7 +73,7 @@ type Traffic = (u16, RequestKind, bool);
 
 /// The measured requests that arrived in a time range, by traffic. The entry for `None` has them all.
 fn requests_between(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     range: std::ops::Range<Instant>,
 ) -> SortedMap<Option<Traffic>, Vec<ClientRequest>> {
     let (from, to) = facts.window();
@@ -96,7 +96,7 @@ fn requests_between(
 
 /// The requests to compare with: those of the fault-free run in the same time if an SLO asks for it, or else those before the first fault.
 fn baseline_requests(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     faults: &Disruption,
 ) -> SortedMap<Option<Traffic>, Vec<ClientRequest>> {
     if (facts.plan.wants("recovers") || facts.plan.wants("recovery"))
@@ -109,7 +109,7 @@ fn baseline_requests(
 }
 
 impl Derived for Recovery {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let Some(faults) = Disruption::of(facts.plan) else {
             return Self::Unknown("Nothing to check: this run has no faults to recover from.");
         };
@@ -148,7 +148,7 @@ impl Derived for Recovery {
 
 /// The time at which the last traffic recovers, or the symptom of one that never does.
 fn last_recovery(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     faults: &Disruption,
     mut requests: SortedMap<Option<Traffic>, Vec<ClientRequest>>,
     baselines: &SortedMap<Option<Traffic>, Vec<ClientRequest>>,
@@ -198,7 +198,11 @@ fn max_age(baseline: &[ClientRequest], requests: &[ClientRequest]) -> Span {
     usual.max(slowest(&requests[..requests.len() / 2]).unwrap_or_default().scaled(1.25))
 }
 
-fn symptom(facts: &Facts<'_>, traffic: Option<Traffic>, requests: &[ClientRequest]) -> String {
+fn symptom(
+    facts: &EvaluationContext<'_>,
+    traffic: Option<Traffic>,
+    requests: &[ClientRequest],
+) -> String {
     let tail = &requests[requests.len().saturating_sub(MIN_REQUESTS)..];
     if tail.is_empty() {
         let stuck = facts.measured().iter().filter(|request| request.outcome.is_none()).count();
@@ -340,32 +344,32 @@ impl AvailabilitySample {
 }
 
 /// Recovery time in seconds, if the run shows a recovery.
-pub(super) fn recovery_seconds(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn recovery_seconds(facts: &EvaluationContext<'_>) -> Option<f64> {
     match *facts.get::<Recovery>() {
         Recovery::After(span) => Some(span.as_secs()),
         Recovery::Never(_) | Recovery::Unknown(_) => None,
     }
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let judgement = match &*facts.get::<Recovery>() {
         Recovery::After(span) => {
             let seconds = span.as_secs();
             let message = format!(
                 "Availability returned to its baseline {seconds:.1} s after the last fault."
             );
-            Judgement::checked(facts.measured().len(), "requests", message, None)
+            CheckResult::checked(facts.measured().len(), "requests", message, None)
         }
         Recovery::Never(symptom) => {
             let at = Disruption::of(facts.plan).map_or(Instant::ZERO, |faults| faults.last_change);
             let says = format!("The system is still down after the last fault at {at}: {symptom}.");
             let at = facts.window().1.as_secs();
-            Judgement::failed(
+            CheckResult::failed(
                 says.clone(),
                 Evidence { at, requests: Vec::new(), processes: Vec::new(), says },
             )
         }
-        Recovery::Unknown(why) => Judgement::inconclusive((*why).to_owned()),
+        Recovery::Unknown(why) => CheckResult::inconclusive((*why).to_owned()),
     };
     judgement.of_final_state(facts)
 }

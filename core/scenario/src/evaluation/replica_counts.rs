@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::QuorumStore;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Capacity;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
@@ -65,7 +65,7 @@ pub(super) struct DeploymentCounts {
 pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, DeploymentCounts>);
 
 impl Derived for ReplicaCounts {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let initial_counts = facts.plan.deployments.iter().map(|deployment| {
             let all = StepSeries::new(deployment.replicas);
             let updated = StepSeries::new(0);
@@ -99,7 +99,7 @@ impl Derived for ReplicaCounts {
 
 /// The utilisation of a node's existing replicas in a time range. `slot_area` is their busy time in thread-nanoseconds.
 pub(super) fn utilisation(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     (node, capacity): (usize, &Capacity),
     slot_area: f64,
     range: (Instant, Instant),
@@ -121,7 +121,7 @@ pub(super) fn utilisation(
 }
 
 /// The monthly price of the replicas that exist, averaged over the measured window.
-pub(super) fn mean_monthly_price(facts: &Facts<'_>) -> f64 {
+pub(super) fn mean_monthly_price(facts: &EvaluationContext<'_>) -> f64 {
     let replica_counts = facts.get::<ReplicaCounts>();
     let deployments = facts.plan.deployments.iter().zip(replica_counts.0.values());
     deployments.fold(facts.plan.price, |price, (deployment, counts)| {

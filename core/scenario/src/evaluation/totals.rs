@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::summary::{NodeSummary, RouteSummary};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Facts, share};
+use netsplit_engine::observer::{EvaluationContext, checked_ratio};
 use netsplit_engine::plan::Capacity;
 use netsplit_engine::recording::{NodeTotals, NodeWindow};
 
@@ -13,7 +13,7 @@ use super::replica_counts;
 use super::requests::is_between_replicas;
 
 /// A summary of each node over the measured window.
-pub fn node_summaries(facts: &Facts<'_>) -> Vec<NodeSummary> {
+pub fn node_summaries(facts: &EvaluationContext<'_>) -> Vec<NodeSummary> {
     let (from, to) = facts.plan.window;
     let range = (from, to.min(facts.recording.end));
     let nodes = facts.plan.shape.topology.nodes.iter();
@@ -49,7 +49,7 @@ fn node_summary(
 }
 
 /// A summary of each route (caller-to-callee edge) over the whole run.
-pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
+pub fn route_summaries(facts: &EvaluationContext<'_>) -> Vec<RouteSummary> {
     let routes = facts.plan.shape.topology.routes.iter();
     let route_series = routes.zip(&facts.recording.routes).enumerate();
     route_series
@@ -71,27 +71,30 @@ pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
 }
 
 /// Retry amplification: the highest ratio of all attempts to original attempts on any call.
-pub(super) fn retry_amplification(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn retry_amplification(facts: &EvaluationContext<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let windows = calls.map(|index| facts.recording.routes[index].window);
-    windows.filter_map(|window| share(window.attempts, window.originals)).reduce(f64::max)
+    windows.filter_map(|window| checked_ratio(window.attempts, window.originals)).reduce(f64::max)
 }
 
 /// Messages between the processes of one node, in the measured window.
-pub(super) fn peer_message_count(facts: &Facts<'_>) -> u64 {
+pub(super) fn peer_message_count(facts: &EvaluationContext<'_>) -> u64 {
     let routes = facts.recording.routes.iter().enumerate();
     let peer_routes = routes.filter(|(index, _)| is_between_replicas(facts.plan, *index));
     peer_routes.map(|(_, series)| series.window.attempts).sum()
 }
 
 /// The peak attempt rate of any call in one bin, per second.
-pub(super) fn peak_attempt_rate(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn peak_attempt_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
     peak_attempt_rate_in(facts, 0..usize::MAX)
 }
 
 /// Like [`peak_attempt_rate`], within a range of bins.
-pub(super) fn peak_attempt_rate_in(facts: &Facts<'_>, range: Range<usize>) -> Option<f64> {
+pub(super) fn peak_attempt_rate_in(
+    facts: &EvaluationContext<'_>,
+    range: Range<usize>,
+) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let sent = calls.flat_map(|index| {
@@ -104,7 +107,7 @@ pub(super) fn peak_attempt_rate_in(facts: &Facts<'_>, range: Range<usize>) -> Op
 }
 
 /// The fraction of work that finished after its caller had given up.
-pub(super) fn wasted_work_ratio(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn wasted_work_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let nodes = &facts.recording.nodes;
     let sum = |part: fn(&NodeTotals) -> u128| nodes.iter().map(part).sum::<u128>();
     let worked = sum(|node| node.worked);

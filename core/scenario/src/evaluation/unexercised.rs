@@ -1,13 +1,13 @@
 //! The parts of a scenario that a run did not exercise, so that a pass says nothing about them.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
-use netsplit_base::params::listed;
+use netsplit_base::params::join_names;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::measured_downtime;
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::observer::{Facts, share};
-use netsplit_engine::plan::{Plan, PlannedFault, ResolvedTarget, Shape, Turns};
+use netsplit_engine::observer::{EvaluationContext, checked_ratio};
+use netsplit_engine::plan::{FaultSchedule, Plan, PlannedFault, ResolvedTarget, Shape};
 use netsplit_engine::vocabulary::Outcome;
 
 use crate::assumptions::document_of;
@@ -21,7 +21,7 @@ const MIN_READ_RATIOS: (f64, f64) = (0.2, 0.6);
 const MIN_DOWNTIME_RATIO: f64 = 0.25;
 
 /// The findings that depend on the seed.
-pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
+pub(super) fn run_caveats(facts: &EvaluationContext<'_>) -> Vec<Caveat> {
     if facts.recording.truncated.is_some() {
         return Vec::new();
     }
@@ -78,10 +78,10 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
     faults.filter_map(describe).collect()
 }
 
-fn rare_outages_warning(facts: &Facts<'_>, index: usize) -> Option<String> {
+fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<String> {
     let fault = &facts.plan.faults[index];
     let (from, to) = facts.plan.window;
-    let Some(Turns::Outages(outages)) = fault.turns else {
+    let Some(FaultSchedule::Outages(outages)) = fault.turns else {
         return None;
     };
     let exposed_process_seconds =
@@ -115,7 +115,7 @@ fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
 }
 
 /// Warns if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
-fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
+fn idle_coordinator_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
     let scenario = document.scenario().ok()?;
     let mut warning = None;
     for fault in &facts.plan.faults {
@@ -146,7 +146,7 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
 }
 
 /// Warns if many calls to an orchestrator were reads, which skip its steps.
-fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
+fn skipped_steps_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     transaction_counts(facts).into_iter().find_map(|(node, begun, committed)| {
         let mut calls = 0_u64;
@@ -158,8 +158,10 @@ fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<Strin
             }
         }
         // A read succeeds without a commit, and begins no transaction.
-        let read_ratio =
-            share(successes.saturating_sub(committed).min(calls.saturating_sub(begun)), calls)?;
+        let read_ratio = checked_ratio(
+            successes.saturating_sub(committed).min(calls.saturating_sub(begun)),
+            calls,
+        )?;
         let advice = unset_operations_advice(shape, document, node)
             .or_else(|| unset_mix_advice(shape, document, node));
         (read_ratio > if advice.is_some() { MIN_READ_RATIOS.0 } else { MIN_READ_RATIOS.1 }).then(
@@ -176,7 +178,7 @@ fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<Strin
 }
 
 /// Warns if a run with faults sent only reads to a replicated store.
-fn no_writes_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
+fn no_writes_warning(facts: &EvaluationContext<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     facts.plan.faults.iter().find(|fault| fault.does_something())?;
     let mut stores = (0..shape.traits.len())
@@ -213,7 +215,7 @@ fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Opt
         let mut names: Vec<_> = request_types.iter().filter_map(|name| name.as_str()).collect();
         names.retain(|name| config["requests"][name]["does"].is_null());
         (!names.is_empty()).then(|| format!(
-            "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes.", listed(names)
+            "A request type without `operation` is a read ({}). In `requests`, add `operation: write` to each type that writes.", join_names(names)
         ))
     })
 }

@@ -2,12 +2,12 @@
 //! threshold without a unit, or a part of the scenario that the run did not exercise.
 
 use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, CaveatCode, split_metric_id};
-use netsplit_base::params::{Share, capital, shorten};
-use netsplit_base::summary::{Chart, Holds, ObjectiveResult};
+use netsplit_base::params::{Ratio, capitalize, shorten};
+use netsplit_base::summary::{Chart, CheckOutcome, ObjectiveResult};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Load};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Load, Slo};
 
 use super::proportion::{SloSample, format_rounded_up};
 use super::requests::{MeasuredRequests, Totals, UsualLatency};
@@ -40,7 +40,7 @@ impl Caveats {
     }
 
     /// The caveats of each of a plan's SLOs.
-    pub fn of_slos(facts: &Facts<'_>) -> Vec<Self> {
+    pub fn of_slos(facts: &EvaluationContext<'_>) -> Vec<Self> {
         let run = RunCaveats::of(facts);
         let goals = facts.plan.goals.iter();
         goals.map(|(want, goal)| run.of_slo(facts, want, goal)).collect()
@@ -59,18 +59,19 @@ pub struct RunCaveats {
 
 impl RunCaveats {
     /// Collects the caveats of a run.
-    pub fn of(facts: &Facts<'_>) -> Self {
+    pub fn of(facts: &EvaluationContext<'_>) -> Self {
         Self::with_charts(facts, &super::charts_only(facts, &backlog::needs_chart))
     }
 
-    fn with_charts(facts: &Facts<'_>, charts: &[Chart]) -> Self {
+    fn with_charts(facts: &EvaluationContext<'_>, charts: &[Chart]) -> Self {
         let describe = |backlog: backlog::Backlog| {
             let effect = if backlog.is_overflow() {
                 "The system cannot keep up with this load, although clients do not see it."
             } else {
                 "The run ended before the system reached a steady state, so a longer run may give a worse result."
             };
-            CaveatCode::GrowingBacklog.with(format!("{}. {effect}", capital(&backlog.to_string())))
+            CaveatCode::GrowingBacklog
+                .with(format!("{}. {effect}", capitalize(&backlog.to_string())))
         };
         let mut general = unexercised::run_caveats(facts);
         general.extend(backlog::find_unsteady(facts, charts).map(describe));
@@ -85,8 +86,8 @@ impl RunCaveats {
     }
 
     /// The caveats of an SLO.
-    pub fn of_slo(&self, facts: &Facts<'_>, want: &str, goal: &Goal) -> Caveats {
-        let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
+    pub fn of_slo(&self, facts: &EvaluationContext<'_>, want: &str, goal: &Slo) -> Caveats {
+        let (Slo::Metric { id, .. } | Slo::Verdict(id)) = goal;
         if is_cost(id) || super::accounting::is_accounting(id) {
             return Caveats::default();
         }
@@ -106,7 +107,7 @@ impl RunCaveats {
         }
         warnings.extend(stores::scope::warning(facts, id));
         warnings.extend_from_slice(&self.general);
-        if matches!(goal, Goal::Metric { .. }) {
+        if matches!(goal, Slo::Metric { .. }) {
             warnings.extend_from_slice(&self.unmeasured_faults);
         }
         Caveats {
@@ -120,8 +121,8 @@ impl RunCaveats {
 }
 
 /// Says how a threshold without a unit was read, unless it has only one plausible reading, as in `availability >= 0.999`.
-pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Caveat> {
-    let Goal::Metric { id, .. } = goal else {
+pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Slo) -> Option<Caveat> {
+    let Slo::Metric { id, .. } = goal else {
         return None;
     };
     let threshold_text = want.rsplit(COMPARISON_SIGNS).next()?.trim();
@@ -130,7 +131,7 @@ pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Cavea
     let (reading, unit) = match super::metrics().find(|metric| metric.id == name)?.unit {
         Unit::Seconds => (format!("{threshold_text}s"), "ms"),
         Unit::Share if number > 1.0 || want.contains(['<', '≤']) => {
-            (Share(number).to_string(), "%")
+            (Ratio(number).to_string(), "%")
         }
         _ => return None,
     };
@@ -140,7 +141,7 @@ pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Cavea
 }
 
 /// The ratio of their time that closed-loop users spent on requests that took more than two of their slowest usual cycles.
-fn blocked_time_ratio(facts: &Facts<'_>) -> f64 {
+fn blocked_time_ratio(facts: &EvaluationContext<'_>) -> f64 {
     let mut total_users = 0.0;
     let mut max_think_time = 0.0_f64;
     let nodes = facts.plan.settings[0].nodes.iter();
@@ -197,7 +198,7 @@ pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
 
 /// The warnings of a run. A finding that no warning shows becomes a notice, except for a backlog beside a failed SLO.
 pub(crate) fn run_warnings(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     charts: &[Chart],
     results: &[ObjectiveResult],
 ) -> Vec<Caveat> {
@@ -205,11 +206,11 @@ pub(crate) fn run_warnings(
         return Vec::new();
     }
     let run_caveats = RunCaveats::with_charts(facts, charts);
-    let has_failure = results.iter().any(|result| result.holds == Holds::No);
+    let has_failure = results.iter().any(|result| result.holds == CheckOutcome::No);
     let is_evident = |caveat: &Caveat| has_failure && caveat.code == CaveatCode::GrowingBacklog;
     let mut collected = Vec::new();
     for ((want, goal), result) in facts.plan.goals.iter().zip(results) {
-        if result.holds != Holds::Yes {
+        if result.holds != CheckOutcome::Yes {
             collected.extend(unitless_threshold_caveat(want, goal));
             continue;
         }
@@ -217,7 +218,7 @@ pub(crate) fn run_warnings(
             warning.slo = Some(want.clone());
             // Beside a failed SLO, a backlog casts doubt on the other metrics, but not on a verdict.
             if !(collected.contains(&warning)
-                || is_evident(&warning) && matches!(goal, Goal::Verdict(_)))
+                || is_evident(&warning) && matches!(goal, Slo::Verdict(_)))
             {
                 collected.push(warning);
             }

@@ -9,7 +9,7 @@ pub mod wal {
 }
 
 pub mod database_fold {
-    pub use crate::node_kinds::database::observer::fold::Ended;
+    pub use crate::node_kinds::database::observer::fold::EndedTransaction;
 }
 
 pub mod isolation {
@@ -17,7 +17,7 @@ pub mod isolation {
 }
 
 pub mod conservation {
-    pub use crate::evaluation::accounting::conservation::judge;
+    pub use crate::evaluation::accounting::conservation::check_counts;
 }
 
 pub mod little {
@@ -29,15 +29,15 @@ pub mod freshness {
 }
 
 pub mod staleness {
-    pub use crate::evaluation::stores::staleness::{Read, between, reads, share};
+    pub use crate::evaluation::stores::staleness::{Read, between, reads, stale_ratio};
 }
 
 pub mod linearizable {
-    pub use crate::evaluation::stores::linearizable::Judged;
+    pub use crate::evaluation::stores::linearizable::StoresVerdict;
 }
 
 pub mod load {
-    pub use crate::evaluation::stores::load::at_once;
+    pub use crate::evaluation::stores::load::peak_concurrency;
 }
 
 pub mod rules {
@@ -45,7 +45,7 @@ pub mod rules {
 }
 
 pub mod pairs {
-    pub use crate::node_kinds::router::observer::pairs::{History, Read};
+    pub use crate::node_kinds::router::observer::cross_shard::{History, Read};
 }
 
 pub mod saga_guarantees {
@@ -59,7 +59,9 @@ pub mod service_observer {
 }
 
 pub mod two_phase_fold {
-    pub use crate::node_kinds::two_phase::observer::fold::{Doubt, Part, Transaction};
+    pub use crate::node_kinds::two_phase::observer::fold::{
+        BranchSnapshot, InDoubtPeriod, Transaction,
+    };
 }
 
 pub mod two_phase_guarantees {
@@ -67,7 +69,9 @@ pub mod two_phase_guarantees {
 }
 
 pub mod invariants {
-    pub use crate::stores::leadership::invariants::{Breach, Finding, How, InvariantChecker};
+    pub use crate::stores::leadership::invariants::{
+        Finding, InvariantChecker, SafetyViolation, ViolationKind,
+    };
 }
 
 pub mod table {
@@ -96,5 +100,5 @@ pub fn by_names(document: &crate::scenario::Document, path: &str) -> String {
 }
 
 pub mod confidence {
-    pub use crate::evaluation::confidence::{excludes, needed, upper_bound};
+    pub use crate::evaluation::confidence::{excludes, required_sample_size, upper_bound};
 }

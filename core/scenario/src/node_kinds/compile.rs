@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::Share;
-use netsplit_engine::plan::{Failures, Fork, Op, Program, Put, STATUSES, Usage, lasts};
+use netsplit_base::params::Ratio;
+use netsplit_base::random::Distribution;
+use netsplit_engine::plan::{Failures, Fork, Op, Program, Put, STATUSES, Usage, is_permanent};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
 use super::contract::Resolver;
@@ -306,13 +306,14 @@ pub(super) fn status_outcome(status: &str) -> Option<Outcome> {
     })
 }
 
-fn compile_failure_rates(rates: &BTreeMap<String, Share>) -> Failures {
+fn compile_failure_rates(rates: &BTreeMap<String, Ratio>) -> Failures {
     let mut failures = Failures::default();
     for (status, rate) in rates {
         let Some(outcome) = status_outcome(status) else {
             continue;
         };
-        let outcomes = if lasts(outcome) { &mut failures.lasting } else { &mut failures.passing };
+        let outcomes =
+            if is_permanent(outcome) { &mut failures.lasting } else { &mut failures.passing };
         let previous_total = outcomes.last().map_or(0.0, |(_, total)| *total);
         outcomes.push((outcome, previous_total + rate.0));
     }

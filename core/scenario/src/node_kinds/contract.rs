@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::slice;
 use std::sync::Arc;
 
-use netsplit_base::luck::Zipf;
 use netsplit_base::params::{Issues, Money, Path, shorten, unknown};
+use netsplit_base::random::Zipf;
 use netsplit_base::topology::Auxiliaries;
-use netsplit_engine::plan::{NodeSettings, Notice, Shape, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Shape};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_machines::traffic::{self, CoDelSettings, PoolSettings};
 use serde_json::Value;
@@ -15,10 +15,12 @@ use serde_json::Value;
 pub use super::shared::SharedFields;
 use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::node_kinds_contract::*;
+
 /// The context of a node during validation: its name and its scenario.
-#[doc(alias = "NodeContext")]
 #[derive(Clone, Copy)]
-pub struct Site<'a> {
+pub struct NodeContext<'a> {
     /// The scenario that contains the node.
     pub scenario: &'a Scenario,
     /// The name of the node.
@@ -39,7 +41,7 @@ fn publishes(value: &Value, topic: &str) -> bool {
     }
 }
 
-impl<'a> Site<'a> {
+impl<'a> NodeContext<'a> {
     /// Creates the validation context of the node `name`. The function `of` maps any node to its [`NodeKind`] implementation.
     pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
         Self { scenario, name, kind_of_node: of }
@@ -111,7 +113,7 @@ impl<'a> Site<'a> {
     }
 
     /// The capabilities of the node `name`, if it exists.
-    pub fn traits_of(&self, name: &str) -> Option<Traits> {
+    pub fn traits_of(&self, name: &str) -> Option<Capabilities> {
         let node = self.scenario.nodes.get(name)?;
         Some((self.kind_of_node)(node).traits())
     }
@@ -247,7 +249,7 @@ impl<'a> Site<'a> {
 /// The context for converting a node's scenario parameters to the settings that the engine runs with.
 pub struct Resolver<'a> {
     /// The node's validation context.
-    pub site: Site<'a>,
+    pub site: NodeContext<'a>,
     /// The scenario that contains the node.
     pub scenario: &'a Scenario,
     /// The system's structure (nodes, processes and edges), which does not change during a run.
@@ -284,9 +286,8 @@ impl Resolver<'_> {
 }
 
 /// A guarantee that a stateful node may give its callers.
-#[doc(alias = "Guarantee")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Promise {
+pub enum Guarantee {
     /// A read sees every write that was acknowledged before it.
     Fresh,
     /// Linearizability: reads and writes behave as if one process executed them one at a time.
@@ -302,7 +303,7 @@ pub enum Promise {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Weakness {
     /// The missing guarantee.
-    pub promise: Promise,
+    pub promise: Guarantee,
     /// Why the guarantee is missing, as a sentence without a full stop.
     pub why: String,
     /// The `(path, value)` settings that would provide the guarantee. Paths are relative to the node.
@@ -311,7 +312,7 @@ pub struct Weakness {
 
 impl Weakness {
     /// Creates a weakness from the missing guarantee, the reason and the fix.
-    pub fn new(promise: Promise, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
+    pub fn new(promise: Guarantee, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
         let to_owned_pair = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
         Self { promise, why: why.into(), fix: fix.iter().map(to_owned_pair).collect() }
     }
@@ -350,10 +351,10 @@ impl<'a> Hosting<'a> {
 /// The behaviour of one kind of node, such as a cache: validates the node's parameters and converts them to simulation settings.
 pub trait NodeKind: SharedFields {
     /// The node's capability flags, such as whether it is a data store.
-    fn traits(&self) -> Traits;
+    fn traits(&self) -> Capabilities;
 
     /// Like [`Self::traits`], but may clear the flags of capabilities that the given scenario does not use.
-    fn traits_in(&self, _: Site<'_>) -> Traits {
+    fn traits_in(&self, _: NodeContext<'_>) -> Capabilities {
         self.traits()
     }
 
@@ -390,7 +391,7 @@ pub trait NodeKind: SharedFields {
     fn detail(&self, processes: &str) -> String;
 
     /// The nodes that this node calls.
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         Vec::new()
     }
 
@@ -452,10 +453,10 @@ pub trait NodeKind: SharedFields {
     }
 
     /// Reports validation errors that the range checks of single values cannot find.
-    fn check(&self, _: Site<'_>, _: &Path, _: &mut Issues) {}
+    fn check(&self, _: NodeContext<'_>, _: &Path, _: &mut Issues) {}
 
     /// Warnings about valid settings that have no effect, or probably not the intended one.
-    fn notices(&self, _: Site<'_>, _: &Path) -> Vec<Notice> {
+    fn notices(&self, _: NodeContext<'_>, _: &Path) -> Vec<Notice> {
         Vec::new()
     }
 
@@ -471,7 +472,7 @@ pub trait NodeKind: SharedFields {
     }
 
     /// True if any call from this node to the named callee may write.
-    fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
+    fn writes_to(&self, _: NodeContext<'_>, _: &str) -> bool {
         true
     }
 
@@ -502,11 +503,11 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
         slots: Some(slots),
         queue,
         order: match queueing.order {
-            Order::Fifo => traffic::Order::Fifo,
-            Order::Lifo => traffic::Order::Lifo,
-            Order::AdaptiveLifo => traffic::Order::Adaptive,
-            Order::Priority => traffic::Order::Priority,
-            Order::Shares => traffic::Order::Shares,
+            Order::Fifo => traffic::QueueDiscipline::Fifo,
+            Order::Lifo => traffic::QueueDiscipline::Lifo,
+            Order::AdaptiveLifo => traffic::QueueDiscipline::Adaptive,
+            Order::Priority => traffic::QueueDiscipline::Priority,
+            Order::Shares => traffic::QueueDiscipline::Shares,
         },
         codel: queueing
             .codel

@@ -8,7 +8,7 @@ use netsplit_base::params::{Issues, Path, shorten, unknown};
 use super::validation_site;
 use crate::node_kinds;
 use crate::node_kinds::OPERATIONS;
-use crate::node_kinds::contract::{NodeKind, Site};
+use crate::node_kinds::contract::{NodeContext, NodeKind};
 use crate::scenario::{EndpointCall, Scenario, Step};
 
 /// The maximum number of distinct endpoint names in a scenario.
@@ -38,7 +38,12 @@ pub(crate) fn names(scenario: &Scenario) -> Vec<String> {
 }
 
 /// Checks that every service that a call may reach, directly or through forwarding nodes, has the endpoint.
-pub(crate) fn check_call(caller: Site<'_>, step: &EndpointCall, path: &Path, issues: &mut Issues) {
+pub(crate) fn check_call(
+    caller: NodeContext<'_>,
+    step: &EndpointCall,
+    path: &Path,
+    issues: &mut Issues,
+) {
     if step.call != caller.name {
         caller.check_calls(&[&step.call], path, issues);
     }
@@ -47,7 +52,7 @@ pub(crate) fn check_call(caller: Site<'_>, step: &EndpointCall, path: &Path, iss
 
 /// Like [`check_call`], for an endpoint that is named at `path`.
 pub(crate) fn check_endpoint(
-    caller: Site<'_>,
+    caller: NodeContext<'_>,
     callee: &str,
     endpoint: &str,
     path: &Path,

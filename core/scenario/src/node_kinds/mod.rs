@@ -47,7 +47,7 @@ use netsplit_base::params::Issues;
 use netsplit_engine::observer::Observer;
 use netsplit_engine::plan::{LifecycleSettings, Shape};
 
-use crate::node_kinds::contract::{NodeKind, Site};
+use crate::node_kinds::contract::{NodeContext, NodeKind};
 use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Node, Scenario};
 
@@ -102,8 +102,8 @@ pub fn of(node: &Node) -> &dyn NodeKind {
 }
 
 /// The validation context of the node `name`.
-pub(crate) fn validation_site<'a>(scenario: &'a Scenario, name: &'a str) -> Site<'a> {
-    Site::new(scenario, name, of)
+pub(crate) fn validation_site<'a>(scenario: &'a Scenario, name: &'a str) -> NodeContext<'a> {
+    NodeContext::new(scenario, name, of)
 }
 
 /// Resolves the startup, shutdown and failover monitor settings of a node.

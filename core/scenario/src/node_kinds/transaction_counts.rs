@@ -1,7 +1,7 @@
 //! Counts the sagas and atomic commits of each orchestrator.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::PlannedFault;
 use netsplit_machines::transactions::saga::SagaOutcome;
 use netsplit_machines::transactions::two_phase::Decision;
@@ -10,7 +10,7 @@ use super::saga::observer::sagas;
 use super::two_phase::observer::fold::transactions;
 
 /// Each orchestrator's node, with the numbers of transactions that it began and that it committed.
-pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
+pub(crate) fn transaction_counts(facts: &EvaluationContext<'_>) -> Vec<(u16, u64, u64)> {
     let plan = facts.plan;
     let recording = facts.recording;
     let nodes = (0..).zip(&plan.shape.topology.nodes);
@@ -40,7 +40,10 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
 /// The periods in which a crash of a fault's coordinators interrupts a transaction: from its start until a saga's end, or until no participant is in doubt.
 ///
 /// A period ends before the fault if its decision precedes the fault and arrives while the coordinator is down.
-pub(crate) fn exposed_periods(facts: &Facts<'_>, fault: &PlannedFault) -> Vec<(Instant, Instant)> {
+pub(crate) fn exposed_periods(
+    facts: &EvaluationContext<'_>,
+    fault: &PlannedFault,
+) -> Vec<(Instant, Instant)> {
     let coordinators = &fault.processes;
     let plan = facts.plan;
     let recording = facts.recording;

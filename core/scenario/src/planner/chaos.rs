@@ -8,7 +8,7 @@
 //! The faults are drawn before the run, so each is an ordinary fault with a name, a timeline mark and a log line.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::luck::{self, DrawKey, Luck, Purpose, Seed};
+use netsplit_base::random::{self, DrawKey, Purpose, Rng, Seed};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
@@ -57,7 +57,7 @@ fn draw_for_process(
     shape: &Shape,
     process: u32,
 ) -> Vec<Fault> {
-    let rng = Luck::new(Seed(u64::from(chaos.seed)));
+    let rng = Rng::new(Seed(u64::from(chaos.seed)));
     let entity = shape.processes[process as usize].entity;
     let name = &shape.topology.processes[process as usize].name;
     let mut draw_count = 0;
@@ -68,8 +68,8 @@ fn draw_for_process(
     let mut faults = Vec::new();
     let mut now = from;
     while (faults.len() as u64) < MAX_FAULTS_PER_PROCESS && !chaos.kinds.is_empty() {
-        now = now + chaos.every.scaled(-luck::ln(draw()));
-        let duration = chaos.each.scaled(-luck::ln(draw())) + Span(1);
+        now = now + chaos.every.scaled(-random::ln(draw()));
+        let duration = chaos.each.scaled(-random::ln(draw())) + Span(1);
         let kind = chaos.kinds[(draw() * chaos.kinds.len() as f64) as usize % chaos.kinds.len()];
         // Every generated fault ends by the end of the chaos period.
         let duration = duration.min(to - now);
@@ -93,7 +93,7 @@ fn fault_kind(kind: Mischief, target: String, lasts: Span) -> FaultKind {
         Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
         Mischief::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0 }),
         Mischief::Errors => {
-            FaultKind::Errors(Errors { lasts, target, share: netsplit_base::params::Share(0.5) })
+            FaultKind::Errors(Errors { lasts, target, share: netsplit_base::params::Ratio(0.5) })
         }
         Mischief::Latency => FaultKind::Latency(Latency {
             lasts,

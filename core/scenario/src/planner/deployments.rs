@@ -4,7 +4,7 @@ use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
 use netsplit_machines::traffic::{RolloutSettings, Strategy};
 
-use crate::node_kinds::contract::{Hosting, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext};
 use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
 use crate::node_kinds::{self};
 use crate::scenario::extension::{FaultKeys, NodeKeys};
@@ -65,7 +65,7 @@ fn target_replica_count(scenario: &Scenario, fault: &FaultKind, name: &str) -> O
 /// The deployment of a node, with a process for every replica that can exist at once. An in-process cache shares its service's deployment.
 pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hosting<'a> {
     if node_kinds::of(node).traits().is_in_process {
-        let mut callers = Site::new(scenario, name, node_kinds::of).callers_of(name);
+        let mut callers = NodeContext::new(scenario, name, node_kinds::of).callers_of(name);
         if let Some(owner) = callers.find(|caller| service(scenario, caller).is_some()) {
             return hosting(scenario, owner, &scenario.nodes[owner]);
         }

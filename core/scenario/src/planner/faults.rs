@@ -10,8 +10,8 @@ use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::plan::{
-    Change, DynamicTarget, Hits, LeaderTarget, Notice, Outages, PlannedFault, Rollout, Settings,
-    Shape, Sides, Turns, links_between,
+    Change, DynamicTarget, FaultSchedule, LeaderTarget, Notice, Outages, PlannedFault, Rollout,
+    Settings, Shape, Sides, TargetKind, links_between,
 };
 
 use super::fault_label::label;
@@ -418,7 +418,7 @@ impl TargetResolver<'_> {
         Impact {
             effect: Some(effect),
             processes,
-            dynamic_target: self.dynamic_target(Hits::Processes),
+            dynamic_target: self.dynamic_target(TargetKind::Processes),
             ..Impact::default()
         }
     }
@@ -443,13 +443,13 @@ impl TargetResolver<'_> {
         Impact {
             effect: Some(effect),
             links,
-            dynamic_target: self.dynamic_target(Hits::Links(sides)),
+            dynamic_target: self.dynamic_target(TargetKind::Links(sides)),
             ..Impact::default()
         }
     }
 
     /// The target that depends on the leader at the start of the fault, if any.
-    fn dynamic_target(&mut self, hits: Hits) -> Option<DynamicTarget> {
+    fn dynamic_target(&mut self, hits: TargetKind) -> Option<DynamicTarget> {
         let leaders = std::mem::take(&mut self.leader_targets);
         (!leaders.is_empty()).then_some(DynamicTarget { leaders, hits })
     }
@@ -503,18 +503,19 @@ impl TargetResolver<'_> {
 }
 
 /// The schedule of a rollout or of random outages; `None` for other faults.
-fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<Turns> {
+fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<FaultSchedule> {
     match fault {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
-            let is_outages = |fault: &&PlannedFault| matches!(fault.turns, Some(Turns::Outages(_)));
-            Some(Turns::Outages(Outages {
+            let is_outages =
+                |fault: &&PlannedFault| matches!(fault.turns, Some(FaultSchedule::Outages(_)));
+            Some(FaultSchedule::Outages(Outages {
                 mttf: *mttf,
                 mttr: *mttr,
                 place: earlier_faults.iter().filter(is_outages).count() as u32,
             }))
         }
         FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {
-            Some(Turns::Rollout(Rollout { serve: *serve, boot: *boot }))
+            Some(FaultSchedule::Rollout(Rollout { serve: *serve, boot: *boot }))
         }
         _ => None,
     }

@@ -2,8 +2,8 @@
 
 use std::borrow::Cow;
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Issue, Issues, Path};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Notice;
 

@@ -1,6 +1,6 @@
 //! The rules by which a caller excludes instances of its callee: outlier detection, `retry.host` and backups.
 
-use netsplit_base::params::{Issues, Path, Share, shorten};
+use netsplit_base::params::{Issues, Path, Ratio, shorten};
 use netsplit_engine::plan::{HostRules, Outcomes, RetryHost};
 use netsplit_machines::resilience::{EjectionRules, EjectionSettings};
 
@@ -29,7 +29,7 @@ pub(super) fn ejection_rules(call: &Call) -> EjectionRules {
         rules.half_open = eject.half_open;
         rules.interval = eject.interval;
         rules.always_one = eject.always_one;
-        rules.panic = eject.panic.map(Share::thousandths);
+        rules.panic = eject.panic.map(Ratio::thousandths);
     }
     rules
 }

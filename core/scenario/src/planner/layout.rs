@@ -3,14 +3,14 @@
 use std::ops::Range;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::Entity;
 use netsplit_base::params::{Issue, Issues};
+use netsplit_base::random::Entity;
 use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};
 use netsplit_engine::plan::{Distance, ProcessPlan, RoutePlan, Shape};
 
 use super::{calls, deployments};
 use crate::node_kinds;
-use crate::node_kinds::contract::{Hosting, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext};
 use crate::scenario::{Node, Scenario};
 
 /// The maximum number of links between processes.
@@ -67,7 +67,7 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
             .nodes
             .iter()
             .map(|(name, node)| {
-                node_kinds::of(node).traits_in(Site::new(scenario, name, node_kinds::of))
+                node_kinds::of(node).traits_in(NodeContext::new(scenario, name, node_kinds::of))
             })
             .collect(),
         entities: scenario.nodes.keys().map(|name| Entity::named(name)).collect(),

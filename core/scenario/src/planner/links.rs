@@ -1,8 +1,8 @@
 //! Resolves the latency, loss and bandwidth of each link.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Path, listed, shorten};
+use netsplit_base::params::{Path, join_names, shorten};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_engine::kernel::LinkProfile;
 use netsplit_engine::plan::{Distance, Notice, Shape};
@@ -23,7 +23,7 @@ pub(super) fn empty_region_notices(scenario: &Scenario, shape: &Shape) -> Vec<No
     let notice = |(pair, side): (&String, &str)| {
         let problem =
             format!("no node runs in the region {}, so this latency has no effect", shorten(side));
-        let advice = format!("use two of the regions {}", listed(used_regions.iter().copied()));
+        let advice = format!("use two of the regions {}", join_names(used_regions.iter().copied()));
         Notice::new(&path.child(pair), problem, advice)
     };
     unused_sides.map(notice).collect()

@@ -13,7 +13,6 @@ pub(crate) mod deployments;
 pub(crate) mod fault_label;
 pub(crate) mod faults;
 mod global;
-pub(crate) mod goals;
 pub(crate) mod hosts;
 mod layout;
 mod links;
@@ -23,6 +22,7 @@ mod policies;
 mod set_ranges;
 mod sets;
 mod settings;
+pub(crate) mod slos;
 pub(crate) mod split_pools;
 mod target;
 mod unused_policies;
@@ -80,7 +80,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     notices.extend(unused_traffic::notices(scenario));
     notices.extend(links::unused_latency_notices(scenario, &shape));
     notices.extend(global::notices(scenario));
-    let goals = goals::resolve(scenario, catalogue, &mut notices)?;
+    let goals = slos::resolve(scenario, catalogue, &mut notices)?;
     let end = Instant::ZERO + scenario.duration;
     let expected = settings[0].expected(&shape, end);
     Ok(Plan {

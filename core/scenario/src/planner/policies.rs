@@ -1,7 +1,7 @@
 //! Call policies, resolved to the settings of their state machines.
 
-use netsplit_base::params::{Issues, Path, Share, shorten};
-use netsplit_engine::plan::{DiscoverySettings, RouteSettings, Shape, Traits};
+use netsplit_base::params::{Issues, Path, Ratio, shorten};
+use netsplit_engine::plan::{Capabilities, DiscoverySettings, RouteSettings, Shape};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{
     ActiveSettings, Backoff, BudgetSettings, Growth, HedgingSettings, Jitter, Retry,
@@ -30,7 +30,8 @@ pub(super) fn resolve(
     let ignores_leader =
         call.dns.is_none() && callee.is_some_and(|name| stores::forwards_requests(scenario, name));
     let callee = callee.and_then(|callee| scenario.nodes.get(callee));
-    let traits = callee.map_or_else(Traits::default, |callee| node_kinds::of(callee).traits());
+    let traits =
+        callee.map_or_else(Capabilities::default, |callee| node_kinds::of(callee).traits());
     let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
     let limits_instances = call.keys.bulkhead.is_per_instance();
@@ -195,7 +196,7 @@ fn check_discovery(scenario: &Scenario, name: &str, path: &Path, issues: &mut Is
     let path = path.child("discovery").child("registry");
     let registry = shorten(&discovery.registry);
     let site = node_kinds::validation_site(scenario, caller);
-    let is_registry = |traits: Traits| traits.is_registry;
+    let is_registry = |traits: Capabilities| traits.is_registry;
     if !matches!(node.kind, scenario::Kind::Service(_)) {
         let problem = format!(
             "expected a service as the callee, found a node of kind {}; service discovery works only for services, so replace `discovery` with `health_check` or `dns`",
@@ -296,7 +297,7 @@ fn retry_limits(retry: &scenario::Retry) -> Option<RetryLimitSettings> {
 fn hedging_settings(hedge: &scenario::Hedge) -> HedgingSettings {
     HedgingSettings {
         after: hedge.after,
-        quantile: hedge.quantile.map(Share::thousandths),
+        quantile: hedge.quantile.map(Ratio::thousandths),
         budget: hedge.budget.thousandths(),
         tied: hedge.tied,
     }

@@ -1,18 +1,18 @@
 //! Runs a scenario from its document to its summary: plan, simulate, evaluate.
 
 pub(crate) mod caveats;
+pub(crate) mod evaluate;
 mod hidden_causes;
-pub(crate) mod judge;
 mod model_limits;
 
 #[doc(hidden)]
-pub use judge::objective_of;
-pub use judge::{judge, objective};
+pub use evaluate::objective_of;
+pub use evaluate::{evaluate_recording, objective};
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
 use netsplit_base::params::Issues;
+use netsplit_base::random::Seed;
 use netsplit_base::summary::Summary;
 use netsplit_engine::plan::{Catalogue, Plan};
 use netsplit_engine::recording::{Level, Recording};
@@ -20,6 +20,9 @@ use netsplit_engine::simulation::Simulation;
 
 use crate::evaluation;
 use crate::scenario::Document;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::runner::*;
 
 /// A finished simulation run, with its recording and results.
 #[derive(Clone, Debug)]
@@ -76,7 +79,7 @@ pub fn run(document: &Document, seed: u32) -> Result<Run, Issues> {
 pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Result<Run, Issues> {
     let plan = Arc::new(plan(document)?);
     let recording = simulation(&plan, seed, sample).run();
-    let summary = judge(&plan, &recording);
+    let summary = evaluate_recording(&plan, &recording);
     Ok(Run { plan, recording: Arc::new(recording), summary })
 }
 
@@ -102,7 +105,7 @@ pub fn summarise(document: &Document, seed: u32) -> Result<Summary, Issues> {
 
 /// Runs an already validated plan, and returns only its summary.
 pub fn summarise_plan(plan: &Arc<Plan>, seed: u32) -> Summary {
-    judge(plan, &record(plan, seed, Level::Totals))
+    evaluate_recording(plan, &record(plan, seed, Level::Totals))
 }
 
 /// Runs a plan and records it at the given level of detail.

@@ -10,14 +10,14 @@ use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::{Effect, LinkProfile};
 use netsplit_engine::plan::{
-    DeploymentPlan, LifecycleSettings, NodeSettings, Plan, PlannedFault, Release, RouteSettings,
-    Turns,
+    DeploymentPlan, FaultSchedule, LifecycleSettings, NodeSettings, Plan, PlannedFault, Release,
+    RouteSettings,
 };
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{
     DeploymentChange, HealthChange, Observed, Outcome, ReplicaRole, StartupChange,
 };
-use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
+use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 use netsplit_machines::traffic::Strategy;
 
 use crate::node_kinds::{database, delivers_to_group, guards_minimum_isr, limits_poll_interval};
@@ -175,7 +175,8 @@ const NODE_LIMITS: [NodeLimit; 25] = [
         |plan, _, node| {
             let first = plan.shape.topology.nodes[node].first;
             let restarts = |fault: &PlannedFault| {
-                matches!(fault.turns, Some(Turns::Rollout(_))) && fault.processes.contains(&first)
+                matches!(fault.turns, Some(FaultSchedule::Rollout(_)))
+                    && fault.processes.contains(&first)
             };
             guards_minimum_isr(&plan.settings[0].nodes[node]) && plan.faults.iter().any(restarts)
         },
@@ -453,7 +454,7 @@ fn has_cdc_failover(plan: &Plan, recording: &Recording, node: usize) -> bool {
 
 fn fails_over_without_lag(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let mode = plan.settings[0].nodes[node].machine_as::<LeaderFollowerSettings>();
-    mode.is_some_and(|mode| mode.acknowledge == Acknowledge::Async && mode.lag == Span::ZERO)
+    mode.is_some_and(|mode| mode.acknowledge == AckMode::Async && mode.lag == Span::ZERO)
         && has_observed(plan, recording, node, is_promotion)
 }
 
@@ -490,7 +491,7 @@ fn restarts_without_handover(plan: &Plan, recording: &Recording, node: usize) ->
     let leadership = machine.and_then(|machine| machine.leadership());
     let processes = plan.shape.topology.nodes[node].processes();
     let restarts = |fault: &PlannedFault| {
-        matches!(fault.turns, Some(Turns::Rollout(_)))
+        matches!(fault.turns, Some(FaultSchedule::Rollout(_)))
             && fault.from < recording.end
             && fault.processes.iter().any(|process| processes.contains(process))
     };

@@ -1,7 +1,7 @@
 //! Connections that a node accepts.
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::declare;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 declare! {

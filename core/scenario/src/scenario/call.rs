@@ -1,6 +1,6 @@
 //! Calls between nodes, and their policies.
 
-use netsplit_base::params::{Bytes, Share, choices, declare};
+use netsplit_base::params::{Bytes, Ratio, choices, declare};
 use netsplit_base::time::Span;
 
 use super::{HealthCheck, Limit};
@@ -121,7 +121,7 @@ declare! {
     /// A limit on concurrent retries.
     pub struct Active {
         /// Maximum number of concurrent retries, as a percentage of the calls in flight.
-        share: Share = Share(0.2), in 0.0..=1.0;
+        share: Ratio = Ratio(0.2), in 0.0..=1.0;
         /// Number of concurrent retries that are always allowed, even above the retry budget's percentage limit (`ratio`).
         minimum: u32 = 3, in 0.0..=100_000.0;
     }
@@ -139,13 +139,13 @@ declare! {
         longest: Span = Span::from_millis(300_000), in 0.001..=86400.0;
         /// Maximum percentage of the callee's instances that outlier detection may eject at the same time, rounded down to whole
         /// instances.
-        most: Share = Share(0.1), in 0.0..=1.0;
+        most: Ratio = Ratio(0.1), in 0.0..=1.0;
         /// Always allows one instance to be ejected, even if that exceeds the maximum ejection percentage.
         always_one: bool = true;
         /// Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to ejected instances
         /// too. With a panic threshold of 0%, calls fail immediately once every instance is ejected. Without a panic threshold,
         /// outlier detection never ejects the last healthy instance.
-        panic: Option<Share> = None, in 0.0..=1.0;
+        panic: Option<Ratio> = None, in 0.0..=1.0;
         /// The failure types that count towards ejecting an instance from load balancing. Outlier detection treats any outcome that is
         /// not listed in `on` as a success.
         on: Vec<Failed> = Failed::instance_failures();
@@ -180,9 +180,9 @@ declare! {
         after: Span = Span::from_millis(50), in 0.000_01..=3600.0;
         /// Sets the hedge delay to this percentile of the latency of the last 200 attempts. Until the caller has measured the latency
         /// of 20 attempts, it uses the fixed hedge delay (`after`).
-        quantile: Option<Share> = None, in 0.0..=1.0;
+        quantile: Option<Ratio> = None, in 0.0..=1.0;
         /// Hedge budget: the maximum number of hedged requests, as a percentage of all calls made in the last ten seconds.
-        budget: Share = Share(0.1), in 0.0..=1.0;
+        budget: Ratio = Ratio(0.1), in 0.0..=1.0;
         /// Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled.
         tied: bool = false;
     }
@@ -192,7 +192,7 @@ declare! {
     /// The retry budget of one calling instance.
     pub struct Budget {
         /// Retry budget: the maximum number of retries, as a percentage of recent calls.
-        ratio: Share = Share(0.2), in 0.0..=1.0;
+        ratio: Ratio = Ratio(0.2), in 0.0..=1.0;
         /// Number of retries per second that the retry budget always allows, even when there are few calls.
         minimum: u32 = 10, in 0.0..=100_000.0;
         /// Time window over which the retry budget counts calls and retries.

@@ -2,8 +2,8 @@
 
 use std::ops::Deref;
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Share, is_logarithmic};
+use netsplit_base::params::{Bytes, Field, Issue, Kind, Money, Param, Rate, Ratio, is_logarithmic};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -25,7 +25,7 @@ pub struct ControlState {
     /// One sentence about the control's effect.
     pub help: String,
     /// The input widget.
-    pub editor: Editor,
+    pub editor: Widget,
     /// The current value as text; `none` if it is unset.
     pub text: String,
     /// The value in the original scenario, as text.
@@ -41,9 +41,8 @@ pub struct ControlState {
 }
 
 /// The input widget for a value.
-#[doc(alias = "Widget")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Editor {
+pub enum Widget {
     /// A slider beside a number.
     Slider {
         /// The kind of quantity, such as a duration or a rate.
@@ -303,7 +302,7 @@ fn slider_kind(control: &Control, param: &Param) -> Kind {
 fn template_kind(control: &Control) -> Kind {
     match control.default.as_ref().unwrap_or(&Value::Null) {
         Value::String(text) if text.parse::<Span>().is_ok() => Kind::Time,
-        Value::String(text) if text.parse::<Share>().is_ok() => Kind::Share,
+        Value::String(text) if text.parse::<Ratio>().is_ok() => Kind::Share,
         Value::String(text) if text.parse::<Rate>().is_ok() => Kind::Rate,
         Value::String(text) if text.parse::<Bytes>().is_ok() => Kind::Bytes,
         Value::String(text) if text.parse::<Money>().is_ok() => Kind::Money,
@@ -440,13 +439,13 @@ fn build_state(
         let value = kind.parse(&text).unwrap_or(min);
         let capped_value = value.min(at_most_limit(control, kind, scenario, json));
         let mut editor = editor_for_kind(kind, (min.min(value), max.max(capped_value)), &text);
-        if let Editor::Slider { step, .. } = &mut editor {
+        if let Widget::Slider { step, .. } = &mut editor {
             let declared_step = control.step.as_ref();
             *step = declared_step.and_then(|size| kind.magnitude(size));
         }
         editor
     } else {
-        Editor::Choice {
+        Widget::Choice {
             options: control.options.iter().map(|option| option.name.clone()).collect(),
         }
     };
@@ -468,21 +467,21 @@ fn build_state(
     })
 }
 
-pub(super) fn editor_for_kind(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
+pub(super) fn editor_for_kind(kind: Kind, (min, max): (f64, f64), text: &str) -> Widget {
     let owned_words = |words: &[&str]| words.iter().map(ToString::to_string).collect();
     match kind {
-        Kind::Choice(words) => Editor::Choice { options: owned_words(words) },
-        Kind::Several(words) => Editor::Several { options: owned_words(words) },
-        Kind::Flag => Editor::Flag,
-        Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Editor::Text,
-        Kind::Group => Editor::Part,
+        Kind::Choice(words) => Widget::Choice { options: owned_words(words) },
+        Kind::Several(words) => Widget::Several { options: owned_words(words) },
+        Kind::Flag => Widget::Flag,
+        Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Widget::Text,
+        Kind::Group => Widget::Part,
         Kind::Count
         | Kind::Factor
         | Kind::Time
         | Kind::Share
         | Kind::Rate
         | Kind::Bytes
-        | Kind::Money => Editor::Slider {
+        | Kind::Money => Widget::Slider {
             kind,
             min,
             max,

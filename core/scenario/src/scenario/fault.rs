@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::open_tagged;
 use netsplit_base::params::{
-    Field, Issues, Kind, Param, Path, Share, choices, declare, is_item_name, tagged,
+    Field, Issues, Kind, Param, Path, Ratio, choices, declare, is_item_name, tagged,
 };
 use netsplit_base::time::Span;
 use serde_json::Value;
@@ -124,7 +124,7 @@ declare! {
         /// Boot time of a replacement instance.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
         /// Error rate of the newly deployed version: the percentage of its requests that fail.
-        errors: Share = Share(0.0), in 0.0..=1.0;
+        errors: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// How many times longer the newly deployed version takes to process a request than the old version.
         slowdown: f64 = 1.0, in 0.01..=10_000.0;
     }
@@ -267,7 +267,7 @@ declare! {
         /// the `to` side.
         one_way: bool = false;
         /// Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate.
-        share: Share = Share(0.1), in 0.0..=1.0;
+        share: Ratio = Ratio(0.1), in 0.0..=1.0;
     }
 }
 
@@ -279,7 +279,7 @@ declare! {
         /// The instances that return errors.
         target: String;
         /// Error rate: the percentage of requests that fail.
-        share: Share = Share(0.1), in 0.0..=1.0;
+        share: Ratio = Ratio(0.1), in 0.0..=1.0;
     }
 }
 

@@ -1,6 +1,6 @@
 //! The four settings that every scenario has: added latency, packet loss, error rate and load.
 
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
@@ -10,9 +10,9 @@ declare! {
         /// One-way latency added to every message on every link.
         latency: Span = Span::ZERO, in 0.0..=60.0;
         /// Packet loss rate on every network link. A stream (TCP-like) link retransmits a lost message after a delay.
-        loss: Share = Share(0.0), in 0.0..=1.0;
+        loss: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Probability that a request fails with an error, at every service and store.
-        errors: Share = Share(0.0), in 0.0..=1.0;
+        errors: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Load multiplier: scales the traffic of every client. The load multiplier applies to the request rate of an open-loop
         /// workload and to the number of users of a closed-loop workload.
         load: f64 = 1.0, in 0.01..=1000.0;

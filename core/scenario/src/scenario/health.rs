@@ -1,6 +1,6 @@
 //! Health checks of a call, and the readiness and liveness probes of a service.
 
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
@@ -22,7 +22,7 @@ declare! {
         fall: u32 = 3, in 1.0..=1000.0;
         /// Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to all instances
         /// (fails open). A panic threshold of 0% disables panic mode; Envoy's default is 50%.
-        panic: Share = Share(0.0), in 0.0..=1.0;
+        panic: Ratio = Ratio(0.0), in 0.0..=1.0;
     }
 }
 

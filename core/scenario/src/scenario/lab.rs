@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{
-    Field, Issues, Kind, Object, Param, Path, Share, choices, declare, one_entry,
+    Field, Issues, Kind, Object, Param, Path, Ratio, choices, declare, one_entry,
 };
 use netsplit_base::time::Span;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
@@ -96,7 +96,7 @@ declare! {
         /// Number of runs, each with a different random seed, over which the claim is tested.
         seeds: u32 = 100, in 1.0..=10_000.0;
         /// Minimum percentage of runs, each with a different random seed, in which the claim must be true.
-        share: Share = Share(1.0), in 0.0..=1.0;
+        share: Ratio = Ratio(1.0), in 0.0..=1.0;
     }
 }
 
@@ -216,13 +216,13 @@ declare! {
         at: Option<Span> = None, in 0.0..=86400.0;
         /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change
         /// each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it.
-        shows: Vec<Shown> = Vec::new();
+        shows: Vec<StepTarget> = Vec::new();
     }
 }
 
 /// The page element that a suggested experiment ([`Try`]) opens or highlights.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Shown {
+pub enum StepTarget {
     /// The tile that displays the metric with this id.
     Metric(String),
     /// The pass/fail badge of the built-in check with this id, and the details of any violation.
@@ -234,7 +234,7 @@ pub enum Shown {
 }
 
 one_entry! {
-    Shown {
+    StepTarget {
         /// The metric whose tile is shown.
         Metric(String) = "metric": "\"p99\"",
         /// The verdict whose evidence is shown.

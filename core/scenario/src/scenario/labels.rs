@@ -1,6 +1,6 @@
 //! Labels of values: what `none` means for each optional parameter, and standard terms for option values.
 
-use netsplit_base::params::{Kind, OPTION_TERMS, Param, capital, is_same_term};
+use netsplit_base::params::{Kind, OPTION_TERMS, Param, capitalize, is_same_term};
 
 use super::aliases::standard::standard_path;
 use super::typed::NONE;
@@ -127,7 +127,7 @@ pub(super) fn param_title(path: &str) -> String {
     match TITLES.iter().find(|(suffix, _)| path.ends_with(suffix)) {
         Some((_, title)) => (*title).to_owned(),
         None if key == "at" && path.starts_with("faults.") => "Start time".to_owned(),
-        None => capital(&key.replace('_', " ")),
+        None => capitalize(&key.replace('_', " ")),
     }
 }
 

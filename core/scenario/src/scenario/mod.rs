@@ -55,7 +55,7 @@ pub use call::{
     Active, Balance, Budget, Call, Eject, Failed, Fallback, Growth, Hedge, Jitter, Retry,
     RetryHost, Tokens,
 };
-pub use control::{ControlState, Editor, controls};
+pub use control::{ControlState, Widget, controls};
 pub(crate) use control::{assign_text, may_set, numeric_kind, unmet_condition};
 pub use document::{Document, LONGEST};
 pub use fault::{
@@ -67,8 +67,8 @@ pub use health::{CheckType, HealthCheck, Probe};
 pub use json::read as read_json;
 pub use jsonc::{is_yaml, strict_json};
 pub use lab::{
-    Choice, Claim, Control, Cue, Objective, Shown, SourceColumn, SourceRow, SourceTable, Story,
-    Tab, Tries, Try,
+    Choice, Claim, Control, Cue, Objective, SourceColumn, SourceRow, SourceTable, StepTarget,
+    Story, Tab, Tries, Try,
 };
 pub use labels::none_label;
 pub use limit::{Adaptive, LeakyBucket, Limit, Throttle, TokenBucket, Window};
@@ -94,6 +94,9 @@ pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, 
 
 use netsplit_base::params::{self, Field, Issues, Path, declare};
 use netsplit_base::time::Span;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::scenario::*;
 
 /// The version of the scenario format that this engine writes.
 pub const VERSION: u32 = 1;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Bytes, Share, choices, declare};
+use netsplit_base::params::{Bytes, Ratio, choices, declare};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 declare! {
@@ -19,11 +19,11 @@ declare! {
         wide: Distribution = Distribution::Constant(Span::from_millis(40));
         /// Packet loss rate. A stream (TCP-like) link retransmits a lost message. On a datagram
         /// (UDP-like) link, a lost message never arrives.
-        loss: Share = Share(0.0), in 0.0..=1.0;
+        loss: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Percentage of messages on datagram (UDP-like) links that are delivered twice.
-        duplicate: Share = Share(0.0), in 0.0..=1.0;
+        duplicate: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Percentage of messages on datagram (UDP-like) links that are delayed so that they arrive out of order.
-        reorder: Share = Share(0.0), in 0.0..=1.0;
+        reorder: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Extra delay added to each datagram that the network delivers out of order.
         reorder_by: Span = Span::from_millis(10), in 0.0..=3600.0;
         /// Bandwidth of each link in one direction, in bytes per second. Unlimited if omitted.
@@ -46,7 +46,7 @@ declare! {
         /// or `vote`. Use a per-message-type delay to model the processing or disk time that the sender needs before it sends the message.
         kinds: BTreeMap<String, Distribution> = BTreeMap::new();
         /// Packet loss rate of this link. Defaults to `network.loss`.
-        loss: Option<Share> = None, in 0.0..=1.0;
+        loss: Option<Ratio> = None, in 0.0..=1.0;
         /// Bandwidth of this link in each direction, in bytes per second. Defaults to `network.bandwidth`.
         bandwidth: Option<Bytes> = None, in 1.0..=1e12;
         /// Whether messages use a stream (like TCP) or datagrams (like UDP).

@@ -4,7 +4,8 @@ use std::sync::Arc;
 
 use netsplit_base::internal::NameSource;
 use netsplit_base::params::{
-    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, listed, shorten, unknown_key,
+    Field, Issue, Issues, Kind, Param, STANDARD_TERMS, is_same_term, join_names, shorten,
+    unknown_key,
 };
 use serde_json::{Map, Value};
 
@@ -267,7 +268,7 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
         return format!(
             "expected a parameter, found a group of parameters; {} has {}",
             shorten(path),
-            listed(child_keys)
+            join_names(child_keys)
         );
     }
     for (dot, _) in path.rmatch_indices('.') {

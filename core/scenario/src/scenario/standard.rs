@@ -4,7 +4,7 @@ use netsplit_base::params::Field;
 
 use super::control::controls;
 use super::typed::display_text;
-use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Workload, defaults};
+use super::{Control, ControlState, Document, Global, StandardSlider, Widget, Workload, defaults};
 
 /// Each slider's label, minimum, maximum and step. A slider without a step is logarithmic.
 const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
@@ -46,7 +46,7 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
             name: slider.path(),
             label: label.to_owned(),
             help: param.help,
-            editor: Editor::Slider {
+            editor: Widget::Slider {
                 kind,
                 min: min.min(magnitude),
                 max: max.max(magnitude),
@@ -80,7 +80,7 @@ pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec
             continue;
         }
         let is_default = match (&slider.editor, slider.standard) {
-            (Editor::Slider { kind, .. }, Some(standard)) => {
+            (Widget::Slider { kind, .. }, Some(standard)) => {
                 slider.text == display_text(*kind, &default_values[standard.word()])
             }
             _ => false,

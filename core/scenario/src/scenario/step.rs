@@ -4,8 +4,8 @@ mod flow;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Field, Issues, Kind, Param, Path, Share, choices, declare, one_entry};
+use netsplit_base::params::{Field, Issues, Kind, Param, Path, Ratio, choices, declare, one_entry};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
@@ -41,7 +41,7 @@ pub enum Step {
     /// Steps that run while holding a distributed lock.
     Locked(Locked),
     /// Fails the handler at random, with a probability for each HTTP status.
-    Fail(BTreeMap<String, Share>),
+    Fail(BTreeMap<String, Ratio>),
     /// Publishes an event to a topic.
     Publish(Publish),
     /// A call to a named endpoint of a service.
@@ -61,7 +61,7 @@ pub enum Step {
     /// Step lists that run in the background.
     AsyncSteps(AsyncSteps),
     /// Poison requests: this percentage of client requests crashes the replica that handles them.
-    Poison(Share),
+    Poison(Ratio),
 }
 
 declare! {
@@ -367,13 +367,13 @@ one_entry! {
         /// Writes the key to this store if it is unchanged since the preceding `read`; otherwise the handler fails with a conflict.
         CompareAndSet(String) = "compare_and_set": "store",
         /// Fails the request at random: a map from HTTP status to probability.
-        Fail(BTreeMap<String, Share>) = "fail": "{status: share}",
+        Fail(BTreeMap<String, Ratio>) = "fail": "{status: share}",
         /// A delay that holds the thread and uses no CPU, as a constant or a distribution.
         Wait(Distribution) = "wait": "time",
         /// Runs one of several lists of steps, chosen at random by weight.
         Branch(Vec<Arm>) = "branch": "[{\"weight\": number, \"do\": [steps]}]",
         /// Poison requests: this percentage of client requests crashes the replica.
-        Poison(Share) = "poison": "percentage",
+        Poison(Ratio) = "poison": "percentage",
     }
 
     fn find(&self, path: &[&str]) -> Option<Param> {

@@ -1,6 +1,6 @@
 //! A form field for the order of an orchestrator's steps. The order is not a scenario key; setting it rearranges `steps`.
 
-use netsplit_base::params::{self, listed, shorten};
+use netsplit_base::params::{self, join_names, shorten};
 use serde_json::Value;
 
 use super::control::editor_for_kind;
@@ -59,7 +59,7 @@ pub(super) fn rearranged(
     Some(ordered_steps.filter(|_| remaining_steps.is_empty()).ok_or_else(|| {
         format!(
             "expected {} in any order, found \"{}\"",
-            listed(names.iter().map(String::as_str)),
+            join_names(names.iter().map(String::as_str)),
             shorten(text)
         )
     }))

@@ -1,7 +1,7 @@
 //! Parses and formats the values that users enter.
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Kind, Param, shorten, unknown};
+use netsplit_base::random::Distribution;
 use serde_json::Value;
 
 /// The keyword that unsets a value or removes a group.

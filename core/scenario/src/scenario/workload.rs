@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Money, Rate, Share, choices, declare, tagged};
+use netsplit_base::params::{Money, Rate, Ratio, choices, declare, tagged};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use super::defaults;
@@ -116,7 +116,7 @@ declare! {
         /// sends generic reads and writes.
         requests: Vec<String> = Vec::new(), @fixed;
         /// Percentage of requests that are reads rather than writes.
-        reads: Share = Share(0.8), in 0.0..=1.0;
+        reads: Ratio = Ratio(0.8), in 0.0..=1.0;
         /// Number of distinct keys that this client's requests access.
         keys: u32 = DEFAULT_KEY_COUNT, in 1.0..=1_000_000.0;
         /// The lowest key that this client accesses, for all request types. To keep two clients from accessing the same keys, start

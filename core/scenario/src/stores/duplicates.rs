@@ -6,14 +6,14 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::first_value;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
 
 use crate::node_kinds::broker::transactional::is_transactional_consumer;
 use crate::stores::leadership::final_log;
 
 /// The number of duplicates by node and request.
-pub(crate) fn counts_by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
+pub(crate) fn counts_by_request(facts: &EvaluationContext<'_>) -> SortedMap<(u16, u32), u32> {
     let shape = &facts.plan.shape;
     let mut duplicates: SortedMap<_, u32> = SortedMap::new();
     for observation in &facts.recording.observations {
@@ -46,7 +46,7 @@ struct Versions {
 }
 
 impl Versions {
-    fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
+    fn of(facts: &EvaluationContext<'_>, store: &NodeShape) -> Self {
         if let Some(log) = final_log(facts, store) {
             let mut values: Vec<_> = log.iter().map(|entry| first_value(entry.value)).collect();
             values.sort_unstable();

@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::accesses;
-use netsplit_engine::observer::{Derived, Facts, Loss};
+use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_by};
 
@@ -13,7 +13,7 @@ use crate::node_kinds::two_phase::observer::lost_branches;
 pub(crate) struct StoreLosses(pub(crate) Vec<Loss>);
 
 impl Derived for StoreLosses {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let detectors = super::OBSERVERS.iter().flat_map(|observer| observer.losses);
         let replication_losses = detectors.flat_map(|detector| (detector.find)(facts));
         let mut losses: Vec<_> = replication_losses.chain(unsynced_losses(facts)).collect();
@@ -23,7 +23,7 @@ impl Derived for StoreLosses {
 }
 
 /// The branches of committed transactions that a database has lost before it could acknowledge them. It owes them from the decision.
-fn branch_losses(facts: &Facts<'_>) -> Vec<Loss> {
+fn branch_losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     let mut lost = lost_branches(facts);
     if lost.is_empty() {
         return Vec::new();
@@ -47,13 +47,17 @@ pub(crate) fn unreplicated_stores(plan: &Plan) -> impl Iterator<Item = (usize, &
 }
 
 /// Writes that an unreplicated store or database acknowledged before the fsync, and lost in a crash.
-fn unsynced_losses(facts: &Facts<'_>) -> Vec<Loss> {
+fn unsynced_losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     unreplicated_stores(facts.plan)
         .flat_map(|(index, node)| node_unsynced_losses(facts, index, node))
         .collect()
 }
 
-fn node_unsynced_losses(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Vec<Loss> {
+fn node_unsynced_losses(
+    facts: &EvaluationContext<'_>,
+    index: usize,
+    node: &NodeShape,
+) -> Vec<Loss> {
     let losses = facts.observations_of(node).filter_map(|observation| {
         let (key, value) = match observation.what {
             Observed::Lost { key, value } => (key, value),

@@ -34,7 +34,7 @@ pub(crate) use raft::variants::{
 pub(crate) use single::keys::Deduplicator;
 pub(crate) use single::params::{Durability, Idempotency};
 
-use netsplit_engine::observer::{Facts, Observer};
+use netsplit_engine::observer::{EvaluationContext, Observer};
 use netsplit_engine::plan::NodeSettings;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Outcome;
@@ -43,7 +43,7 @@ use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 use netsplit_machines::replication::quorum::QuorumSettings;
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::scenario::Replication;
 
 /// True for a write that the store has reported as successful.
@@ -71,7 +71,7 @@ pub(crate) mod parts {
 }
 
 /// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
-pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
     leadership::stranded_writes(facts)
         + quorum::observer::stranded_writes(facts)
         + multi_leader::observer::stranded_writes(facts)
@@ -115,7 +115,7 @@ fn majority(replicas: u32) -> u32 {
 /// The weakness of a majority quorum with an even replica count. The fix adds a replica.
 fn even_replica_weakness(replicas: u32) -> Option<Weakness> {
     let fix = [("replication.replicas", json!(replicas + 1))];
-    even_replica_warning(replicas).map(|reason| Weakness::new(Promise::Spare, reason, &fix))
+    even_replica_warning(replicas).map(|reason| Weakness::new(Guarantee::Spare, reason, &fix))
 }
 
 /// Explains why an even replica count adds no fault tolerance under majority quorums. Returns `None` for an odd count.

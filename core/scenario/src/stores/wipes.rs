@@ -4,11 +4,11 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::{PlanOptions, settings_at};
-use netsplit_engine::observer::{Derived, Facts, Loss, LossDefinition, Observer};
+use netsplit_engine::observer::{Derived, EvaluationContext, Loss, LossDefinition, Observer};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::NO_REQUEST;
 use netsplit_machines::consensus::paxos;
-use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
+use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
 use crate::cause::{Mechanism, Part};
@@ -33,7 +33,7 @@ fn can_lose_logged_writes(plan: &Plan) -> bool {
 pub(crate) struct Wipes(Vec<(usize, Instant, u32)>);
 
 impl Derived for Wipes {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let plan = facts.plan;
         let recording = facts.recording;
         let is_wipe = |fault: &PlannedFault| {
@@ -69,7 +69,12 @@ impl Wipes {
     }
 
     /// True if a store would have kept a lost write without its erased disks.
-    pub(crate) fn explain_loss(&self, facts: &Facts<'_>, node: usize, loss: &Loss) -> bool {
+    pub(crate) fn explain_loss(
+        &self,
+        facts: &EvaluationContext<'_>,
+        node: usize,
+        loss: &Loss,
+    ) -> bool {
         let settings = &settings_at(facts.plan, loss.at).nodes[node];
         let request = loss.request().and_then(|id| facts.recording.operations.get(id as usize));
         let from = match settings.machine.as_ref().and_then(|machine| machine.leadership()) {
@@ -79,7 +84,7 @@ impl Wipes {
         };
         // An asynchronous failover also loses writes when every disk survives.
         let is_async = (settings.machine_as::<LeaderFollowerSettings>())
-            .is_some_and(|mode| mode.acknowledge == Acknowledge::Async);
+            .is_some_and(|mode| mode.acknowledge == AckMode::Async);
         self.between(node, from, loss.at).any(|process| !is_async || process == loss.process)
     }
 
@@ -93,7 +98,7 @@ impl Wipes {
 }
 
 /// The first safety violation of each consensus group, if it follows the loss of a disk.
-pub(crate) fn broken_agreements(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn broken_agreements(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let wipes = facts.get::<Wipes>();
     if wipes.0.is_empty() {
         return Vec::new();

@@ -2,11 +2,11 @@
 
 use netsplit_base::params::{Issues, is_name, shorten};
 use netsplit_model::link::is_reserved;
-use netsplit_model::scenario::{Document, Editor, canonical_path, parameters};
+use netsplit_model::scenario::{Document, Widget, canonical_path, parameters};
 use serde_json::{Map, Value, json};
 
 use super::{DraftDesign, edit_error};
-use crate::session::Intention;
+use crate::session::EditCommand;
 
 /// A new slider runs from the current value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
@@ -18,13 +18,13 @@ const SLIDER_RANGE_FACTOR: f64 = 10.0;
 pub fn apply_fix(document: &Document, set: &[String]) -> Result<Document, Issues> {
     let pairs = set.iter().filter_map(|setting| setting.split_once('='));
     let settings: Vec<_> = pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect();
-    let fixed = Intention::Change(settings.clone()).apply_to(document)?;
+    let fixed = EditCommand::Change(settings.clone()).apply_to(document)?;
     let design = DraftDesign::of(&fixed)?;
     let with_control = settings.iter().find_map(|(path, _)| {
         let mut path = canonical_path(fixed.value(), path);
         // A group of settings, such as a retry policy, is represented by its first parameter.
         if let Some(first) =
-            parameters(&fixed, &fixed, &path).into_iter().find(|part| part.editor != Editor::Part)
+            parameters(&fixed, &fixed, &path).into_iter().find(|part| part.editor != Widget::Part)
         {
             path = first.name;
         }
@@ -88,7 +88,7 @@ impl DraftDesign {
             format!("{}: {}", self.node_label(owner_name), state.label.to_lowercase()).into(),
         );
         control.insert("path".to_owned(), path.into());
-        if let Editor::Slider { kind, min, max, magnitude: Some(current_value), .. } = state.editor
+        if let Widget::Slider { kind, min, max, magnitude: Some(current_value), .. } = state.editor
             && current_value > 0.0
         {
             control.insert(

@@ -28,7 +28,7 @@ use std::sync::Arc;
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_engine::plan::Plan;
 use netsplit_model::node_kinds;
-use netsplit_model::node_kinds::contract::Site;
+use netsplit_model::node_kinds::contract::NodeContext;
 use netsplit_model::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
@@ -178,7 +178,8 @@ impl DraftDesign {
     fn routes(&self) -> Result<Vec<(String, String)>, Issues> {
         let scenario = self.document()?.scenario()?;
         let calls = scenario.nodes.iter().flat_map(|(name, node)| {
-            let callees = node_kinds::of(node).callees(Site::new(&scenario, name, node_kinds::of));
+            let callees =
+                node_kinds::of(node).callees(NodeContext::new(&scenario, name, node_kinds::of));
             callees.into_iter().map(|callee| (name.clone(), callee))
         });
         Ok(calls.collect())

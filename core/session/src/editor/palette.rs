@@ -1,6 +1,6 @@
 //! The editor's palette of node templates and connection rules.
 
-use netsplit_base::params::{self, Issues, declare, listed, shorten};
+use netsplit_base::params::{self, Issues, declare, join_names, shorten};
 use netsplit_model::scenario::read_json;
 use serde_json::Value;
 
@@ -72,7 +72,7 @@ impl Palette {
     pub(super) fn template_for(&self, kind: &str) -> Result<&Part, Issues> {
         let template = self.parts.iter().find(|part| part.kind == kind);
         template.ok_or_else(|| {
-            let known_kinds = listed(self.parts.iter().map(|part| part.kind.as_str()));
+            let known_kinds = join_names(self.parts.iter().map(|part| part.kind.as_str()));
             edit_error(format!("expected a node kind ({known_kinds}), found \"{}\"", shorten(kind)))
         })
     }

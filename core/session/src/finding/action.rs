@@ -6,7 +6,7 @@ use netsplit_analysis::internal::{Detail, Profile, RunKey, RunStore};
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_model::internal::cause::stale_reads;
@@ -16,7 +16,7 @@ use netsplit_model::replay::Replay;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
-use super::Brief;
+use super::FindingOptions;
 use super::clip::Clip;
 use super::witness::WitnessPicker;
 use crate::message_fault::{MessageRef, MessageTiming, faults_of, is_message_fault};
@@ -73,7 +73,7 @@ impl<'a> Action<'a> {
     /// `None` unless the reader has started a fault that takes effect.
     pub(super) fn of(
         document: &'a Document,
-        brief: &Brief,
+        brief: &FindingOptions,
         replay: &'a Replay,
         profile: &'a Profile,
     ) -> Option<Self> {
@@ -90,7 +90,7 @@ impl<'a> Action<'a> {
         Some(Self { document, replay, profile, index: span.origin, at, timing, focus })
     }
 
-    /// The value of [`Brief::fault`] in this run, where a change of the settings may have moved the message.
+    /// The value of [`FindingOptions::fault`] in this run, where a change of the settings may have moved the message.
     pub(super) fn position(&self) -> (f64, Option<Focus>) {
         (self.at.as_secs(), self.focus)
     }
@@ -232,7 +232,7 @@ fn ending(
         return Some(ending);
     }
     let request = &recording.operations[id as usize];
-    let facts = Facts::new(plan, recording);
+    let facts = EvaluationContext::new(plan, recording);
     let mut stores = (0..plan.shape.traits.len()).filter(|node| plan.shape.traits[*node].is_store);
     let is_stale = |store| stale_reads(&facts, store).iter().any(|(read, _)| *read == id);
     let state = if !request.is_success() {

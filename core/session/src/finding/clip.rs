@@ -5,7 +5,7 @@ use netsplit_model::internal::{Episode, Focus, Introduction, Query};
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::Brief;
+use super::FindingOptions;
 use crate::session::{Design, Outline, SpeedProfile};
 
 /// Seconds of playback at the default speed before and after the witness.
@@ -47,7 +47,7 @@ pub struct Clip {
 
 impl Clip {
     /// The loop around the stated time, until the finding is known.
-    pub fn provisional(design: &Design, brief: &Brief) -> Self {
+    pub fn provisional(design: &Design, brief: &FindingOptions) -> Self {
         ClipTiming::of(design, brief).clip_without_witness()
     }
 
@@ -120,7 +120,7 @@ pub(super) struct ClipTiming<'a> {
 }
 
 impl<'a> ClipTiming<'a> {
-    pub(super) fn of(design: &'a Design, brief: &Brief) -> Self {
+    pub(super) fn of(design: &'a Design, brief: &FindingOptions) -> Self {
         let step = brief.step.filter(|_| brief.fault.is_none() && brief.check.is_none());
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
         let mut timing = Self {

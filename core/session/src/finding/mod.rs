@@ -38,7 +38,7 @@ use search::FindingSearch;
 
 /// The choices of the author and the reader, which a finding respects.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub struct Brief {
+pub struct FindingOptions {
     /// The index of the story's step.
     pub step: Option<u32>,
     /// The ids of the preferred metrics. The screen has the first two that the run measures.
@@ -55,7 +55,7 @@ pub struct Brief {
     pub is_answered: bool,
 }
 
-impl Brief {
+impl FindingOptions {
     /// The choices that a link makes.
     pub fn of(link: &Link) -> Self {
         let step = link.shown("step").or(link.shown(IN_STEP));
@@ -106,7 +106,7 @@ impl Finding {
     ///
     /// # Errors
     /// If the document is invalid.
-    pub fn of(document: &Document, run: &Run, brief: &Brief) -> Result<Self, Issues> {
+    pub fn of(document: &Document, run: &Run, brief: &FindingOptions) -> Result<Self, Issues> {
         Finder::default().find(document, run, None, brief)
     }
 }
@@ -139,7 +139,7 @@ pub(crate) struct FindingJob {
 pub(crate) struct FindingInputs {
     document: Document,
     design: Arc<Design>,
-    brief: Brief,
+    brief: FindingOptions,
     is_comparison: bool,
 }
 
@@ -153,7 +153,7 @@ impl Finder {
         document: &Document,
         run: &Run,
         before: Option<&Document>,
-        brief: &Brief,
+        brief: &FindingOptions,
     ) -> Result<Finding, Issues> {
         let seed = run.recording.seed().unwrap_or_default().0 as u32;
         let mut brief = brief.clone();
@@ -177,7 +177,7 @@ impl FindingJob {
     pub(crate) fn new(
         run: (&Document, u32),
         before: Option<(&Document, u32)>,
-        brief: Brief,
+        brief: FindingOptions,
         store: &mut RunStore,
     ) -> Result<Self, Issues> {
         let (first, first_seed) = before.unwrap_or(run);

@@ -7,7 +7,7 @@ use netsplit_analysis::internal::{
     Detail, Diagnosis, EXPERIMENT_EVENT_BUDGET, MAX_EXPERIMENTS, RunStore, find_triggers,
 };
 use netsplit_base::params::Issues;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::scenario::Document;
 
 /// The labelled trigger and cause of the first failed SLO, or else the cause of the worst symptom. Unknown parts are left out.
@@ -28,7 +28,7 @@ pub fn trigger_and_cause(document: &Document, seed: u32) -> Result<Vec<(String, 
         }
         Some(store.peek(&planned.key, Detail::Summary)?.summary.as_ref()?.0.clone())
     };
-    if let Some(slo) = run.summary.objectives.iter().position(|slo| slo.holds == Holds::No) {
+    if let Some(slo) = run.summary.objectives.iter().position(|slo| slo.holds == CheckOutcome::No) {
         let triggers = find_triggers(document, (&run.plan, &run.summary), seed, slo, &rerun);
         answer.triggers = triggers.unwrap_or_default();
     }

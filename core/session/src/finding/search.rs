@@ -2,9 +2,9 @@
 
 use netsplit_analysis::internal::{Attribution, Change, Profile, RunStore, unset_defaults};
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::cause::{Delay, Harm, Mechanism, Witness};
 use netsplit_model::internal::drawing::Style;
@@ -15,7 +15,7 @@ use super::action::{Action, ActionScene, missing_message_notice};
 use super::clip::{Clip, ClipTiming};
 use super::mechanisms::{self, CauseLocation};
 use super::witness::{WitnessPicker, focus_of};
-use super::{Brief, Finding, FindingInputs, subjects};
+use super::{Finding, FindingInputs, FindingOptions, subjects};
 
 /// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
 type CandidateCause = (Attribution, Option<String>);
@@ -48,14 +48,14 @@ impl<'a> FindingSearch<'a> {
             // A verdict has no numeric value, so it can be a subject alongside any metric.
             let slos = subjects::slos_failing_first(summary);
             let has_failing_headline = slos.iter().any(|slo| {
-                slo.holds == Holds::No && headline.is_some_and(|id| id == slo.subject())
+                slo.holds == CheckOutcome::No && headline.is_some_and(|id| id == slo.subject())
             });
             for (rank, slo) in slos.iter().enumerate() {
                 let goes_first = rank == 0
                     && (outline.tiles.is_empty()
-                        || slo.holds == Holds::No && !has_failing_headline);
+                        || slo.holds == CheckOutcome::No && !has_failing_headline);
                 if summary.verdict(slo.subject()).is_some()
-                    && (goes_first || slo.holds == Holds::No)
+                    && (goes_first || slo.holds == CheckOutcome::No)
                 {
                     subjects.insert(
                         if goes_first { 0 } else { subjects.len() },
@@ -89,7 +89,8 @@ impl<'a> FindingSearch<'a> {
             .shown_profile
             .and_then(|profile| Action::of(document, brief, self.replay, profile));
         let fault = action.as_ref().map(Action::position).or(brief.fault);
-        let timing = ClipTiming::of(&self.inputs.design, &Brief { fault, ..brief.clone() });
+        let timing =
+            ClipTiming::of(&self.inputs.design, &FindingOptions { fault, ..brief.clone() });
         let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
@@ -161,7 +162,7 @@ impl<'a> FindingSearch<'a> {
     fn has_symptoms(&self) -> bool {
         let profile = self.shown_profile.filter(|_| self.inputs.design.outline.tries.is_empty());
         profile.is_some_and(|profile| {
-            let facts = Facts::new(profile.plan(), self.replay.recording());
+            let facts = EvaluationContext::new(profile.plan(), self.replay.recording());
             !symptom_ids(&facts, profile.summary()).is_empty()
         })
     }
@@ -288,7 +289,8 @@ impl<'a> FindingSearch<'a> {
     /// The occurrences of a reduced cause that still fails its SLO, and so is not cured.
     fn remaining_occurrences(&self, reduced: &Attribution) -> Option<Attribution> {
         let slos = subjects::slos_failing_first(self.summary().filter(|_| reduced.is_before)?);
-        slos.iter().find(|slo| slo.subject() == reduced.subject && slo.holds == Holds::No)?;
+        slos.iter()
+            .find(|slo| slo.subject() == reduced.subject && slo.holds == CheckOutcome::No)?;
         let (rest, _) = self.shown_profile?.attribution(&reduced.subject)?;
         (rest.cause.mechanism == reduced.cause.mechanism).then_some(rest)
     }
@@ -298,9 +300,9 @@ impl<'a> FindingSearch<'a> {
         let [before, after] = [self.baseline_profile, self.shown_profile]
             .map(|profile| profile?.summary().metric(self.subject_ids.first()?));
         before.zip(after).is_some_and(|(before, after)| match after.better {
-            Better::Higher => after.value < before.value,
-            Better::Lower => after.value > before.value,
-            Better::Neither => false,
+            Polarity::Higher => after.value < before.value,
+            Polarity::Lower => after.value > before.value,
+            Polarity::Neither => false,
         })
     }
 
@@ -343,7 +345,7 @@ impl<'a> FindingSearch<'a> {
                 let verdicts =
                     self.subject_ids.iter().filter_map(|id| profile?.summary().verdict(id));
                 let evidence = verdicts
-                    .filter(|verdict| verdict.holds == Holds::No)
+                    .filter(|verdict| verdict.holds == CheckOutcome::No)
                     .find_map(|verdict| verdict.evidence.as_ref())?;
                 let witness = Witness {
                     at: Instant::from_secs(evidence.at),

@@ -1,9 +1,9 @@
 //! The metrics and verdicts that the author of a design cares about.
 
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_model::internal::cause::Harm;
-use netsplit_model::scenario::Shown;
+use netsplit_model::scenario::StepTarget;
 
 use crate::session::Outline;
 use crate::session::checks::{Check, checks};
@@ -12,8 +12,8 @@ use crate::session::checks::{Check, checks};
 pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<String> {
     let step = step.and_then(|index| outline.tries.get(index as usize));
     let ids = step.into_iter().flat_map(|step| &step.shows).filter_map(|shown| match shown {
-        Shown::Metric(id) | Shown::Verdict(id) => Some(id.clone()),
-        Shown::Tab(_) | Shown::Select(_) => None,
+        StepTarget::Metric(id) | StepTarget::Verdict(id) => Some(id.clone()),
+        StepTarget::Tab(_) | StepTarget::Select(_) => None,
     });
     ids.collect()
 }
@@ -22,7 +22,7 @@ pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<Strin
 pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
     let mut slos = checks(summary, &[]);
     slos.retain(|check| check.is_slo);
-    sort::by_key(&mut slos, |check| check.holds != Holds::No);
+    sort::by_key(&mut slos, |check| check.holds != CheckOutcome::No);
     slos
 }
 
@@ -45,7 +45,10 @@ pub fn worst_run<'a>(
 ) -> usize {
     let score = |(index, summary): (usize, &Summary)| {
         let metric = summary.metric(headline?)?;
-        Some((index, if metric.better == Better::Higher { metric.value? } else { -metric.value? }))
+        Some((
+            index,
+            if metric.better == Polarity::Higher { metric.value? } else { -metric.value? },
+        ))
     };
     let worst =
         summaries.enumerate().filter_map(score).min_by(|left, right| left.1.total_cmp(&right.1));

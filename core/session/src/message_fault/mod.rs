@@ -16,7 +16,7 @@ use netsplit_model::internal::drawing::{Drawing, Message};
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
-use crate::session::Intention;
+use crate::session::EditCommand;
 pub(crate) use reference::MessageRef;
 use reference::TracedRun;
 
@@ -41,12 +41,12 @@ impl MessageTiming {
     const ALL: [Self; 3] = [Self::Loss, Self::BeforeArrival, Self::BeforeSending];
 
     /// The command that aims a fault, given as a JSON object without `at`, at a message of a drawing of the current run.
-    pub fn aim(self, mut fault: Value, message: &Message, drawing: &Drawing) -> Intention {
+    pub fn aim(self, mut fault: Value, message: &Message, drawing: &Drawing) -> EditCommand {
         let [from, to] = message.ends;
         let diagram_focus = drawing.focus.filter(|_| !drawing.arrows.is_empty());
         let request = message.request.or(diagram_focus).and_then(|focus| focus.request);
         fault[MESSAGE_KEY] = json!([self as u32, from, to, message.arrives.0, request]);
-        Intention::Intervene(fault.to_string(), self.start(message).as_secs())
+        EditCommand::Intervene(fault.to_string(), self.start(message).as_secs())
     }
 
     fn start(self, message: &Message) -> Instant {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_base::time::{Instant, SECOND};
 use netsplit_engine::internal::{message_kind_id, verb_id, writer_of};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::Observed;
 use netsplit_model::internal::drawing::{Message, Transit};
 use serde_json::Value;
@@ -145,7 +145,7 @@ impl TracedRun {
     fn time_reached(&self, request: u32, [sender, receiver]: [u32; 2]) -> Option<Instant> {
         let links = &self.plan.shape.topology.links;
         let receipt = |process: u32| {
-            let is_receipt = |entry: &&Entry| matches!(entry.what, What::Received { link, request: id, .. } if id == request && links[link as usize].to == process);
+            let is_receipt = |entry: &&Entry| matches!(entry.what, TraceEvent::Received { link, request: id, .. } if id == request && links[link as usize].to == process);
             Some(self.recording.entries.iter().find(is_receipt)?.at)
         };
         let append = self.recording.observations.iter().find(|seen| {

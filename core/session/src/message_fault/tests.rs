@@ -10,7 +10,7 @@ use netsplit_model::replay::Replay;
 
 use super::*;
 use crate::finding::clip::Clip;
-use crate::finding::{Brief, Finder, Finding};
+use crate::finding::{Finder, Finding, FindingOptions};
 
 const PROTOCOL_FIGURES: [&str; 3] = ["consensus", "transaction", "replicas"];
 
@@ -28,12 +28,12 @@ struct Screen {
     document: Document,
     run: experiment::Run,
     replay: Replay,
-    brief: Brief,
+    brief: FindingOptions,
     finding: Finding,
 }
 
 impl Screen {
-    fn of(document: Document, brief: Brief) -> Self {
+    fn of(document: Document, brief: FindingOptions) -> Self {
         let run = experiment::run(&document, 1).unwrap();
         let finding = Finding::of(&document, &run, &brief).unwrap();
         let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
@@ -41,7 +41,7 @@ impl Screen {
     }
 
     fn lab(id: &str) -> Self {
-        Self::of(presets::find(id).unwrap().document(), Brief::default())
+        Self::of(presets::find(id).unwrap().document(), FindingOptions::default())
     }
 
     fn drawing(&self, clip: &Clip, at: f64) -> Drawing {
@@ -90,7 +90,7 @@ impl Screen {
             .aim(fault, message, drawing)
             .apply_for_seed(&self.document, 1, &RunStore::default())
             .unwrap();
-        Self::of(document, Brief { fault: Some((at, drawn)), ..Brief::default() })
+        Self::of(document, FindingOptions { fault: Some((at, drawn)), ..FindingOptions::default() })
     }
 
     fn lose(&self, drawn @ (message, _): &Drawn) -> Self {
@@ -102,7 +102,7 @@ impl Screen {
     }
 
     fn changed(&self, name: &str, text: &str) -> Document {
-        Intention::Set(name.to_owned(), text.to_owned())
+        EditCommand::Set(name.to_owned(), text.to_owned())
             .apply_for_seed(&self.document, 1, &RunStore::default())
             .unwrap()
     }

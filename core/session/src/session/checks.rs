@@ -1,7 +1,7 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
 use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names};
-use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
+use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_model::internal::is_accounting;
 
 /// An SLO or a verdict.
@@ -16,7 +16,7 @@ pub struct Check<'a> {
     /// The text to show if the check fails: `Latency p99 above 250ms`.
     pub failure: String,
     /// Whether the check passed, failed or was inconclusive.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// The reason for the outcome.
     pub says: &'a str,
     /// The violation, if the verdict has found one.
@@ -43,7 +43,7 @@ pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>>
             evidence: verdict.and_then(|verdict| verdict.evidence.as_ref()),
             warnings: caveats
                 .iter()
-                .filter(|caveat| slo.holds == Holds::Yes && caveat.is_about(Some(&slo.want)))
+                .filter(|caveat| slo.holds == CheckOutcome::Yes && caveat.is_about(Some(&slo.want)))
                 .collect(),
         });
     }
@@ -64,8 +64,8 @@ pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>>
     }
     checks.retain(|check| {
         !is_accounting(check.id)
-            || check.holds == Holds::No
-            || check.is_slo && check.holds == Holds::Undecided
+            || check.holds == CheckOutcome::No
+            || check.is_slo && check.holds == CheckOutcome::Undecided
     });
     checks
 }
@@ -79,7 +79,7 @@ impl Check<'_> {
 
     /// True if the check passed without a warning, and so is shown in green.
     pub fn is_plain_pass(&self) -> bool {
-        self.holds == Holds::Yes && self.warnings.is_empty()
+        self.holds == CheckOutcome::Yes && self.warnings.is_empty()
     }
 
     /// The outcome in words.
@@ -119,11 +119,11 @@ fn bound_labels(slo: &str, summary: &Summary) -> (String, String) {
 }
 
 /// The word for an outcome.
-pub fn outcome_word(holds: Holds) -> &'static str {
+pub fn outcome_word(holds: CheckOutcome) -> &'static str {
     match holds {
-        Holds::Yes => "passed",
-        Holds::No => "failed",
-        Holds::Undecided => "inconclusive",
+        CheckOutcome::Yes => "passed",
+        CheckOutcome::No => "failed",
+        CheckOutcome::Undecided => "inconclusive",
     }
 }
 
@@ -168,7 +168,7 @@ mod tests {
             let (summary, caveats) = run_with_slo(slo);
             let check = &checks(&summary, &caveats)[0];
             let point = Point::of(&summary, &caveats);
-            assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
+            assert_eq!((check.holds, check.outcome()), (CheckOutcome::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
             assert!(point.failed.is_empty());
         }

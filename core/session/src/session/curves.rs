@@ -5,18 +5,18 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issues, Kind};
-use netsplit_base::summary::{Better, Holds, Metric, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::internal::evaluate;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_model::scenario::{ControlState, Document, Editor};
+use netsplit_model::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
 use super::checks::{Check, checks};
 use super::scale::Scale;
 use super::simple_view::{default_controls, default_metrics, opening_controls};
-use super::{Design, Intention};
+use super::{Design, EditCommand};
 
 /// The name under which the site stores the curves of the home page, in place of a lab's id.
 pub const HOME_CURVES: &str = "home";
@@ -27,7 +27,7 @@ pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
     let magnitude = from.abs().min(to.abs());
     let difference = (to - from).abs();
     let threshold = match (metric.unit, metric.better) {
-        (Unit::Share, Better::Higher) => (0.1 * magnitude.min(1.0 - from.max(to))).max(0.01),
+        (Unit::Share, Polarity::Higher) => (0.1 * magnitude.min(1.0 - from.max(to))).max(0.01),
         (Unit::Share, _) => (0.1 * magnitude).max(0.01),
         _ => 0.1 * magnitude,
     };
@@ -41,7 +41,7 @@ pub(super) fn evaluate_document(
 ) -> Result<(Summary, Vec<Caveat>), Issues> {
     let plan = Arc::new(experiment::plan(document)?);
     let recording = experiment::simulation(&plan, seed, None).run();
-    Ok(evaluate(&Facts::new(&plan, &recording)))
+    Ok(evaluate(&EvaluationContext::new(&plan, &recording)))
 }
 
 /// The results of the run at one slider position.
@@ -59,7 +59,7 @@ impl Point {
     /// Extracts the metrics and check outcomes of a run.
     pub fn of(summary: &Summary, caveats: &[Caveat]) -> Self {
         let checks = checks(summary, caveats);
-        let failed_checks = checks.iter().filter(|check| check.holds == Holds::No);
+        let failed_checks = checks.iter().filter(|check| check.holds == CheckOutcome::No);
         Self {
             metrics: summary
                 .metrics
@@ -97,7 +97,7 @@ impl Curve {
 
 /// The value kind and the positions of a slider in the simple view. The positions include the default and the values that lesson steps set.
 pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Scale)> {
-    let Editor::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
+    let Widget::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
         return None;
     };
     let step_values = design.try_settings().iter().filter(|setting| setting.name == control.name);
@@ -121,7 +121,7 @@ impl DefaultCurves {
     /// # Errors
     /// If the lab is invalid.
     pub fn of_home(document: &Document) -> Result<Self, Issues> {
-        Self::of(&Intention::Remove(0).apply_to(document)?)
+        Self::of(&EditCommand::Remove(0).apply_to(document)?)
     }
 
     /// Simulates every position of the sliders in the lab's initial view, and keeps only the metrics that this view shows.
@@ -133,7 +133,7 @@ impl DefaultCurves {
         let summary = experiment::run(document, DEFAULT_SEED)?.summary;
         let shown_metrics = default_metrics(&summary, &design.outline.tiles);
         let simulate_point = |name: &String, text: String| {
-            let variant = Intention::Set(name.clone(), text.clone()).apply_to(document).ok()?;
+            let variant = EditCommand::Set(name.clone(), text.clone()).apply_to(document).ok()?;
             let (summary, caveats) = evaluate_document(&variant, DEFAULT_SEED).ok()?;
             let mut point = Point::of(&summary, &caveats);
             point.metrics.retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));

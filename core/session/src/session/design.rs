@@ -189,7 +189,7 @@ impl Source {
     ///
     /// # Errors
     /// Every validation error in the file or the lab.
-    pub fn open(&self) -> Result<Opened, Issues> {
+    pub fn open(&self) -> Result<OpenedLink, Issues> {
         let link = match self {
             Self::Link { query, fragment, lab } => match lab {
                 None => Link::open(query, fragment),
@@ -213,7 +213,7 @@ impl Source {
                 Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
             }
         };
-        Opened::of(&link)
+        OpenedLink::of(&link)
     }
 }
 
@@ -226,7 +226,7 @@ pub(super) fn parse_runnable(text: &str) -> Result<Document, Issues> {
 
 /// The scenarios and view settings loaded from a shared URL ([`Link`]) or a file, in the form that the UI stores.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Opened {
+pub struct OpenedLink {
     /// Name of the lab (example scenario) that the URL is based on, if any.
     ///
     /// An earlier revision of a lab counts as a custom scenario, so URLs made from it contain the whole scenario.
@@ -253,7 +253,7 @@ pub struct Opened {
     pub address: String,
 }
 
-impl Opened {
+impl OpenedLink {
     /// Extracts the data that the UI displays from a parsed URL.
     ///
     /// # Errors
@@ -289,9 +289,8 @@ impl Opened {
 }
 
 /// The inputs for building a shareable URL. Each scenario is the JSON text of a [`Design`].
-#[doc(alias = "LinkRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct WantedLink {
+pub struct LinkRequest {
     /// Name of the lab (example scenario) that the scenarios derive from, if any.
     pub lab: Option<String>,
     /// JSON text of the scenario before the user's edits.
@@ -302,7 +301,7 @@ pub struct WantedLink {
     pub baseline: Option<(String, u32)>,
 }
 
-impl WantedLink {
+impl LinkRequest {
     /// Builds the shareable link, with the default seed.
     ///
     /// # Errors

@@ -13,15 +13,14 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::parse_runnable;
-use super::{Design, Documents, Opened, Source, settings};
+use super::{Design, Documents, OpenedLink, Source, settings};
 use crate::editor::naming::{NAMED, rename_to_match_label};
 use crate::editor::{self, Edit};
 use crate::message_fault;
 
 /// An edit command: a change to the scenario that the user requested.
-#[doc(alias = "Command")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Intention {
+pub enum EditCommand {
     /// Opens another scenario.
     Open(Source),
     /// Sets one value, given as `(control name or parameter path, value text)`.
@@ -44,12 +43,11 @@ pub enum Intention {
     Compare(String, String),
 }
 
-/// The result of an edit command ([`Intention`]).
-#[doc(alias = "EditResult")]
+/// The result of an [`EditCommand`].
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Amended {
+pub enum EditResult {
     /// A different scenario was opened.
-    Opened(Box<Opened>),
+    Opened(Box<OpenedLink>),
     /// The scenario after the change.
     Changed(Arc<Design>),
     /// The scenario after a change of its diagram.
@@ -67,7 +65,7 @@ pub enum Amended {
     Refused(Issues),
 }
 
-impl Intention {
+impl EditCommand {
     /// Applies the command, given the texts of the current and the original scenario. `Open` reads neither.
     pub(super) fn execute(
         &self,
@@ -76,7 +74,7 @@ impl Intention {
         seed: u32,
         documents: &Documents,
         store: &RunStore,
-    ) -> Result<Amended, Issues> {
+    ) -> Result<EditResult, Issues> {
         let read_current = || documents.read(scenario);
         let read_original = || documents.read(original);
         let design_with_plan = |document: Document, plan| {
@@ -94,39 +92,39 @@ impl Intention {
                 let current = read_current()?;
                 let node = name.split('.').nth(1).unwrap_or_default();
                 let (document, new) = rename_to_match_label(&current, node, previous_label).unzip();
-                Ok(Amended::Edited {
+                Ok(EditResult::Edited {
                     design: design_of(document.unwrap_or_else(|| Document::clone(&current)))?,
                     new,
                     dropped: Vec::new(),
                 })
             }
-            Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
+            Self::Open(source) => Ok(EditResult::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
                 design_of(self.apply_for_seed(&*read_current()?, seed, store)?)
-                    .map(Amended::Changed)
+                    .map(EditResult::Changed)
             }
             Self::Try(index) => {
                 let apply_edit =
                     |document: &mut Document| apply_step(document, &*read_original()?, *index);
-                design_of(edited_copy(&*read_current()?, apply_edit)?).map(Amended::Changed)
+                design_of(edited_copy(&*read_current()?, apply_edit)?).map(EditResult::Changed)
             }
             Self::Write(text) => {
                 let document = Document::parse(text)?;
                 let plan = experiment::plan(&document)?;
-                design_with_plan(document, Some(plan.into())).map(Amended::Changed)
+                design_with_plan(document, Some(plan.into())).map(EditResult::Changed)
             }
             Self::Edit(edit) => {
                 let current = read_current()?;
                 let (mut edited, plan) = editor::edit_and_plan(&current, edit)?;
                 let is_retimed =
                     message_fault::update(&current, &mut edited.document, seed, store)?;
-                Ok(Amended::Edited {
+                Ok(EditResult::Edited {
                     design: design_with_plan(edited.document, plan.filter(|_| !is_retimed))?,
                     new: edited.new,
                     dropped: edited.dropped,
                 })
             }
-            Self::Compare(a, b) => Ok(Amended::Compared(
+            Self::Compare(a, b) => Ok(EditResult::Compared(
                 design_of(parse_runnable(a)?)?,
                 design_of(parse_runnable(b)?)?,
             )),
@@ -178,7 +176,7 @@ fn edited_copy(
     Ok(document)
 }
 
-impl Amended {
+impl EditResult {
     /// The scenario that the page will run next, and its seed if the seed changes.
     pub(super) fn next_run(&self) -> Option<(&Design, Option<u32>)> {
         match self {

@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Documents;
 use super::moves::Update;
-use crate::finding::{Brief, FindingJob};
+use crate::finding::{FindingJob, FindingOptions};
 
 /// Identifies a finding.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -18,7 +18,7 @@ pub struct FindingKey {
     /// The index of the run's design in a race (a side-by-side comparison of designs).
     pub variant: Option<u32>,
     /// The constraints that the page puts on the finding.
-    pub brief: Brief,
+    pub brief: FindingOptions,
 }
 
 /// A request for a finding. It replaces any pending request, and a new run cancels it.

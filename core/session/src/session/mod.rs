@@ -30,20 +30,20 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use design::{Design, Opened, Source, WantedLink};
+pub use design::{Design, LinkRequest, OpenedLink, Source};
 pub use documents::Documents;
-pub use edit_command::{Amended, Intention};
-pub use outline::{Offer, Outline};
+pub use edit_command::{EditCommand, EditResult};
+pub use outline::{LabStep, Outline};
 pub use prefetch::Hint;
-pub use request::{EarlyFrame, Reading, Request, Response};
+pub use request::{EarlyFrame, Request, Response, ScenarioRequest};
 pub use settings::drop_defaults;
 pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
 #[doc(hidden)]
 pub use steps::{TrySetting, WELCOME, introduction_pages};
 
-use netsplit_analysis::experiment::{self, Inquiry, Run};
+use netsplit_analysis::experiment::{self, Run, TracedRerun};
 use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
-use netsplit_analysis::views::{Explanation, WantedRequests};
+use netsplit_analysis::views::{Explanation, RequestQuery};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
@@ -56,6 +56,9 @@ use prefetch::Prefetcher;
 
 #[doc(hidden)]
 pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::session::*;
 
 /// A response from the simulation worker to the UI, with bulk data that is transferred separately.
 #[derive(Clone, PartialEq, Debug)]
@@ -122,7 +125,7 @@ pub struct Session {
     /// Requests that wait until the recording of the run on screen is rebuilt.
     waiting_requests: Vec<Request>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
-    tracing_rerun: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
+    tracing_rerun: Option<(u32, Box<TracedRerun>, ResponseBuilder)>,
     explainer: Explainer,
     prefetcher: Prefetcher,
     ready_replies: VecDeque<Reply>,
@@ -235,7 +238,7 @@ impl Session {
                 let complete_run = Run {
                     plan: Arc::clone(&entry.plan),
                     recording: Arc::clone(&entry.recording),
-                    summary: experiment::judge(&entry.plan, &entry.recording),
+                    summary: experiment::evaluate_recording(&entry.plan, &entry.recording),
                 };
                 let text = format.write(&complete_run).map_err(|issue| issue.problem);
                 Response::Written { run, format, text }
@@ -258,8 +261,8 @@ impl Session {
 
     /// Queues the response to a request that needs no run. After an edit, also starts the new scenario's run speculatively, unless a run is in
     /// progress.
-    fn prepare_next_run(&mut self, reading: &Reading, answer: Response) {
-        if let (Reading::Amend { scenario, seed, .. }, Response::Amended(amended)) =
+    fn prepare_next_run(&mut self, reading: &ScenarioRequest, answer: Response) {
+        if let (ScenarioRequest::Amend { scenario, seed, .. }, Response::Amended(amended)) =
             (reading, &answer)
             && let Some((design, other_seed)) = amended.next_run()
             && design.text() != scenario
@@ -370,11 +373,11 @@ impl Session {
     fn start_tracing_rerun(
         &mut self,
         run: u32,
-        wanted: WantedRequests,
+        wanted: RequestQuery,
         build_response: ResponseBuilder,
     ) {
         self.tracing_rerun = self.recorded(run).map(|(seed, entry)| {
-            let inquiry = Inquiry::new(&entry.plan, &entry.recording, seed, wanted);
+            let inquiry = TracedRerun::new(&entry.plan, &entry.recording, seed, wanted);
             (run, Box::new(inquiry), build_response)
         });
     }

@@ -7,8 +7,8 @@ use serde_json::Value;
 
 use super::curves::Point;
 use super::explainer::{Explainer, FindingKey, FindingRequest};
-use super::prefetch::WantedPoints;
-use super::{Amended, Design, Hint, Intention, MatchMode, Reading, Response, Session};
+use super::prefetch::CurveQuery;
+use super::{Design, EditCommand, EditResult, Hint, MatchMode, Response, ScenarioRequest, Session};
 use crate::finding::Finding;
 
 /// How long a slider's run may block the next move, in milliseconds. The second value applies while an early frame is still pending, and the first
@@ -21,8 +21,8 @@ const MOVE_TIMEOUTS_MS: (f64, f64) = (500.0, 1000.0);
 /// the result, so a fast drag skips positions instead of cancelling every run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Move {
-    /// The edit, a [`Reading::Amend`].
-    pub edit: Reading,
+    /// The edit, a [`ScenarioRequest::Amend`].
+    pub edit: ScenarioRequest,
     /// The text of the page's current scenario. No run starts if the edit produces the same text.
     pub current: String,
     /// The number of the new run.
@@ -37,9 +37,9 @@ pub struct Move {
 
 impl Move {
     /// The scenario that this move runs, given the result of its edit.
-    pub fn design_to_run<'a>(&self, amended: &'a Amended) -> Option<&'a Design> {
+    pub fn design_to_run<'a>(&self, amended: &'a EditResult) -> Option<&'a Design> {
         match amended {
-            Amended::Changed(design) | Amended::Edited { design, .. }
+            EditResult::Changed(design) | EditResult::Edited { design, .. }
                 if design.text() != self.current =>
             {
                 Some(design)
@@ -89,7 +89,7 @@ pub trait PageSession {
     fn progress(&self) -> Option<f64>;
     /// Like [`Session::hint`]. Each change and each wanted point yields an [`Update::Point`]. Afterwards, the hint's scenario runs on the seeds
     /// that the next finding will compare.
-    fn hint_curves(&mut self, hint: Hint, points: WantedPoints);
+    fn hint_curves(&mut self, hint: Hint, points: CurveQuery);
     /// The number of simulations that the session has started.
     fn simulation_count(&self) -> u32;
     /// Starts to compute a finding.
@@ -107,7 +107,7 @@ pub trait PageSession {
 impl PageSession for Session {
     fn make_move(&mut self, request: &Move) {
         let response = request.edit.answer_with(&self.documents, &self.store);
-        let (Reading::Amend { intention, seed, .. }, Response::Amended(amended)) =
+        let (ScenarioRequest::Amend { intention, seed, .. }, Response::Amended(amended)) =
             (&request.edit, &response)
         else {
             return self.ready_replies.push_back(response.into());
@@ -126,7 +126,7 @@ impl PageSession for Session {
             if request.takes_any_picture { MatchMode::AnyView } else { MatchMode::SameView },
         );
         match self.active_run.as_mut().filter(|running| {
-            running.run_number == request.run && matches!(intention, Intention::Set(..))
+            running.run_number == request.run && matches!(intention, EditCommand::Set(..))
         }) {
             Some(running) => running.deferred_response = Some(response),
             None => self.ready_replies.insert(reply_index, response.into()),
@@ -149,7 +149,7 @@ impl PageSession for Session {
         Some(self.store.simulation(&run.key).map_or(1.0, |(simulation, _)| simulation.progress()))
     }
 
-    fn hint_curves(&mut self, hint: Hint, points: WantedPoints) {
+    fn hint_curves(&mut self, hint: Hint, points: CurveQuery) {
         self.hint(hint);
         self.prefetcher.add_points(points);
     }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_model::presets::family_title;
-use netsplit_model::scenario::{Scenario, Shown, SourceTable, Try};
+use netsplit_model::scenario::{Scenario, SourceTable, StepTarget, Try};
 use serde::{Deserialize, Serialize};
 
 /// A scenario's title, duration and tutorial text, as the UI displays them.
@@ -17,7 +17,7 @@ pub struct Outline {
     /// The lesson that the scenario demonstrates, in one or two sentences.
     pub claim: String,
     /// The suggested experiments (tries), in order.
-    pub tries: Vec<Offer>,
+    pub tries: Vec<LabStep>,
     /// Column titles of the table that compares simulated results with the source publication; empty if there is no table.
     pub columns: Vec<String>,
     /// The rows of the table that compares results with the source publication. Each is a row name and one
@@ -42,9 +42,8 @@ pub struct Outline {
 }
 
 /// A tutorial step as the UI displays it: a [`Try`] without its parameter settings.
-#[doc(alias = "LabStep")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Offer {
+pub struct LabStep {
     /// The step's instructions: what to change and which effect to watch.
     pub says: String,
     /// The answer to the step's question; empty if the step asks none.
@@ -56,7 +55,7 @@ pub struct Offer {
     /// The playback position that the step seeks to, in seconds.
     pub at: Option<f64>,
     /// The UI elements that the step opens or highlights.
-    pub shows: Vec<Shown>,
+    pub shows: Vec<StepTarget>,
 }
 
 /// Earlier releases stored this hint as the description of every new design.
@@ -76,7 +75,7 @@ impl Outline {
                 LEGACY_DEFAULT_DESCRIPTION => String::new(),
                 claim => claim.to_owned(),
             },
-            tries: story.tries.0.iter().map(Offer::of).collect(),
+            tries: story.tries.0.iter().map(LabStep::of).collect(),
             columns: columns.map(|column| column.name.clone()).collect(),
             rows: story.table.as_ref().map(table_rows).unwrap_or_default(),
             watch: story.watch.clone(),
@@ -94,7 +93,7 @@ impl Outline {
     }
 }
 
-impl Offer {
+impl LabStep {
     fn of(step: &Try) -> Self {
         Self {
             says: step.says.clone(),

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use super::curves::Point;
 use super::moves::Update;
-use super::{Documents, Intention};
+use super::{Documents, EditCommand};
 
 /// The maximum number of events to simulate for one hint.
 const MAX_HINT_EVENTS: u64 = 3_000_000;
@@ -39,30 +39,30 @@ pub struct Hint {
     /// The current seed.
     pub seed: u32,
     /// Edits that the user may make next, most likely first. Each is applied to `scenario` separately.
-    pub changes: VecDeque<Intention>,
+    pub changes: VecDeque<EditCommand>,
 }
 
 /// The curve points that the simple view lacks.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct WantedPoints {
+pub struct CurveQuery {
     /// The number of the run whose settings the points start from.
     pub run: u32,
     /// The slider positions. Their runs get no trace and no picture.
-    pub changes: Vec<Intention>,
+    pub changes: Vec<EditCommand>,
 }
 
 /// A run to prefetch.
 enum Goal {
     /// A likely change, with its picture.
-    Picture { change: Intention, keeps_recording: bool },
+    Picture { change: EditCommand, keeps_recording: bool },
     /// A change that only a curve shows.
-    Point(Intention),
+    Point(EditCommand),
     /// Another seed of the unchanged design, which the explanation of the next change is compared with.
     Seed(u32),
 }
 
 impl Goal {
-    fn change(&self) -> Option<&Intention> {
+    fn change(&self) -> Option<&EditCommand> {
         match self {
             Self::Picture { change, .. } | Self::Point(change) => Some(change),
             Self::Seed(_) => None,
@@ -107,7 +107,7 @@ impl Prefetcher {
     }
 
     /// Adds the points of a curve, and then the seeds that will explain the next move. A hint without a scenario allows neither.
-    pub(super) fn add_points(&mut self, wanted: WantedPoints) {
+    pub(super) fn add_points(&mut self, wanted: CurveQuery) {
         self.curves_of = Some(wanted.run);
         if !self.scenario.is_empty() {
             self.goals.extend(wanted.changes.into_iter().map(Goal::Point));
@@ -188,7 +188,7 @@ impl Prefetcher {
     }
 
     fn point_update(&self, goal: &Goal, stored: &StoredRun) -> Option<Update> {
-        let Intention::Set(control, text) = goal.change()?.clone() else {
+        let EditCommand::Set(control, text) = goal.change()?.clone() else {
             return None;
         };
         let (summary, caveats) = stored.summary.as_ref()?;

@@ -1,6 +1,6 @@
 //! Chooses the metric that best distinguishes the designs in a race (a side-by-side comparison).
 
-use netsplit_base::summary::{Better, Metric, Summary};
+use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 
 use super::checks::{Check, checks};
@@ -24,7 +24,7 @@ pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> 
     };
     let decisive_ids: Vec<_> = slos.iter().filter(outcome_differs).map(Check::subject).collect();
     let directional_metrics =
-        first_run.metrics.iter().filter(|metric| metric.better != Better::Neither);
+        first_run.metrics.iter().filter(|metric| metric.better != Polarity::Neither);
     let ratio_metrics = directional_metrics.clone().filter(|metric| metric.unit == Unit::Share);
     let mut ids: Vec<_> = preferred.iter().map(String::as_str).collect();
     ids.extend(&decisive_ids);

@@ -2,19 +2,20 @@
 
 use netsplit_analysis::internal::RunStore;
 use netsplit_analysis::views::{
-    Explanation, Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why,
+    Explanation, LatencyBreakdown, Operations, OperationsQuery, RequestQuery, SpaceTime,
+    SpaceTimeQuery,
 };
 use netsplit_base::frame::Frame;
-use netsplit_base::panel::{LogLine, Sought, StateTable};
+use netsplit_base::panel::{LogFilter, LogLine, StateTable};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_formats::run_export::Format;
 use netsplit_model::figures::{Figure, FigureName};
-use netsplit_model::link::Stem;
+use netsplit_model::link::LinkPrefix;
 use serde::{Deserialize, Serialize};
 
-use super::{Amended, Documents, Intention, WantedLink};
+use super::{Documents, EditCommand, EditResult, LinkRequest};
 
 /// A request from the browser UI to the Web Worker that runs simulations.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -56,7 +57,7 @@ pub enum Request {
         /// The maximum number of lines before and after `at`.
         lines: u32,
         /// The log filter.
-        sought: Sought,
+        sought: LogFilter,
     },
     /// Requests tables of a node's protocol state, such as replica logs, at a given time.
     Inspect {
@@ -72,21 +73,21 @@ pub enum Request {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
         /// Selects the operations to include.
-        wanted: WantedOperations,
+        wanted: OperationsQuery,
     },
     /// Requests the space-time (Lamport) diagram of a time range.
     SpaceTime {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
         /// Selects the messages and events to include.
-        wanted: WantedSpaceTime,
+        wanted: SpaceTimeQuery,
     },
     /// Requests the latency breakdown of slow requests. Computing it repeats the simulation; a new run request cancels that work.
     Why {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
         /// The requests to show as waterfalls.
-        wanted: WantedRequests,
+        wanted: RequestQuery,
     },
     /// Exports a run in another tool's format.
     Write {
@@ -96,13 +97,13 @@ pub enum Request {
         format: Format,
     },
     /// A request that needs no simulation: editing a scenario or building a URL.
-    Read(Reading),
+    Read(ScenarioRequest),
     /// Like [`Self::Why`], but also requests the causes of request failures and of event delivery delays.
     Explain {
         /// ID of the run to query, as given in [`Request::Run`].
         run: u32,
         /// The requests to show as waterfalls.
-        wanted: WantedRequests,
+        wanted: RequestQuery,
     },
     /// Requests one figure (a visualisation of a mechanism's internal state) at a given time, and the list of available figures.
     Figure {
@@ -135,13 +136,12 @@ impl Request {
 }
 
 /// A stateless request that needs no simulation. It carries the scenario texts, so any Web Worker can handle it.
-#[doc(alias = "ScenarioRequest")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Reading {
+pub enum ScenarioRequest {
     /// Applies an edit command.
     Amend {
         /// The edit command.
-        intention: Intention,
+        intention: EditCommand,
         /// JSON text of the scenario to edit.
         scenario: String,
         /// JSON text of the scenario before any of the user's edits.
@@ -154,11 +154,11 @@ pub enum Reading {
         /// ID of the run to link to.
         run: u32,
         /// The scenarios to encode in the URL.
-        wanted: WantedLink,
+        wanted: LinkRequest,
     },
 }
 
-impl Reading {
+impl ScenarioRequest {
     /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
         self.answer_with(documents, &RunStore::default())
@@ -169,7 +169,7 @@ impl Reading {
         match self {
             Self::Amend { intention, scenario, original, seed } => {
                 let amended = intention.execute(scenario, original, *seed, documents, store);
-                Response::Amended(amended.unwrap_or_else(Amended::Refused))
+                Response::Amended(amended.unwrap_or_else(EditResult::Refused))
             }
             Self::Link { run, wanted } => Response::Linked {
                 run: *run,
@@ -252,7 +252,7 @@ pub enum Response {
         /// ID of the run that this response refers to.
         run: u32,
         /// The latency breakdown.
-        why: Why,
+        why: LatencyBreakdown,
     },
     /// A run in a format that other tools read.
     Written {
@@ -264,13 +264,13 @@ pub enum Response {
         text: Result<String, String>,
     },
     /// The result of an edit command.
-    Amended(Amended),
+    Amended(EditResult),
     /// A shareable URL for a run's settings.
     Linked {
         /// ID of the run that this response refers to.
         run: u32,
         /// The URL prefix that encodes the scenarios; `None` if a scenario text was invalid.
-        stem: Option<Stem>,
+        stem: Option<LinkPrefix>,
     },
     /// The answer to [`Request::Explain`].
     Explained {

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
+use netsplit_model::scenario::{ControlState, StandardSlider, Widget};
 
 use super::Design;
 use crate::finding::clip::Clip;
@@ -45,7 +45,7 @@ pub fn region_latencies(design: &Design) -> &[String] {
 
 /// True for a control that is edited with a slider.
 pub fn is_slider(control: &ControlState) -> bool {
-    matches!(control.editor, Editor::Slider { .. })
+    matches!(control.editor, Widget::Slider { .. })
 }
 
 /// The scenario's own controls, followed by the standard sliders that they do not replace.

@@ -1,7 +1,7 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
 use netsplit_model::internal::{Lesson, input_text};
-use netsplit_model::scenario::{ControlState, Document, Editor, Try, parameters};
+use netsplit_model::scenario::{ControlState, Document, Try, Widget, parameters};
 use serde::{Deserialize, Serialize};
 
 /// The welcome sentence that the UI shows above the introductory scenario.
@@ -95,7 +95,7 @@ fn changed_parameter(path: &str, document: &Document, original: &Document) -> Op
 
 /// Shortens a slider to the values that the steps use, because a parameter's limit may be thousands of times larger.
 fn with_lesson_range(mut control: ControlState, tries: &[Try]) -> ControlState {
-    if let Editor::Slider { kind, min, max, .. } = &mut control.editor {
+    if let Widget::Slider { kind, min, max, .. } = &mut control.editor {
         // In a group that a step adds, the original value follows the current value.
         let original =
             kind.parse(&control.original).ok().filter(|_| control.original != control.text);

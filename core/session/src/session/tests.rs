@@ -81,7 +81,7 @@ fn recent_runs_can_be_queried_by_id() {
 }
 
 fn breakdown_request(run: u32) -> Request {
-    let wanted = WantedRequests::Slowest;
+    let wanted = RequestQuery::Slowest;
     Request::Why { run, wanted }
 }
 
@@ -111,13 +111,13 @@ fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
 fn edited_session() -> (Session, String) {
     let mut session = Session::new();
     let original = netsplit_model::presets::first().document().text();
-    session.ask(Request::Read(Reading::Amend {
-        intention: Intention::Set("rate".to_owned(), "20/s".to_owned()),
+    session.ask(Request::Read(ScenarioRequest::Amend {
+        intention: EditCommand::Set("rate".to_owned(), "20/s".to_owned()),
         scenario: original.clone(),
         original,
         seed: 1,
     }));
-    let Response::Amended(Amended::Changed(design)) = next_response(&mut session) else {
+    let Response::Amended(EditResult::Changed(design)) = next_response(&mut session) else {
         panic!("the rate is allowed");
     };
     run_until_idle(&mut session);

@@ -5,9 +5,9 @@ pub(crate) mod stretches;
 pub(crate) mod system;
 pub(crate) mod systems;
 
-use netsplit_core::experiment::seeds::{Answers, Estimate};
-use netsplit_core::experiment::sweep::Limit;
-use netsplit_core::summary::{FaultSpan, Holds};
+use netsplit_core::experiment::seeds::{Estimate, RunResults};
+use netsplit_core::experiment::sweep::Threshold;
+use netsplit_core::summary::{CheckOutcome, FaultSpan};
 use netsplit_core::unit::Unit;
 use netsplit_picture::chart::{self, ChartOptions, Style};
 use netsplit_picture::diagram::{Marks, Selected};
@@ -103,8 +103,10 @@ fn distributions() -> Vec<(&'static str, Scene)> {
 
 /// A sweep whose latency spans several orders of magnitude, with one unmeasured value.
 fn sweep_chart() -> Scene {
-    let answers =
-        Answers { metrics: Vec::new(), holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)] };
+    let answers = RunResults {
+        metrics: Vec::new(),
+        holds: vec![("p99 <= 250ms".to_owned(), CheckOutcome::Yes)],
+    };
     let values = ["100/s", "200/s", "300/s", "400/s", "500/s"].map(str::to_owned);
     let mean = |value: f64| Estimate::of(&[value, 1.4 * value]);
     let means = [mean(0.02), None, mean(0.05), mean(0.4), mean(3.0)];
@@ -113,7 +115,7 @@ fn sweep_chart() -> Scene {
         unit: Unit::Seconds,
         values: &values,
         means: &means,
-        limits: &Limit::on("p99", &answers),
+        limits: &Threshold::on("p99", &answers),
         here: Some(2.5),
     };
     chart::sweep(&sweep, 380.0, 180.0)
@@ -121,8 +123,10 @@ fn sweep_chart() -> Scene {
 
 /// A heat map over two settings, with one unmeasured cell.
 fn heat_map() -> Scene {
-    let answers =
-        Answers { metrics: Vec::new(), holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)] };
+    let answers = RunResults {
+        metrics: Vec::new(),
+        holds: vec![("p99 <= 250ms".to_owned(), CheckOutcome::Yes)],
+    };
     let across = ["100/s", "200/s", "300/s"];
     let up = ["1", "2"];
     let mean = |value: f64| Estimate::of(&[value]);
@@ -133,7 +137,7 @@ fn heat_map() -> Scene {
         across: &across.map(str::to_owned),
         up: &up.map(str::to_owned),
         means: &means,
-        limits: &Limit::on("p99", &answers),
+        limits: &Threshold::on("p99", &answers),
         here: (Some(1.0), Some(0.0)),
     };
     chart::map(&map, 380.0, 180.0)

@@ -1,6 +1,6 @@
 //! Synthetic time series, latencies and faults.
 
-use netsplit_core::summary::{Chart, Curve, Expected, FaultSpan, Histogram, Line};
+use netsplit_core::summary::{Chart, Curve, FaultSpan, Histogram, Line, Prediction};
 use netsplit_core::unit::Unit;
 use netsplit_picture::chart::ChartOptions;
 
@@ -97,7 +97,7 @@ pub(crate) fn freshness_curve() -> Curve {
         x: Unit::Seconds,
         unit: Unit::Share,
         points: vec![(0.0, 0.44), (0.001, 0.52), (0.004, 0.78), (0.01, 0.926), (0.05, 0.999)],
-        expected: Some(Expected {
+        expected: Some(Prediction {
             name: "expected".to_owned(),
             says: "What a model expects.".to_owned(),
             values: vec![0.4, 0.5, 0.8, 0.95, 1.0],

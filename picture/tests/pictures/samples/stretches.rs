@@ -3,11 +3,12 @@
 use netsplit_core::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_core::summary::Evidence;
 use netsplit_core::views::{
-    Arrow, Bar, Chosen, Fate, Happening, Lane, Operations, SpaceTime, StatusSpan, Tie,
+    Bar, CausalRelation, CausalSelection, DeliveryStatus, Lane, MessageArrow, Operations,
+    ProcessEvent, SpaceTime, StatusSpan,
 };
 use netsplit_picture::operations::{self, Highlight};
 use netsplit_picture::scene::Scene;
-use netsplit_picture::stretch::StretchOptions;
+use netsplit_picture::time_range::TimeRangeOptions;
 use netsplit_picture::{space_time, state_timelines};
 
 use super::series::faults;
@@ -22,7 +23,7 @@ pub(crate) fn process_evidence() -> Evidence {
 /// Every picture of a time range, by name.
 pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
     let faults = faults();
-    let wide_options = StretchOptions {
+    let wide_options = TimeRangeOptions {
         width: 860.0,
         from: 12.4,
         to: 12.6,
@@ -30,7 +31,7 @@ pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
         faults: &faults,
         interactive: false,
     };
-    let phone_options = StretchOptions { width: 390.0, interactive: true, ..wide_options };
+    let phone_options = TimeRangeOptions { width: 390.0, interactive: true, ..wide_options };
     let history = operations();
     let evidence_ids = [7, 9];
     let no_highlight = Highlight::default();
@@ -115,26 +116,26 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
     let mut rng = Rng(23);
     let kinds = ["read", "success", "write", "failure", "vote", "heartbeat", "entries"];
     let tie = |number: u32| match number {
-        _ if !has_selection => Tie::Apart,
-        12 => Tie::Chosen,
-        0..12 => Tie::Past,
-        20..30 => Tie::Future,
-        _ => Tie::Apart,
+        _ if !has_selection => CausalRelation::Apart,
+        12 => CausalRelation::Chosen,
+        0..12 => CausalRelation::Past,
+        20..30 => CausalRelation::Future,
+        _ => CausalRelation::Apart,
     };
     let messages = (0..40).map(|number| {
         let sent = 12.39 + 0.21 * f64::from(number) / 40.0;
         let at = sent + 0.002 + 0.02 * rng.next_fraction();
         let from = rng.next_below(6) as u32;
-        Arrow {
+        MessageArrow {
             number,
             from,
             to: (from + 1 + rng.next_below(4) as u32) % 6,
             sent,
             fate: match number % 8 {
-                3 => Fate::Lost { at },
-                5 => Fate::Lost { at: sent },
-                7 => Fate::Flying { until: at + 1.0 },
-                _ => Fate::Received { at },
+                3 => DeliveryStatus::Lost { at },
+                5 => DeliveryStatus::Lost { at: sent },
+                7 => DeliveryStatus::Flying { until: at + 1.0 },
+                _ => DeliveryStatus::Received { at },
             },
             kind: kinds[number as usize % kinds.len()].to_owned(),
             request: Some(number),
@@ -143,7 +144,7 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
         }
     });
     let tones = [Tone::Plain, Tone::Good, Tone::Busy, Tone::Bad];
-    let events = (50..70).map(|number| Happening {
+    let events = (50..70).map(|number| ProcessEvent {
         number,
         at: 12.4 + 0.2 * f64::from(number - 50) / 20.0,
         process: number % 6,
@@ -158,7 +159,7 @@ pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
         traffic: Vec::new(),
         events: events.collect(),
         statuses: status_spans(),
-        chosen: has_selection.then(|| Chosen {
+        chosen: has_selection.then(|| CausalSelection {
             number: 12,
             at: 12.45,
             says: "message 12".to_owned(),

@@ -1,6 +1,6 @@
 //! A builder and a random number generator for synthetic systems.
 
-use netsplit_core::frame::{Flight, Frame, Impairment, Kind, ProcessFrame, RouteFrame};
+use netsplit_core::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
 use netsplit_core::topology::{
     Auxiliaries, LinkShape, NodeShape, ProcessShape, RouteShape, Topology,
 };
@@ -142,7 +142,7 @@ impl SystemBuilder {
             } else {
                 ["success", "success", "success", "failure"][rng.next_below(4) as usize]
             };
-            self.frame.messages.push(Flight {
+            self.frame.messages.push(InFlightMessage {
                 link,
                 progress: rng.next_fraction(),
                 kind: kind.to_owned(),

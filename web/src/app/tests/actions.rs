@@ -29,7 +29,7 @@ fn settle(mut state: Rc<State>) -> Rc<State> {
 fn visit(query: &str) -> Rc<State> {
     let preferences = Preferences { simple: true, ..Preferences::default() };
     let environment = Environment { preferences, ..Environment::default() };
-    let opened = Opened::of(&Link::open(query, "")).unwrap();
+    let opened = OpenedLink::of(&Link::open(query, "")).unwrap();
     settle(Rc::new(State::start(&opened, environment)).process_requests())
 }
 

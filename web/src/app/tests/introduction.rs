@@ -9,7 +9,7 @@ pub(super) fn open_simple_view(query: &str) -> Rc<State> {
         preferences: Preferences { simple: true, ..Preferences::default() },
         ..Environment::default()
     };
-    Rc::new(State::start(&Opened::of(&Link::open(query, "")).unwrap(), environment))
+    Rc::new(State::start(&OpenedLink::of(&Link::open(query, "")).unwrap(), environment))
         .process_requests()
 }
 
@@ -110,7 +110,7 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
         let text = format!(r#"{{ "v": 1, {title} "nodes": {nodes}, "workload": {workload} }}"#);
         let document =
             netsplit_model::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
-        let opened = Opened::of(&Link::to(document.unwrap())).unwrap();
+        let opened = OpenedLink::of(&Link::to(document.unwrap())).unwrap();
         assert_eq!(State::start(&opened, Environment::default()).heading(), heading);
     }
 }

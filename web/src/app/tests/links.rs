@@ -14,7 +14,9 @@ pub(super) fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let preferences = Preferences { simple: true, ..Preferences::default() };
     let environment = Environment { preferences, ..Environment::default() };
-    finish_runs(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).process_requests())
+    finish_runs(
+        Rc::new(State::start(&OpenedLink::of(&link).unwrap(), environment)).process_requests(),
+    )
 }
 
 /// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.

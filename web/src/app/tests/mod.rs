@@ -13,11 +13,11 @@ use std::rc::Rc;
 use netsplit_analysis::views::Operations;
 use netsplit_base::frame::Frame;
 use netsplit_base::params::Issue;
-use netsplit_base::summary::{Evidence, Holds, Summary, Verdict};
+use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_model::link::{Link, pack};
-use netsplit_model::scenario::{Document, Editor};
+use netsplit_model::scenario::{Document, Widget};
 use netsplit_session::editor::Edit;
-use netsplit_session::session::{Design, Documents, Opened, Response, Source};
+use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
 use serde_json::json;
 use yew::Reducible;
 
@@ -54,7 +54,7 @@ fn document_of(design: &Design) -> Document {
 }
 
 fn open(link: &Link) -> State {
-    State::open(&Opened::of(link).unwrap())
+    State::open(&OpenedLink::of(link).unwrap())
 }
 
 fn with_encoded_link(state: &Rc<State>) -> Rc<State> {
@@ -338,7 +338,7 @@ fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
     let verdict = Verdict {
         id: "conservation".to_owned(),
         name: String::new(),
-        holds: Holds::No,
+        holds: CheckOutcome::No,
         says: String::new(),
         evidence: Some(Evidence {
             at: 5.5,

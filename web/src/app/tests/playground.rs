@@ -1,6 +1,6 @@
 use netsplit_base::summary::ObjectiveResult;
 use netsplit_model::figures::{DIAGRAM, FigureName};
-use netsplit_session::session::Intention;
+use netsplit_session::session::EditCommand;
 
 use super::*;
 use crate::controls::hint::{prefetch_hint, wanted_points};
@@ -116,7 +116,7 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
 
 fn run_with_slo(run: u32, want: &str) -> Action {
     let objective =
-        ObjectiveResult { want: want.to_owned(), holds: Holds::Yes, says: String::new() };
+        ObjectiveResult { want: want.to_owned(), holds: CheckOutcome::Yes, says: String::new() };
     let summary = Box::new(Summary { objectives: vec![objective], ..Summary::default() });
     let frame = Frame::default();
     Action::Received(Box::new(Response::Ran { run, summary, frame }))
@@ -178,7 +178,7 @@ fn the_simple_view_asks_only_for_the_curve_of_the_slider_in_use() {
     let state = state.after(set_control("attempts", "3", false));
     let changes = wanted_points(&state).unwrap().changes;
     let is_of_slider =
-        |change: &Intention| matches!(change, Intention::Set(name, _) if name == "attempts");
+        |change: &EditCommand| matches!(change, EditCommand::Set(name, _) if name == "attempts");
     assert!(!changes.is_empty() && changes.iter().all(is_of_slider), "{changes:?}");
 }
 

@@ -100,8 +100,8 @@ fn opening_a_file_succeeds_or_reports_an_error() {
 #[test]
 fn every_lab_survives_the_transfer_from_the_worker() {
     for preset in netsplit_model::presets::all() {
-        let sent = Opened::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
-        let received: Opened =
+        let sent = OpenedLink::of(&Link::open(&format!("lab={}", preset.id), "")).unwrap();
+        let received: OpenedLink =
             postcard::from_bytes(&postcard::to_allocvec(&sent).unwrap()).unwrap();
         assert_eq!(received.original.controls, sent.original.controls);
         assert_eq!(received.original.outline, sent.original.outline);
@@ -188,7 +188,7 @@ fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
     for (view, expected) in
         [("0", [Some("Yes."), Some("It crashed."), None]), ("1", [None, Some("It crashed."), None])]
     {
-        let mut opened = Opened::of(&Link::to(document.clone())).unwrap();
+        let mut opened = OpenedLink::of(&Link::to(document.clone())).unwrap();
         opened.view.push(("embed".to_owned(), view.to_owned()));
         let summary = Box::new(summary.clone());
         let frame = Frame::default();

@@ -44,7 +44,7 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
         query.answer(&Documents::default()).unwrap()
     };
     let sweep_bounds = [&sweep.values[0], &sweep.values[sweep.values.len() - 1]];
-    let Editor::Slider { kind, min, max, .. } = sweep.control.editor else {
+    let Widget::Slider { kind, min, max, .. } = sweep.control.editor else {
         panic!("a rate has a slider");
     };
     assert_eq!(sweep_bounds, [&kind.print(min), &kind.print(max)]);

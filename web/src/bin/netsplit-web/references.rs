@@ -2,7 +2,7 @@
 //! `netsplit.d.ts` declares its types.
 
 use js_sys::Float64Array;
-use netsplit_analysis::validation::{Figure, Reference, Row, Shown, Topic};
+use netsplit_analysis::validation::{Figure, FormattedRow, Reference, Row, Topic};
 use netsplit_base::params::{Issue, Issues};
 use netsplit_web::workers::protocol::plain;
 use serde::Serialize;
@@ -42,10 +42,10 @@ struct FigureListing<'a> {
 
 /// A row, and its numbers as displayed.
 #[derive(Serialize)]
-struct FormattedRow {
+struct ReferenceRow {
     #[serde(flatten)]
     row: Row,
-    shown: Shown,
+    shown: FormattedRow,
 }
 
 #[wasm_bindgen]
@@ -102,7 +102,7 @@ impl References {
         }
         let runs: Vec<_> = samples.chunks(figure_count).map(<[f64]>::to_vec).collect();
         let rows = reference.rows(&runs).into_iter();
-        let formatted_rows = rows.map(|row| FormattedRow { shown: row.shown(), row });
+        let formatted_rows = rows.map(|row| ReferenceRow { shown: row.shown(), row });
         Ok(plain(&formatted_rows.collect::<Vec<_>>()))
     }
 

@@ -5,8 +5,8 @@ mod marks;
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
-use netsplit_session::internal::{Brief, Clip, introduction};
-use netsplit_session::session::{Design, Opened, SpeedProfile};
+use netsplit_session::internal::{Clip, FindingOptions, introduction};
+use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
 use super::comparison::PendingReference;
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
@@ -119,10 +119,10 @@ pub(super) enum PlaybackMessage {
 }
 
 impl Playback {
-    pub(super) fn for_link(link: &Opened) -> Self {
+    pub(super) fn for_link(link: &OpenedLink) -> Self {
         let fault = view_param(link, ACTED).and_then(read_acted);
         let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
-        let brief = Brief { window: link.window, fault, ..Brief::default() };
+        let brief = FindingOptions { window: link.window, fault, ..FindingOptions::default() };
         Self {
             cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
             last_timeline_time: f64::INFINITY,
@@ -148,7 +148,7 @@ impl Playback {
         }
     }
 
-    pub(super) fn reopened(&self, link: &Opened) -> Self {
+    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
         Self { chosen_speed: self.chosen_speed, ..Self::for_link(link) }
     }
 
@@ -447,13 +447,13 @@ impl Playback {
     }
 
     /// The constraints on a step's finding: the playback range and the reader's fault.
-    pub(super) fn finding_constraints(&self, step: Step) -> Brief {
-        Brief {
+    pub(super) fn finding_constraints(&self, step: Step) -> FindingOptions {
+        FindingOptions {
             step: step.step_index(),
             window: self.play_range,
             fault: self.injected_fault,
             check: self.shown_check.clone(),
-            ..Brief::default()
+            ..FindingOptions::default()
         }
     }
 
@@ -498,7 +498,7 @@ impl Playback {
         }
         Shared::new(Clip::provisional(
             design,
-            &Brief { fault: None, ..self.finding_constraints(step) },
+            &FindingOptions { fault: None, ..self.finding_constraints(step) },
         ))
     }
 }

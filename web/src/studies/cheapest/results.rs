@@ -1,7 +1,7 @@
 //! A search for the cheapest design: its progress, the winner, and the frontier as a chart and a table.
 
 use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
@@ -86,7 +86,7 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let Optimum { outcome, slos, .. } = optimum;
     let headline = match (&outcome.winner, outcome.holds) {
         (Some(winner), _) => format!("Cheapest confirmed design: {}", optimum.label(winner)),
-        (None, Holds::No) => "No design meets the SLOs.".to_owned(),
+        (None, CheckOutcome::No) => "No design meets the SLOs.".to_owned(),
         (None, _) => "Inconclusive: no design is known to meet the SLOs.".to_owned(),
     };
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
@@ -103,7 +103,7 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     }
     lines.push(match &outcome.confirmation {
         Some(confirmation) => confirmation.says(),
-        None if outcome.holds == Holds::Undecided => "See the reasons below.".to_owned(),
+        None if outcome.holds == CheckOutcome::Undecided => "See the reasons below.".to_owned(),
         None => "Widen the ranges, vary another parameter, or relax an SLO.".to_owned(),
     });
     html! {

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::experiment::seeds::Design;
 use netsplit_base::params::Kind;
-use netsplit_model::scenario::{Control, ControlState, Document, Editor};
+use netsplit_model::scenario::{Control, ControlState, Document, Widget};
 
 use crate::workers::optimization::Over;
 
@@ -50,9 +50,9 @@ fn is_policy(control: &Control) -> bool {
 
 fn alternatives(state: &ControlState) -> Vec<String> {
     match &state.editor {
-        Editor::Choice { options } => options.clone(),
-        Editor::Flag => vec!["false".to_owned(), "true".to_owned()],
-        Editor::Slider { kind, min, max, magnitude, .. } => {
+        Widget::Choice { options } => options.clone(),
+        Widget::Flag => vec!["false".to_owned(), "true".to_owned()],
+        Widget::Slider { kind, min, max, magnitude, .. } => {
             let nearby_values = match *magnitude {
                 Some(now) if *kind == Kind::Count && now <= 1.0 => [now + 1.0, now + 2.0],
                 Some(now) if now > 0.0 => [now / 2.0, now * 2.0],

@@ -1,6 +1,6 @@
 //! Selects the parameters that the inspector shows first.
 
-use netsplit_model::scenario::{ControlState, Document, Editor, parameters};
+use netsplit_model::scenario::{ControlState, Document, Widget, parameters};
 
 /// The client, node, call and fault keys that the inspector shows first, in display order.
 #[rustfmt::skip]
@@ -40,7 +40,7 @@ pub(super) fn extract_primary(
 
 /// Returns the label to show in the primary section, or `None` if `state` is not a primary parameter for `key`.
 fn primary_label(state: &ControlState, key: &str) -> Option<String> {
-    if state.editor == Editor::Part || state.name.rsplit('.').next() != Some(key) {
+    if state.editor == Widget::Part || state.name.rsplit('.').next() != Some(key) {
         return None;
     }
     match state.name.split('.').collect::<Vec<_>>()[..] {
@@ -50,7 +50,7 @@ fn primary_label(state: &ControlState, key: &str) -> Option<String> {
         ["nodes", _, "handlers" | "endpoints", handler, _, "work"] => {
             Some(format!("Service time ({handler})"))
         }
-        ["nodes", _, "read" | "write"] if state.editor == Editor::Text => {
+        ["nodes", _, "read" | "write"] if state.editor == Widget::Text => {
             Some(format!("{} time", state.label))
         }
         ["nodes", _, "replication", "mode"] => Some("Replication".to_owned()),

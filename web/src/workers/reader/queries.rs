@@ -1,14 +1,14 @@
 //! The queries that the reader worker evaluates. Each query carries its scenarios as text.
 
-use netsplit_analysis::experiment::mishaps;
-use netsplit_base::params::{Field, Issues, capital};
+use netsplit_analysis::experiment::applicable_faults;
+use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_model::internal::{inactive_parameters, path_control};
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     OperationChoice, fault_domains, operation_choices, trigger_and_cause,
 };
-use netsplit_session::session::{Documents, WantedLink};
+use netsplit_session::session::{Documents, LinkRequest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -182,7 +182,7 @@ impl Query for FaultOptions {
                 "cut" if is_call => "Partition".to_owned(),
                 "cut" => "Isolate".to_owned(),
                 "latency" if is_call => "Slow".to_owned(),
-                kind => capital(kind),
+                kind => capitalize(kind),
             },
             faults: self
                 .durations
@@ -191,7 +191,7 @@ impl Query for FaultOptions {
                 .collect(),
         };
         let document = documents.read(&self.scenario)?;
-        let mut faults = mishaps(&document, &self.part);
+        let mut faults = applicable_faults(&document, &self.part);
         if let Some(index) = faults.iter().position(|fault| fault["fault"] == "restart") {
             let mut wipe = faults[index].clone();
             wipe["wipe_disk"] = json!(true);
@@ -367,7 +367,7 @@ impl Query for EqualExcept {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Addresses {
     /// The scenarios.
-    pub links: Vec<WantedLink>,
+    pub links: Vec<LinkRequest>,
     /// The seed for every link.
     pub seed: u32,
 }
@@ -376,7 +376,7 @@ impl Query for Addresses {
     type Answer = Vec<String>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let address = |link_request: &WantedLink| {
+        let address = |link_request: &LinkRequest| {
             Ok(link_request.link(documents)?.stem().address(self.seed, None, &[]))
         };
         self.links.iter().map(address).collect()

@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::seeds::Design;
 use netsplit_analysis::experiment::space::Space;
 use netsplit_base::params::{Issues, Kind};
 use netsplit_base::sort;
-use netsplit_model::scenario::{ControlState, Document, Editor, controls, parameters};
+use netsplit_model::scenario::{ControlState, Document, Widget, controls, parameters};
 use netsplit_session::session::Documents;
 use serde::{Deserialize, Serialize};
 
@@ -71,11 +71,11 @@ impl Query for Variables {
 fn suggest_axis(state: &ControlState) -> Option<(Over, String)> {
     let values = match &state.editor {
         // A comma separates values, so an option that contains one cannot be listed.
-        Editor::Choice { options } if options.iter().all(|option| !option.contains(',')) => {
+        Widget::Choice { options } if options.iter().all(|option| !option.contains(',')) => {
             options.join(",")
         }
-        Editor::Flag => "false,true".to_owned(),
-        Editor::Slider { kind, min, max, magnitude, .. } => match suggested_count_range(state) {
+        Widget::Flag => "false,true".to_owned(),
+        Widget::Slider { kind, min, max, magnitude, .. } => match suggested_count_range(state) {
             Some((low, now, high)) if f64::from(now) <= MAX_RANGED_COUNT => {
                 format!("{low}..{high}")
             }
@@ -96,7 +96,7 @@ fn suggest_axis(state: &ControlState) -> Option<(Over, String)> {
 
 /// The start of a count's suggested range, its current value, and the end of the range.
 fn suggested_count_range(state: &ControlState) -> Option<(u32, u32, u32)> {
-    let Editor::Slider { kind: Kind::Count, min, max, magnitude: Some(now), .. } = state.editor
+    let Widget::Slider { kind: Kind::Count, min, max, magnitude: Some(now), .. } = state.editor
     else {
         return None;
     };

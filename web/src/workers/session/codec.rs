@@ -1,7 +1,7 @@
 //! Encodes the simulation worker's messages. Chart values are transferred as raw arrays alongside the serialized response.
 
 use js_sys::{Array, Float64Array};
-use netsplit_session::internal::{FindingRequest, Move, Update, WantedPoints};
+use netsplit_session::internal::{CurveQuery, FindingRequest, Move, Update};
 use netsplit_session::session::{Hint, Reply, Request, Response};
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -15,7 +15,7 @@ pub(super) struct Simulator;
 pub(super) enum Input<'a> {
     Request(&'a Request),
     Move(&'a Move),
-    Hint(&'a Hint, Option<&'a WantedPoints>),
+    Hint(&'a Hint, Option<&'a CurveQuery>),
     Find(&'a FindingRequest),
     /// Requests a checkpoint. The worker does not respond if it has no checkpoint.
     Checkpoint,

@@ -1,7 +1,7 @@
 //! Requests to the simulation worker are grouped by kind into lanes. A lane has at most one request in flight, and queues only the newest request
 //! behind it.
 
-use netsplit_session::session::{Reading, Request, Response};
+use netsplit_session::session::{Request, Response, ScenarioRequest};
 
 /// A kind of request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,8 +27,8 @@ impl Lane {
     pub(super) fn of_request(request: &Request) -> (Self, u32) {
         match request {
             Request::Run { run, .. } => (Self::Run, *run),
-            Request::Read(Reading::Amend { .. }) => (Self::Edit, 0),
-            Request::Read(Reading::Link { run, .. }) => (Self::Link, *run),
+            Request::Read(ScenarioRequest::Amend { .. }) => (Self::Edit, 0),
+            Request::Read(ScenarioRequest::Link { run, .. }) => (Self::Link, *run),
             Request::Frames { run, .. } => (Self::Frames, *run),
             Request::Step { run, .. } => (Self::Step, *run),
             Request::Log { run, .. } => (Self::Log, *run),

@@ -12,7 +12,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
-use netsplit_session::internal::{FindingRequest, Move, Update, WantedPoints};
+use netsplit_session::internal::{CurveQuery, FindingRequest, Move, Update};
 use netsplit_session::session::{Documents, Hint, Request, Response};
 use wasm_bindgen::JsValue;
 use web_sys::Worker;
@@ -196,7 +196,7 @@ impl SessionClient {
     }
 
     /// Sends the worker a prefetch hint. With `points`, each prefetched change also yields a point on a slider's curve.
-    pub fn hint(&self, hint: &Hint, points: Option<&WantedPoints>) {
+    pub fn hint(&self, hint: &Hint, points: Option<&CurveQuery>) {
         self.resume();
         self.0.borrow().send(&Input::Hint(hint, points));
     }

@@ -153,7 +153,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     },
     Mutant {
         name: "a transaction across two shards shares its locks",
-        file: "machines/src/transactions/pairs.rs",
+        file: "machines/src/transactions/cross_shard.rs",
         original: "LockMode::Exclusive",
         replacement: "LockMode::Shared",
         killed_by: Claims("sharding"),

@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use serde::{Deserialize, Serialize};
 
 use super::trial::{Measurement, RunSample};
@@ -100,9 +100,9 @@ pub(super) fn mean(mut values: impl Iterator<Item = f64>) -> Option<f64> {
 fn rejection_status(runs: &[RunSample], seeds: u32, pass_rate: f64) -> Option<Status> {
     let allowed_failures = (f64::from(seeds) * (1.0 - pass_rate) + 1e-9) as usize;
     let count = |holds| runs.iter().filter(|run| run.holds == holds).count();
-    if count(Holds::No) > allowed_failures {
+    if count(CheckOutcome::No) > allowed_failures {
         Some(Status::Failed)
-    } else if count(Holds::No) + count(Holds::Undecided) > allowed_failures {
+    } else if count(CheckOutcome::No) + count(CheckOutcome::Undecided) > allowed_failures {
         Some(Status::Inconclusive)
     } else {
         None

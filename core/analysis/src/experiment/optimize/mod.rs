@@ -24,11 +24,11 @@ use std::ops::{Range, RangeInclusive};
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::Issues;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::TrialNumber;
+use super::TrialId;
 pub use super::space::{Axis, Space};
 use candidate::{Candidate, compare_cost};
 pub use outcome::{Confirmation, DesignResult, Outcome, RunCounts, Status};
@@ -153,7 +153,7 @@ impl Optimizer {
     }
 
     /// The next run to evaluate. `None` if the search is over, or must wait for the results of runs in flight.
-    pub fn next_trial(&mut self) -> Option<(TrialNumber, DesignTrial)> {
+    pub fn next_trial(&mut self) -> Option<(TrialId, DesignTrial)> {
         let round = self.round;
         let place = self.started;
         let scheduled_run = self.slots.get(place as usize)?;
@@ -165,11 +165,11 @@ impl Optimizer {
             latency: self.latency.clone(),
         };
         self.started += 1;
-        Some((TrialNumber { round, place }, trial))
+        Some((TrialId { round, place }, trial))
     }
 
     /// Takes the result of [`DesignTrial::evaluate`]. Results may arrive in any order; a duplicate is ignored.
-    pub fn record(&mut self, number: TrialNumber, result: Measurement) {
+    pub fn record(&mut self, number: TrialId, result: Measurement) {
         let is_started = number.round == self.round && number.place < self.started;
         if !is_started || self.slots[number.place as usize].result.is_some() {
             return;
@@ -217,7 +217,7 @@ impl Optimizer {
             let Some(result) = scheduled_run.result else {
                 continue;
             };
-            if result.0.as_ref().is_ok_and(|run| run.holds != Holds::Yes) {
+            if result.0.as_ref().is_ok_and(|run| run.holds != CheckOutcome::Yes) {
                 self.hard_seeds.retain(|seed| *seed != scheduled_run.seed);
                 self.hard_seeds.insert(0, scheduled_run.seed);
             }

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_model::assumptions::{Assumptions, is_cost};
 use serde::{Deserialize, Serialize};
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::Optimizer;
 use super::candidate::{Candidate, compare_cost, mean};
 use crate::experiment::seeds::Design;
-use crate::experiment::{Chance, catalogue, space};
+use crate::experiment::{Probability, catalogue, space};
 
 /// Availability below this threshold causes a warning, unless an SLO already bounds availability or goodput.
 const AVAILABILITY_WARNING_THRESHOLD: f64 = 0.99;
@@ -97,7 +97,7 @@ pub struct Outcome {
     /// The overall result: passed if a design was confirmed to meet the SLOs, and failed if every design failed.
     ///
     /// The result is inconclusive instead if the search is unfinished, or if a design with inconclusive runs might have won.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// The cheapest confirmed design. Ties go to the design that comes first in the parameter space.
     pub winner: Option<DesignResult>,
     /// The winning design's results on the confirmation seeds; `None` if there is no winner.
@@ -211,9 +211,9 @@ impl Optimizer {
         Outcome {
             assumptions: self.assumptions(inconclusive.first().copied().or(winner)),
             holds: match (self.is_over() && inconclusive.is_empty(), winner) {
-                (false, _) => Holds::Undecided,
-                (true, Some(_)) => Holds::Yes,
-                (true, None) => Holds::No,
+                (false, _) => CheckOutcome::Undecided,
+                (true, Some(_)) => CheckOutcome::Yes,
+                (true, None) => CheckOutcome::No,
             },
             winner: winner.map(result),
             confirmation: winner.map(|winner| self.confirmation(winner)),
@@ -258,7 +258,7 @@ impl Optimizer {
 
     fn design_result(&self, candidate: &Candidate, winner: Option<&Candidate>) -> DesignResult {
         let is_winner = winner.is_some_and(|winner| winner.design == candidate.design);
-        let failed_run = candidate.runs().find(|run| run.holds != Holds::Yes);
+        let failed_run = candidate.runs().find(|run| run.holds != CheckOutcome::Yes);
         let failure_reason =
             failed_run.map(|run| format!("on seed {}, {}", run.seed, run.reasons.join("; ")));
         DesignResult {
@@ -271,7 +271,7 @@ impl Optimizer {
             cost: candidate.cost,
             latency: mean(candidate.screening.iter().filter_map(|run| run.latency)),
             runs: candidate.runs().count() as u32,
-            passed: candidate.runs().filter(|run| run.holds == Holds::Yes).count() as u32,
+            passed: candidate.runs().filter(|run| run.holds == CheckOutcome::Yes).count() as u32,
             reason: candidate.error.clone().or(failure_reason),
         }
     }
@@ -281,9 +281,9 @@ impl Optimizer {
         let attempts =
             candidates.filter(|candidate| !candidate.confirmation.is_empty()).count() as u32;
         let confirmation_runs = winner.confirmation.iter();
-        let pass_rate = Chance {
+        let pass_rate = Probability {
             runs: confirmation_runs.len() as u32,
-            times: confirmation_runs.filter(|run| run.holds == Holds::Yes).count() as u32,
+            times: confirmation_runs.filter(|run| run.holds == CheckOutcome::Yes).count() as u32,
         };
         // Alpha spending: attempt k gets 1 / (k (k + 1)) of the error probability, which sums to 1 over all attempts.
         let alpha = (1.0 - CONFIDENCE) / f64::from(attempts * (attempts + 1));

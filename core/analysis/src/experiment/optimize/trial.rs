@@ -1,8 +1,8 @@
 //! One run of one design, reduced to the few values that the optimizer needs.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Comparison, Goal};
+use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_model::assumptions::Assumptions;
 use netsplit_model::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use super::DEFAULT_COST_METRIC;
 use super::validate::require_fault_targets;
 use crate::experiment::backlog::Backlog;
-use crate::experiment::seeds::{Answers, Design};
+use crate::experiment::seeds::{Design, RunResults};
 
 /// A run that the optimizer needs. It is self-contained, so any thread or worker can evaluate it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -32,7 +32,7 @@ pub struct Measurement(pub(super) Result<RunSample, String>);
 pub(super) struct RunSample {
     pub(super) seed: u32,
     /// The combined outcome of all SLOs, as `netsplit run` reports it. A backlog that keeps growing also counts as a failure.
-    pub(super) holds: Holds,
+    pub(super) holds: CheckOutcome,
     pub(super) cost: Option<f64>,
     /// True if the cost is the same on every seed.
     pub(super) is_cost_fixed: bool,
@@ -63,17 +63,17 @@ impl DesignTrial {
         let outcomes = answers.holds.iter().map(|(_, holds)| *holds);
         let objectives = plan.goals.iter().zip(outcomes);
         let mut unmet_requirements: Vec<_> = objectives
-            .filter(|(_, holds)| *holds != Holds::Yes)
+            .filter(|(_, holds)| *holds != CheckOutcome::Yes)
             .map(|((want, goal), holds)| UnmetRequirement::for_slo(want, goal, holds, &answers))
             .collect();
-        if unmet_requirements.iter().all(|miss| miss.outcome != Holds::No) {
+        if unmet_requirements.iter().all(|miss| miss.outcome != CheckOutcome::No) {
             if !unmet_requirements.is_empty() && Assumptions::of(plan).capacity.is_some() {
                 unmet_requirements = vec![UnmetRequirement::assumed_capacity()];
             }
             unmet_requirements.extend(backlog.as_ref().map(UnmetRequirement::growing_backlog));
         }
         if answers.is_truncated() {
-            unmet_requirements.retain(|miss| miss.outcome == Holds::No);
+            unmet_requirements.retain(|miss| miss.outcome == CheckOutcome::No);
             unmet_requirements
                 .push(UnmetRequirement::inconclusive("the run hit a limit".to_owned()));
         } else if cost.is_none() {
@@ -85,10 +85,10 @@ impl DesignTrial {
             unmet_requirements.push(UnmetRequirement::inconclusive(reason.to_owned()));
         }
         let verdicts = answers.holds.iter().skip(plan.goals.len());
-        let verdict_failures = verdicts.filter(|(_, holds)| *holds == Holds::No);
+        let verdict_failures = verdicts.filter(|(_, holds)| *holds == CheckOutcome::No);
         RunSample {
             seed: self.seed,
-            holds: Holds::all(unmet_requirements.iter().map(|miss| miss.outcome)),
+            holds: CheckOutcome::all(unmet_requirements.iter().map(|miss| miss.outcome)),
             cost,
             is_cost_fixed,
             latency: answers.value(&self.latency),
@@ -102,7 +102,7 @@ impl DesignTrial {
 
 /// A requirement that a run did not meet.
 struct UnmetRequirement {
-    outcome: Holds,
+    outcome: CheckOutcome,
     reason: String,
     /// Relative distance from the threshold, from 0 to 1.
     threshold_distance: f64,
@@ -110,7 +110,7 @@ struct UnmetRequirement {
 
 impl UnmetRequirement {
     fn inconclusive(reason: String) -> Self {
-        Self { outcome: Holds::Undecided, reason, threshold_distance: 1.0 }
+        Self { outcome: CheckOutcome::Undecided, reason, threshold_distance: 1.0 }
     }
 
     /// An inconclusive result caused by assumed capacity. Its distance is 0 because no SLO failed, so the design ranks ahead of any failed design.
@@ -123,14 +123,14 @@ impl UnmetRequirement {
 
     fn growing_backlog(backlog: &Backlog) -> Self {
         Self {
-            outcome: Holds::No,
+            outcome: CheckOutcome::No,
             reason: backlog.to_string(),
             threshold_distance: backlog.growth / (backlog.growth + 1.0),
         }
     }
 
-    fn for_slo(want: &str, goal: &Goal, holds: Holds, answers: &Answers) -> Self {
-        if holds == Holds::Undecided {
+    fn for_slo(want: &str, goal: &Slo, holds: CheckOutcome, answers: &RunResults) -> Self {
+        if holds == CheckOutcome::Undecided {
             return Self::inconclusive(format!("{want} is inconclusive"));
         }
         let (reason, distance) = match value_and_distance(goal, answers) {
@@ -142,8 +142,8 @@ impl UnmetRequirement {
 }
 
 /// The printed value of an SLO's metric, and its relative distance from the threshold.
-fn value_and_distance(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
-    let Goal::Metric { id, comparison, bound } = goal else {
+fn value_and_distance(goal: &Slo, answers: &RunResults) -> Option<(String, f64)> {
+    let Slo::Metric { id, comparison, bound } = goal else {
         return None;
     };
     let metric = answers.metrics.iter().find(|metric| metric.id == *id)?;

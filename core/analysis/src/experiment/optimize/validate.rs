@@ -2,9 +2,9 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issue, Issues};
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Comparison, Goal, Plan};
+use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_model::evaluation;
 use netsplit_model::scenario::Document;
 
@@ -53,7 +53,7 @@ pub(super) fn check_options(options: &Options) -> Result<(), Issue> {
 fn higher_is_better(id: &str) -> bool {
     let base_id = id.split('.').next();
     evaluation::metrics()
-        .any(|metric| Some(metric.id) == base_id && metric.better == Better::Higher)
+        .any(|metric| Some(metric.id) == base_id && metric.better == Polarity::Higher)
 }
 
 /// Checks the space, and returns its first valid design.
@@ -147,8 +147,8 @@ fn check_prices(document: &Document, space: &Space) -> Result<(), Issue> {
 pub(super) fn default_latency(plan: &Plan) -> String {
     let catalogue = catalogue();
     let bounded_metrics = plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Goal::Metric { id, comparison, .. } if *comparison == Comparison::AtMost => Some(id),
-        Goal::Metric { .. } | Goal::Verdict(_) => None,
+        Slo::Metric { id, comparison, .. } if *comparison == Comparison::AtMost => Some(id),
+        Slo::Metric { .. } | Slo::Verdict(_) => None,
     });
     let mut time_metrics =
         bounded_metrics.filter(|id| catalogue.unit_of(id) == Some(Unit::Seconds));

@@ -4,7 +4,7 @@
 //! only in runs whose added faults leave time to recover. All other checks, including safety verdicts, apply to every run.
 
 use netsplit_base::time::Span;
-use netsplit_engine::plan::Goal;
+use netsplit_engine::plan::Slo;
 use serde_json::Value;
 
 use super::space::time_field;
@@ -44,13 +44,13 @@ pub(super) enum Precondition {
 impl Precondition {
     /// The precondition for checking the named SLO or verdict.
     pub(super) fn for_check(want: &str) -> Self {
-        match Goal::parse(want, &catalogue()) {
-            Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
+        match Slo::parse(want, &catalogue()) {
+            Ok(Slo::Metric { id, .. } | Slo::Verdict(id))
                 if RECOVERY_CHECKS.contains(&id.as_str()) =>
             {
                 Self::FaultAndRecovery
             }
-            Ok(Goal::Metric { id, .. } | Goal::Verdict(id))
+            Ok(Slo::Metric { id, .. } | Slo::Verdict(id))
                 if FINAL_STATE_CHECKS.contains(&id.as_str()) =>
             {
                 Self::Recovery

@@ -1,7 +1,7 @@
 //! Searches seeds and faults for a failure, then shrinks it. See [`Search`].
 
+mod counterexample;
 mod coverage;
-mod finding;
 mod liveness;
 mod reorder;
 mod shrink;
@@ -11,32 +11,34 @@ mod tally;
 mod tests;
 mod timeouts;
 
+pub use counterexample::{Counterexample, CounterexampleReport};
 pub use coverage::{Coverage, TimeParameter};
-pub use finding::{Finding, Told};
-pub use space::MOST_FAULTS;
+pub use space::MAX_FAULTS;
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::link::Link;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
-use super::trial::{Experiment, Trial, TrialNumber, TrialResult};
+use super::trial::{Experiment, Trial, TrialId, TrialResult};
 use super::violated::checks_to_evaluate;
-use super::{Chance, InconclusiveRuns, plan};
+use super::{InconclusiveRuns, Probability, plan};
 use liveness::Precondition;
 use reorder::ReorderBuffer;
 use shrink::{Case, SHRINK_STRATEGIES, ShrinkConstraints};
 use space::FaultSpace;
 use tally::RunTally;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::experiment_search::*;
+
 /// The maximum number of runs for shrinking.
 const MAX_SHRINK_RUNS: u32 = 300;
 
 /// The options of a [`Search`].
-#[doc(alias = "SearchOptions")]
 #[derive(Clone, PartialEq, Debug)]
-pub struct Bounds {
+pub struct SearchOptions {
     /// The maximum number of runs before shrinking, at least one.
     pub runs: u32,
     /// The minimum and maximum number of faults to add to a run.
@@ -59,14 +61,14 @@ pub struct Bounds {
 #[derive(Debug)]
 pub struct Search {
     link: Link,
-    bounds: Bounds,
+    bounds: SearchOptions,
     fault_space: FaultSpace,
     /// The scenario's faults before the search adds any.
     original_faults: Vec<Value>,
     /// The number of leading faults that shrinking must keep.
     fixed_fault_count: usize,
     checks: Vec<String>,
-    /// The checks that a run must decide: [`Bounds::want`], or else the scenario's SLOs.
+    /// The checks that a run must decide: [`SearchOptions::want`], or else the scenario's SLOs.
     required_checks: Vec<String>,
     /// True if the scenario violates one of its objectives without any change.
     fails_unchanged: bool,
@@ -82,7 +84,7 @@ pub struct Search {
 enum Stage {
     Searching,
     Shrinking(ShrinkState),
-    Ended(Option<Finding>),
+    Ended(Option<Counterexample>),
 }
 
 /// The state of shrinking a failing case.
@@ -108,7 +110,7 @@ impl Search {
     ///
     /// # Errors
     /// If the scenario is invalid, the requested check does not apply, or faults are required but have no target.
-    pub fn new(link: Link, bounds: Bounds) -> Result<Self, Issues> {
+    pub fn new(link: Link, bounds: SearchOptions) -> Result<Self, Issues> {
         let plan = plan(&link.document)?;
         let checks = checks_to_evaluate(&plan, bounds.want.as_deref())?;
         let required_checks = match bounds.want {
@@ -145,7 +147,7 @@ impl Search {
     }
 
     /// The shrunk failure, if the search is over and found one.
-    pub fn finding(&self) -> Option<&Finding> {
+    pub fn finding(&self) -> Option<&Counterexample> {
         match &self.stage {
             Stage::Ended(finding) => finding.as_ref(),
             Stage::Searching | Stage::Shrinking(_) => None,
@@ -171,16 +173,16 @@ impl Search {
     ///
     /// It is failed if a counterexample was found or the unchanged scenario violates an SLO. It is passed if the search is
     /// over, some runs passed and none was inconclusive. Otherwise it is inconclusive.
-    pub fn outcome(&self) -> Holds {
+    pub fn outcome(&self) -> CheckOutcome {
         if self.finding().is_some() || self.fails_unchanged {
-            Holds::No
+            CheckOutcome::No
         } else if self.is_over()
             && self.run_counts.passed_runs > 0
             && self.run_counts.inconclusive.runs == 0
         {
-            Holds::Yes
+            CheckOutcome::Yes
         } else {
-            Holds::Undecided
+            CheckOutcome::Undecided
         }
     }
 
@@ -199,12 +201,12 @@ impl Search {
         &self.run_counts.inconclusive
     }
 
-    /// The estimated probability of a violation, given that none was observed. Use [`Chance::interval`] for its upper confidence bound. `None`
+    /// The estimated probability of a violation, given that none was observed. Use [`Probability::interval`] for its upper confidence bound. `None`
     /// if no run passed or a violation was found.
-    pub fn bound(&self) -> Option<Chance> {
+    pub fn bound(&self) -> Option<Probability> {
         let passed_runs = self.run_counts.passed_runs;
         (passed_runs > 0 && !self.shrinks() && self.finding().is_none())
-            .then_some(Chance { times: 0, runs: passed_runs })
+            .then_some(Probability { times: 0, runs: passed_runs })
     }
 
     /// Describes the faults that this search can inject.
@@ -355,7 +357,7 @@ impl Search {
 
     fn finish_shrinking(&mut self) {
         if let Stage::Shrinking(shrinking) = &self.stage {
-            let finding = Finding {
+            let finding = Counterexample {
                 want: shrinking.failed_check.clone(),
                 link: Link {
                     document: self.case_document(&shrinking.smallest_case),
@@ -372,7 +374,7 @@ impl Search {
 }
 
 impl Experiment for Search {
-    fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
+    fn next_trial(&mut self) -> Option<(TrialId, Trial)> {
         let (number, case) = match &self.stage {
             Stage::Searching => {
                 let trial_number =
@@ -395,11 +397,11 @@ impl Experiment for Search {
         Some((number, trial))
     }
 
-    fn answer(&mut self, number: TrialNumber, violated: Vec<String>) {
+    fn answer(&mut self, number: TrialId, violated: Vec<String>) {
         self.record(number, TrialResult::conclusive(violated));
     }
 
-    fn record(&mut self, number: TrialNumber, result: TrialResult) {
+    fn record(&mut self, number: TrialId, result: TrialResult) {
         self.reorder_buffer.insert(number, result);
         while let Some((index, result)) = self.reorder_buffer.pop_in_order() {
             let first_violation = self.checks.iter().find(|want| result.violated.contains(want));

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 
-use crate::experiment::{TrialNumber, TrialResult};
+use crate::experiment::{TrialId, TrialResult};
 
 /// A reorder buffer: it numbers trials, and releases their results in that order.
 #[derive(Default, Debug)]
@@ -20,16 +20,16 @@ impl ReorderBuffer {
     }
 
     /// Issues the next trial number, if its index is below `end`.
-    pub(super) fn issue_trial_number(&mut self, end: u32) -> Option<TrialNumber> {
+    pub(super) fn issue_trial_number(&mut self, end: u32) -> Option<TrialId> {
         let trial_index = self.issued_count;
         (trial_index < end).then(|| {
             self.issued_count += 1;
-            TrialNumber { round: self.round, place: trial_index }
+            TrialId { round: self.round, place: trial_index }
         })
     }
 
     /// Buffers a result of the current round.
-    pub(super) fn insert(&mut self, number: TrialNumber, result: TrialResult) {
+    pub(super) fn insert(&mut self, number: TrialId, result: TrialResult) {
         if number.round == self.round && number.place < self.issued_count {
             self.buffered_results.insert(number.place, result);
         }

@@ -1,6 +1,6 @@
 //! The fault space of a search: fault types, targets, start times, durations and severities.
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 use netsplit_base::topology::{NodeShape, Topology};
@@ -8,7 +8,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_model::scenario::{Document, Scenario};
 use serde_json::{Value, json};
 
-use super::super::mishaps;
+use super::super::applicable_faults;
 use super::coverage::{Coverage, TimeParameter};
 use super::timeouts::Timeout;
 
@@ -17,8 +17,7 @@ const SHORT_DURATIONS_MS: [u64; 12] =
     [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000];
 
 /// The maximum number of faults that a search adds to a run.
-#[doc(alias = "MAX_FAULTS")]
-pub const MOST_FAULTS: u32 = 20;
+pub const MAX_FAULTS: u32 = 20;
 
 /// A fault must end by this fraction of the run, unless it is permanent or lasts more than half the run.
 const LATEST_END_FRACTION: f64 = 0.75;
@@ -119,7 +118,10 @@ impl FaultSpace {
         let targets = nodes.chain(calls).map(|(name, processes)| FaultTarget {
             name: name.clone(),
             processes,
-            faults: mishaps(document, name).into_iter().filter(is_searched_kind).collect(),
+            faults: applicable_faults(document, name)
+                .into_iter()
+                .filter(is_searched_kind)
+                .collect(),
         });
         let (zones, survivable_zones) = failure_domains(topology, &servers, &exists);
         let replica_groups = servers.iter().map(|node| process_names(node.member_processes()));
@@ -189,7 +191,7 @@ impl FaultSpace {
 
     /// Draws the random faults of a run. The same run number always gives the same faults.
     pub(super) fn draw_faults(&self, run: u32, fault_count: u32) -> Vec<Value> {
-        let random = Luck::new(Seed(0));
+        let random = Rng::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
             let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
             random.draw(Entity::named("search"), Purpose::Chaos, DrawKey::ordinal(key))

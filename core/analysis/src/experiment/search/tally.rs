@@ -1,7 +1,7 @@
 //! Counts the runs of a search that found no violation.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use crate::experiment::{Inconclusive, InconclusiveRuns, TrialResult};
 
@@ -23,7 +23,7 @@ impl RunTally {
         wants: &[String],
         required: &[String],
     ) {
-        let passed_checks = wants.iter().filter(|want| result.holds(want) == Holds::Yes);
+        let passed_checks = wants.iter().filter(|want| result.holds(want) == CheckOutcome::Yes);
         let passed_checks: Vec<_> = passed_checks.collect();
         for want in &passed_checks {
             *self.passes_by_check.entry((*want).clone()).or_default() += 1;

@@ -25,12 +25,12 @@ fn scenario_with_faults(faults: &Value) -> Document {
     Document::from_value(scenario_json).unwrap()
 }
 
-fn search_bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
-    Bounds { runs, faults, want: want.map(str::to_owned) }
+fn search_bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> SearchOptions {
+    SearchOptions { runs, faults, want: want.map(str::to_owned) }
 }
 
 /// Runs a search with `max_in_flight` trials in flight, and records their results in reverse order.
-fn run_search(document: &Document, bounds: Bounds, max_in_flight: usize) -> Search {
+fn run_search(document: &Document, bounds: SearchOptions, max_in_flight: usize) -> Search {
     let mut search = Search::new(Link::to(document.clone()), bounds).unwrap();
     let mut in_flight = Vec::new();
     while !search.is_over() {

@@ -1,7 +1,7 @@
 //! Bulkheads keep a slow callee from taking every thread, and bound the wait for a permit.
 
 use super::Counts;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
@@ -26,7 +26,7 @@ fn run_gateway(bulkhead: &Value) -> Run {
     });
     let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
     run
 }

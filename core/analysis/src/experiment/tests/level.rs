@@ -16,7 +16,7 @@ fn totals_give_the_same_results_as_a_full_trace() {
         let [full, totals] = record_at_both_levels(&plan);
         // Compare as text, because NaN is not equal to itself.
         let [full_summary, totals_summary] =
-            [&full, &totals].map(|recording| format!("{:?}", judge(&plan, recording)));
+            [&full, &totals].map(|recording| format!("{:?}", evaluate_recording(&plan, recording)));
         assert_eq!(full_summary, totals_summary, "{}", preset.id);
     }
 }
@@ -69,7 +69,7 @@ fn sampling_approximates_request_metrics_in_less_memory() {
     let plan = plan_with_duration(10);
     let [full, sample] = [Level::Full, Level::Sample(10)].map(|level| {
         let recording = record(&plan, 1, level);
-        let summary = judge(&plan, &recording);
+        let summary = evaluate_recording(&plan, &recording);
         ["availability", "offered", "p99"]
             .map(|id| summary.metrics.iter().find(|metric| metric.id == id).unwrap().value.unwrap())
     });

@@ -11,9 +11,9 @@ mod types;
 
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
-use netsplit_base::summary::{Holds, Summary};
-use netsplit_engine::recording::{ClientRequest, Level, Recording, What};
+use netsplit_base::random::Seed;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::recording::{ClientRequest, Level, Recording, TraceEvent};
 use netsplit_engine::simulation::Simulation;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_engine::vocabulary::Outcome;
@@ -65,11 +65,11 @@ fn every_preset_runs_and_passes_its_verdicts() {
                 ("sync-or-events", "no-event-lost"),
             ];
             let expected = if is_intended_violation {
-                Holds::No
+                CheckOutcome::No
             } else if vacuous_verdicts.contains(&(preset.id, verdict.id.as_str())) {
-                Holds::Undecided
+                CheckOutcome::Undecided
             } else {
-                Holds::Yes
+                CheckOutcome::Yes
             };
             assert_eq!(verdict.holds, expected, "{}: {}", preset.id, verdict.says);
         }
@@ -86,14 +86,16 @@ fn the_replication_mode_determines_the_messages() {
     document.set("nodes.db.replication", raft).unwrap();
     let raft_run = run(&document, 1).unwrap();
     for verdict in &raft_run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
     assert!(raft_run.summary.metric("availability").unwrap().value > Some(0.9));
     let entries = &raft_run.recording.entries;
     let sent_count = |message_kind| {
         entries
             .iter()
-            .filter(|entry| matches!(entry.what, What::Sent { kind, .. } if kind == message_kind))
+            .filter(
+                |entry| matches!(entry.what, TraceEvent::Sent { kind, .. } if kind == message_kind),
+            )
             .count()
     };
     assert!(
@@ -106,7 +108,7 @@ fn the_replication_mode_determines_the_messages() {
             .recording
             .entries
             .iter()
-            .all(|entry| !matches!(entry.what, What::Sent { kind: MessageKind::Vote, .. }))
+            .all(|entry| !matches!(entry.what, TraceEvent::Sent { kind: MessageKind::Vote, .. }))
     );
 }
 
@@ -134,7 +136,7 @@ fn a_raft_store_survives_the_crash_of_two_of_five() {
     for seed in 1..=10 {
         let run = run(&raft_store(&faults), seed).unwrap();
         for verdict in &run.summary.verdicts {
-            assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+            assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
         }
         let availability = run.summary.metric("availability").unwrap().value;
         assert!(availability > Some(0.8), "seed {seed}: {availability:?}");
@@ -161,7 +163,7 @@ fn a_crashed_in_memory_store_is_not_linearizable() {
     });
     let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let verdict = run.summary.verdicts.iter().find(|verdict| verdict.id == "linearizable").unwrap();
-    assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
+    assert_eq!(verdict.holds, CheckOutcome::No, "{}", verdict.says);
     let evidence = verdict.evidence.as_ref().unwrap();
     assert!((6.0..6.5).contains(&evidence.at) && !evidence.requests.is_empty(), "{evidence:?}");
 }
@@ -213,7 +215,7 @@ fn a_breaker_fails_fast_and_lets_probes_through() {
         .filter(|operation| operation.arrived.as_secs() > 16.0);
     assert!(late_requests.take(100).all(ClientRequest::is_success), "it closes again");
     for verdict in &with_breaker.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
 }
 
@@ -231,7 +233,7 @@ fn back_off_spreads_retries_over_the_outage() {
         "some wait until it is back"
     );
     for verdict in &with_backoff.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
 }
 
@@ -258,7 +260,7 @@ fn requests_held_by_a_pause_are_refused_after_a_crash() {
             .all(|operation| operation.is_success() && operation.completed.as_secs() >= 6.0)
     );
     for verdict in &run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
 }
 

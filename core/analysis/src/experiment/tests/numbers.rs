@@ -117,7 +117,7 @@ fn overall_latency_includes_failed_requests() {
     let [overall, successes] = &summary.objectives[..] else {
         panic!("there are two objectives");
     };
-    assert_eq!((overall.holds, successes.holds), (Holds::No, Holds::Yes));
+    assert_eq!((overall.holds, successes.holds), (CheckOutcome::No, CheckOutcome::Yes));
     assert!(overall.says.starts_with("p99 latency is 1.00 s."), "{}", overall.says);
     assert!(successes.says.contains("This latency excludes the"), "{}", successes.says);
 }
@@ -128,7 +128,7 @@ fn a_truncated_run_is_checked_only_on_observed_data() {
     let plan = Arc::new(plan(&document).unwrap());
     let run_with_budget = |events| {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
-        judge(&plan, &simulation.run())
+        evaluate_recording(&plan, &simulation.run())
     };
     let full_run = run_with_budget(u64::MAX);
     let truncated_run = run_with_budget(30_000);

@@ -1,6 +1,6 @@
 //! Tests that each call policy changes the expected metrics by the expected amount.
 
-use netsplit_base::summary::{Holds, RouteSummary};
+use netsplit_base::summary::{CheckOutcome, RouteSummary};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::scenario::Document;
@@ -29,7 +29,7 @@ fn two_tier_scenario(call: &Value, fault: &Value) -> Document {
 fn run_checked(document: &Document) -> Run {
     let run = run(document, 1).unwrap();
     for verdict in &run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
     run
 }

@@ -1,6 +1,6 @@
 //! Tests which faults a quorum store survives, and when it is linearizable.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -29,7 +29,7 @@ fn quorum_replication(strict: bool) -> Value {
     })
 }
 
-fn linearizability_outcome(run: &Run) -> Holds {
+fn linearizability_outcome(run: &Run) -> CheckOutcome {
     let verdicts = &run.summary.verdicts;
     let verdict = verdicts.iter().find(|verdict| verdict.id == "linearizable");
     verdict.unwrap().holds
@@ -66,7 +66,7 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
     assert!(count_outcome(5.5, 7.5, Outcome::Unavailable).0 > 20);
     let (successes, total) = count_outcome(8.5, 9.5, Outcome::Success);
     assert_eq!(successes, total, "it is whole again");
-    assert_eq!(linearizability_outcome(&run), Holds::Yes);
+    assert_eq!(linearizability_outcome(&run), CheckOutcome::Yes);
 }
 
 #[test]
@@ -85,7 +85,7 @@ fn linearizability_needs_write_back_and_read_before_write() {
         let document = store_scenario(&quorum_replication(strict), &network, &faults);
         let verdicts =
             (1..=seeds).map(|seed| linearizability_outcome(&run(&document, seed).unwrap()));
-        verdicts.filter(|holds| *holds == Holds::Yes).count()
+        verdicts.filter(|holds| *holds == CheckOutcome::Yes).count()
     };
     assert_eq!(linearizable_runs(true, 20), 20);
     assert_eq!(linearizable_runs(false, 5), 0);
@@ -134,9 +134,9 @@ fn the_replication_mode_determines_messages_history_and_verdict() {
     let stale_reads = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
     assert_eq!(
         (linearizability_outcome(&single), linearizability_outcome(&raft)),
-        (Holds::Yes, Holds::Yes)
+        (CheckOutcome::Yes, CheckOutcome::Yes)
     );
-    assert_eq!(linearizability_outcome(&weak_quorum), Holds::No);
+    assert_eq!(linearizability_outcome(&weak_quorum), CheckOutcome::No);
     assert!(
         stale_reads(&single) == 0.0 && stale_reads(&raft) == 0.0 && stale_reads(&weak_quorum) > 0.0
     );

@@ -1,6 +1,6 @@
 //! Whole-system tests of rate limits, queue disciplines, hedging, cancellation and partial responses.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
@@ -31,7 +31,7 @@ fn app_scenario(app: &Value, call: &Value, rate: u32) -> Value {
 fn run_checked(value: Value) -> Run {
     let run = run(&Document::from_value(value).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
     }
     run
 }

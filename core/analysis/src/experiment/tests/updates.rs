@@ -1,6 +1,6 @@
 //! Tests read-modify-write with compare-and-set: lost updates and conflicts.
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
@@ -36,7 +36,7 @@ fn replication_modes() -> [Value; 3] {
     ]
 }
 
-fn linearizability_outcome(run: &Run) -> Holds {
+fn linearizability_outcome(run: &Run) -> CheckOutcome {
     let mut verdicts = run.summary.verdicts.iter();
     verdicts.find(|verdict| verdict.id == "linearizable").unwrap().holds
 }
@@ -66,7 +66,7 @@ fn assert_no_lost_update(run: &Run) {
 fn compare_and_set_prevents_lost_updates() {
     for replication in replication_modes() {
         let run = run_concurrent_updates(&replication, &update_steps(), &json!({}));
-        assert_eq!(linearizability_outcome(&run), Holds::Yes);
+        assert_eq!(linearizability_outcome(&run), CheckOutcome::Yes);
         assert_no_lost_update(&run);
         let successes = run.ended(Outcome::Success);
         let failures = run.ended(Outcome::Conflict);

@@ -1,7 +1,7 @@
 //! Rules for call policies.
 
 use netsplit_base::time::Span;
-use netsplit_engine::driver::Reach;
+use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Op, Program};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::resilience::{Growth, Jitter};
@@ -250,7 +250,7 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
     let has_transactions = |node: &u16| {
         let handlers = &system.plan.settings[0].nodes[*node as usize].handlers;
         let mut ops = handlers.all().flat_map(Program::ops);
-        ops.any(|op| matches!(op, Op::Transaction { .. } | Op::Pass { reach: Reach::Two, .. }))
+        ops.any(|op| matches!(op, Op::Transaction { .. } | Op::Pass { reach: FanOut::Two, .. }))
     };
     let mut flows = reachable_nodes.iter().flat_map(|node| system.inbound_flows(*node));
     call.settings.knows_repetitions

@@ -1,6 +1,6 @@
 //! Mistakes in how a service is deployed: health checks, probes, CPU limits, scaling and connection pools.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Step;
 use serde_json::{Value, json};
@@ -96,8 +96,8 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn find_unlimited_ejection(system: &System<'_>) -> Vec<Finding> {
     let check_call = |call: Call<'_>| {
         let eject = &system.policies(&call)["eject"];
-        let max_ejected = parse_parameter::<Share>(&eject["most"])?;
-        let panic = parse_parameter::<Share>(&eject["panic"])?;
+        let max_ejected = parse_parameter::<Ratio>(&eject["most"])?;
+        let panic = parse_parameter::<Ratio>(&eject["panic"])?;
         let callee = system.node(call.to);
         (max_ejected.0 >= 1.0 && panic.0 <= 0.0 && callee.members() > 1).then(|| Finding {
             path: call.policy_path(""),
@@ -293,7 +293,7 @@ fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
             ));
             max_surge.and_then(Value::as_u64).unwrap_or_else(|| {
                 let ratio =
-                    max_surge.and_then(parse_parameter::<Share>).map_or(0.25, |share| share.0);
+                    max_surge.and_then(parse_parameter::<Ratio>).map_or(0.25, |share| share.0);
                 (ratio * replicas as f64 - 1e-9).ceil() as u64
             })
         }

@@ -1,6 +1,6 @@
 //! Keeps lint from reporting the assumptions of an imported model as mistakes of the real system.
 
-use netsplit_base::params::{Issues, listed};
+use netsplit_base::params::{Issues, join_names};
 use netsplit_model::assumptions::Assumptions;
 use netsplit_model::scenario::{Document, Provenance};
 
@@ -50,7 +50,7 @@ pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     if !rules.is_empty() {
         sentences.push(format!(
             "These rules were not checked where the imported files do not show the setting: {}. Check those settings in the real system, and add them to the scenario or pass them with --set.",
-            listed(rules)
+            join_names(rules)
         ));
     }
     Ok(sentences)

@@ -29,6 +29,9 @@ use serde_json::Value;
 pub use evidence::assumptions;
 use system::System;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::guidance_advisor::*;
+
 /// The node that the importer adds to a topic without a traced consumer.
 pub(super) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
 
@@ -312,7 +315,7 @@ const MIN_GROUP_SIZE: usize = 3;
 ///
 /// # Errors
 /// Every validation error in the scenario.
-pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
+pub fn group_by_rule(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
     let priority = |advice: &Advice| {
         let target = advice.exposing_fault["target"].as_str()?.split('/').next()?;
@@ -402,8 +405,7 @@ const MAX_FIXES: usize = 200;
 ///
 /// # Errors
 /// Every validation error in the scenario.
-#[doc(alias = "apply_all_fixes")]
-pub fn mend(document: &Document) -> Result<Document, Issues> {
+pub fn apply_all_fixes(document: &Document) -> Result<Document, Issues> {
     let mut fixed_document = document.clone();
     for _ in 0..MAX_FIXES {
         let Some(advice) = advise(&fixed_document)?.into_iter().next() else {

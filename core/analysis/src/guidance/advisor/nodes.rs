@@ -1,9 +1,9 @@
 //! Rules for nodes: missing guarantees, unbounded queues and shared databases.
 
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::plan::{Comparison, Goal, Load};
+use netsplit_engine::plan::{Comparison, Load, Slo};
 use netsplit_model::internal::input_text;
-use netsplit_model::node_kinds::contract::{Promise, Weakness};
+use netsplit_model::node_kinds::contract::{Guarantee, Weakness};
 use serde_json::{Value, json};
 
 use super::system::{System, fault_on, parameter_path};
@@ -117,19 +117,19 @@ fn first_process(node: &NodeShape) -> String {
 }
 
 /// Describes an SLO that strictly requires this guarantee, if there is one.
-fn slo_requiring(system: &System<'_>, promise: Promise) -> Option<String> {
+fn slo_requiring(system: &System<'_>, promise: Guarantee) -> Option<String> {
     let names: &[&str] = match promise {
-        Promise::Fresh => {
+        Guarantee::Fresh => {
             &["linearizable", "read-your-writes", "monotonic-reads", "stale_reads", "stale_cost"]
         }
-        Promise::InOrder => &["linearizable"],
-        Promise::Kept => &["nothing-lost", "no-event-lost", "writes_lost", "events_lost"],
-        Promise::Spare => &[],
+        Guarantee::InOrder => &["linearizable"],
+        Guarantee::Kept => &["nothing-lost", "no-event-lost", "writes_lost", "events_lost"],
+        Guarantee::Spare => &[],
     };
     let mut goals = system.plan.goals.iter();
-    let requires_guarantee = |goal: &Goal| match goal {
-        Goal::Verdict(id) => names.contains(&id.as_str()),
-        Goal::Metric { id, comparison, bound } => {
+    let requires_guarantee = |goal: &Slo| match goal {
+        Slo::Verdict(id) => names.contains(&id.as_str()),
+        Slo::Metric { id, comparison, bound } => {
             let is_strict = *comparison == Comparison::AtMost && *bound <= 0.0;
             is_strict && names.contains(&id.as_str())
         }
@@ -140,7 +140,7 @@ fn slo_requiring(system: &System<'_>, promise: Promise) -> Option<String> {
 
 pub(super) fn find_stale_reads(system: &System<'_>) -> Vec<Finding> {
     find_missing_guarantees(system, first_process_slowdown, |node, weakness| {
-        let is_about_reads = matches!(weakness.promise, Promise::Fresh | Promise::InOrder);
+        let is_about_reads = matches!(weakness.promise, Guarantee::Fresh | Guarantee::InOrder);
         let is_critical = critical_data_evidence(system, node).is_some();
         slo_requiring(system, weakness.promise).filter(|_| is_about_reads && !is_critical)
     })
@@ -150,13 +150,13 @@ pub(super) fn find_lost_writes(system: &System<'_>) -> Vec<Finding> {
     find_missing_guarantees(system, first_process_crash, |node, weakness| {
         let is_critical = critical_data_evidence(system, node).is_some();
         slo_requiring(system, weakness.promise)
-            .filter(|_| weakness.promise == Promise::Kept && !is_critical)
+            .filter(|_| weakness.promise == Guarantee::Kept && !is_critical)
     })
 }
 
 pub(super) fn find_even_replica_counts(system: &System<'_>) -> Vec<Finding> {
     find_missing_guarantees(system, first_process_crash, |_, weakness| {
-        (weakness.promise == Promise::Spare).then(String::new)
+        (weakness.promise == Guarantee::Spare).then(String::new)
     })
 }
 
@@ -182,7 +182,7 @@ pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
         let weaknesses = kind.weaknesses();
-        let weakness = weaknesses.iter().find(|weakness| weakness.promise != Promise::Spare);
+        let weakness = weaknesses.iter().find(|weakness| weakness.promise != Guarantee::Spare);
         let is_store = system.traits(index).is_store;
         let Some((weakness, reason)) =
             weakness.filter(|_| is_store).zip(critical_data_evidence(system, node))

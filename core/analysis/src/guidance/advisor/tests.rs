@@ -6,7 +6,7 @@ use netsplit_model::presets;
 use serde_json::{Map, Value, json};
 
 use super::*;
-use crate::guidance::worth;
+use crate::guidance::measure_fix;
 
 /// Seeds on which both designs run.
 const SEEDS: u32 = 5;
@@ -72,7 +72,7 @@ fn each_fix_improves_the_metrics_of_its_rule() {
     for case in cases["mistakes"].as_array().unwrap() {
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let advice = advise(&flawed_design).unwrap().swap_remove(0);
-        let differences = worth(&flawed_design, &advice, |trial| {
+        let differences = measure_fix(&flawed_design, &advice, |trial| {
             (1..=SEEDS).map(|seed| trial.run(seed)).collect()
         })
         .unwrap();
@@ -107,7 +107,7 @@ fn an_outbox_relay_needs_a_timeout() {
     };
     let lab = presets::find("saga-choreography").unwrap().document();
     assert!(relay_advice(&lab).is_some());
-    assert!(relay_advice(&mend(&lab).unwrap()).is_none());
+    assert!(relay_advice(&apply_all_fixes(&lab).unwrap()).is_none());
 }
 
 #[test]
@@ -137,7 +137,7 @@ fn every_fix_proposed_for_a_lab_applies() {
                 plan_result.err().map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
             );
         }
-        let remaining_rules = mend(&document).map(|design| triggered_rules(&design));
+        let remaining_rules = apply_all_fixes(&document).map(|design| triggered_rules(&design));
         match remaining_rules {
             Ok(left) if left.is_empty() => {}
             left => failures.push(format!("{}: {left:?} is left", preset.id)),

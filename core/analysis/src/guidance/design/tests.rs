@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use super::*;
 use crate::experiment;
@@ -18,7 +18,7 @@ fn missed_slos(design: &Document, seed: u32) -> Vec<String> {
     let plan = std::sync::Arc::new(plan);
     let summary = experiment::summarise_plan(&plan, seed);
     let objectives = summary.objectives.into_iter();
-    let unmet_slos = objectives.filter(|slo| slo.holds != Holds::Yes);
+    let unmet_slos = objectives.filter(|slo| slo.holds != CheckOutcome::Yes);
     unmet_slos.map(|slo| format!("{}: {}", slo.want, slo.says)).collect()
 }
 

@@ -5,7 +5,7 @@ use std::cmp::{Ordering, Reverse};
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{self, Goal};
+use netsplit_engine::plan::{self, Slo};
 use netsplit_model::assumptions::Assumptions;
 use netsplit_model::internal;
 use netsplit_model::scenario::Document;
@@ -114,8 +114,8 @@ impl IncidentCost {
     fn of(comparison: ComparisonMode, baseline: &Sample, after: &Run) -> Option<Self> {
         // An overload lasts until the end of the run.
         let is_lower_bound = comparison == ComparisonMode::Load || after.measurements.may_cost_more;
-        let cost = |(slo, goal): &(String, Goal)| match goal {
-            Goal::Metric { id, comparison: plan::Comparison::AtLeast, bound }
+        let cost = |(slo, goal): &(String, Slo)| match goal {
+            Slo::Metric { id, comparison: plan::Comparison::AtLeast, bound }
                 if split_metric_id(id).0 == "availability" =>
             {
                 let error_rate = |run: &Run| Some(1.0 - run.metric(id)?.value?);
@@ -126,7 +126,7 @@ impl IncidentCost {
                     cost: internal::Incident::new(ratios, seconds, is_lower_bound),
                 })
             }
-            Goal::Metric { .. } | Goal::Verdict(_) => None,
+            Slo::Metric { .. } | Slo::Verdict(_) => None,
         };
         let costs = baseline.plan.goals.iter().filter_map(cost);
         costs.min_by_key(|incident| {

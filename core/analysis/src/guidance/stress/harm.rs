@@ -1,9 +1,9 @@
 //! Decides whether an experiment did harm, by comparing each endpoint with the baseline.
 
 use netsplit_base::params::counted;
-use netsplit_base::summary::{Holds, RouteSummary};
+use netsplit_base::summary::{CheckOutcome, RouteSummary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::plan::{Plan, Slo};
 use netsplit_model::internal::cause::Family;
 use netsplit_model::scenario::Document;
 
@@ -92,11 +92,13 @@ impl Degradation {
         let mut degradation = Self::default();
         for ((_, old), (slo, new)) in before.slo_outcomes().zip(after.slo_outcomes()) {
             match (old, new) {
-                (Holds::Yes, Holds::No) => degradation.violated_slos.push(slo.to_owned()),
-                (Holds::Yes, Holds::Undecided) => {
+                (CheckOutcome::Yes, CheckOutcome::No) => {
+                    degradation.violated_slos.push(slo.to_owned())
+                }
+                (CheckOutcome::Yes, CheckOutcome::Undecided) => {
                     degradation.inconclusive_slos.push(slo.to_owned());
                 }
-                (Holds::No | Holds::Undecided, _) | (_, Holds::Yes) => {}
+                (CheckOutcome::No | CheckOutcome::Undecided, _) | (_, CheckOutcome::Yes) => {}
             }
         }
         degradation.severity = 0.01 * degradation.violated_slos.len() as f64;
@@ -240,8 +242,8 @@ fn significant_slowdown(
 /// The highest acceptable latency, in seconds: the loosest latency SLO, or twice the baseline's p99 if there is no such SLO.
 fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
     let bounds = plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Goal::Metric { id, bound, .. } if Family::of(id) == Family::Latency => Some(*bound),
-        Goal::Metric { .. } | Goal::Verdict(_) => None,
+        Slo::Metric { id, bound, .. } if Family::of(id) == Family::Latency => Some(*bound),
+        Slo::Metric { .. } | Slo::Verdict(_) => None,
     });
     bounds.reduce(f64::max).unwrap_or(MIN_SLOWDOWN * baseline.metric_or_zero("p99"))
 }

@@ -8,8 +8,8 @@ pub(crate) mod finding;
 mod harm;
 mod load;
 
-use netsplit_base::params::{Issue, Issues, counted, listed};
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::params::{Issue, Issues, counted, join_names};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::scenario::Document;
 use serde::Serialize;
 use serde_json::json;
@@ -262,7 +262,8 @@ fn run_baseline(
         sample = measure(&fault_free)?;
     }
     let slos = sample.runs[0].slo_outcomes();
-    let unmet_slos = listed(slos.filter_map(|(slo, holds)| (holds != Holds::Yes).then_some(slo)));
+    let unmet_slos =
+        join_names(slos.filter_map(|(slo, holds)| (holds != CheckOutcome::Yes).then_some(slo)));
     if !unmet_slos.is_empty() {
         notes.push(format!("These SLOs do not pass even without a fault: {unmet_slos}."));
     }
@@ -277,7 +278,7 @@ fn idle_endpoints_note(baseline: &Sample) -> Option<String> {
         |index| tested_endpoints.iter().all(|endpoint| endpoint.request_type != Some(index));
     let types = baseline.plan.request_types.iter().enumerate();
     let idle_types =
-        listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
+        join_names(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));
     (!idle_types.is_empty()).then(|| {
         format!(
             "These request types were not tested, because none arrives during the faults: {idle_types}."

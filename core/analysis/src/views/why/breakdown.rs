@@ -4,18 +4,18 @@ use netsplit_engine::plan::Shape;
 use netsplit_model::internal::cause::words::{activity, locate, state};
 use netsplit_model::internal::cause::{Delay, Mechanism};
 
-use super::{Place, Spent};
+use super::{LatencyCategory, Place};
 
 /// The public category of a delay.
-pub(super) fn category(delay: Delay) -> Spent {
+pub(super) fn category(delay: Delay) -> LatencyCategory {
     match delay {
-        Delay::Queue => Spent::Queue,
-        Delay::Work | Delay::Throttled => Spent::Work,
-        Delay::Network | Delay::Retransmission | Delay::Partition => Spent::Travel,
-        Delay::Admission | Delay::Connection => Spent::Gate,
-        Delay::Backoff => Spent::Backoff,
-        Delay::FailedAttempt | Delay::HedgeDelay => Spent::InVain,
-        Delay::Downtime | Delay::Pause => Spent::Standstill,
+        Delay::Queue => LatencyCategory::Queue,
+        Delay::Work | Delay::Throttled => LatencyCategory::Work,
+        Delay::Network | Delay::Retransmission | Delay::Partition => LatencyCategory::Travel,
+        Delay::Admission | Delay::Connection => LatencyCategory::Gate,
+        Delay::Backoff => LatencyCategory::Backoff,
+        Delay::FailedAttempt | Delay::HedgeDelay => LatencyCategory::InVain,
+        Delay::Downtime | Delay::Pause => LatencyCategory::Standstill,
         Delay::Disk
         | Delay::Replication
         | Delay::Replica
@@ -33,7 +33,7 @@ pub(super) fn category(delay: Delay) -> Spent {
         | Delay::StepRetry
         | Delay::Permit
         | Delay::Timer
-        | Delay::Unknown => Spent::Inside,
+        | Delay::Unknown => LatencyCategory::Inside,
     }
 }
 
@@ -53,7 +53,7 @@ pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
             | Delay::HedgeDelay,
             _,
         )
-        | (_, Spent::Inside) => locate(&activity(delay), place, false, shape),
+        | (_, LatencyCategory::Inside) => locate(&activity(delay), place, false, shape),
         (_, spent) => spent.says(place, shape),
     }
 }

@@ -1,6 +1,6 @@
 //! Annotates the figures of a replay with the causes measured in its run.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::internal::cause::Harm;
 use netsplit_model::internal::{RequestCause, set_causes};
 use netsplit_model::replay::Replay;
@@ -52,7 +52,7 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
     }
     set_causes(replay, &|| {
         let recording = &run.recording;
-        let facts = Facts::new(&run.plan, &run.recording);
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
         let is_needed = HARMS.iter().any(|harm| {
             harm.metric().is_some_and(|id| run.summary.metric(id).is_some())
                 && !harm.parts(&facts).is_empty()

@@ -9,8 +9,11 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Annotation, Step};
 use netsplit_model::internal::cause::Delay;
 
-use super::critical::TracedRun;
-use super::{Explanation, Group, Groups, Part, Place, REST, Spent, Why, breakdown};
+use super::critical_path::TracedRun;
+use super::{
+    Explanation, Group, LatencyBreakdown, LatencyCategory, LatencyComponent, Place, REST,
+    RequestSample, breakdown,
+};
 use crate::views::Viewer;
 
 /// The maximum number of latency components to list. The rest are summed.
@@ -49,18 +52,18 @@ type LatencyComponents = SortedMap<(Delay, Place), ComponentMeans>;
 
 impl Viewer {
     /// Compares the latency breakdowns of slow and typical requests. `steps` must cover the requests of both groups.
-    pub fn why(&self, groups: &Groups, steps: &[Step]) -> Why {
+    pub fn why(&self, groups: &RequestSample, steps: &[Step]) -> LatencyBreakdown {
         self.latency_breakdown(&TracedRun::new(&self.plan, &self.recording, steps), groups)
     }
 
     /// Like [`Self::why`], and also explains failed requests and event delays.
-    pub fn explain(&self, groups: &Groups, steps: &[Step]) -> Explanation {
+    pub fn explain(&self, groups: &RequestSample, steps: &[Step]) -> Explanation {
         self.explain_with(groups, steps, Lineage::default(), &[])
     }
 
     pub(crate) fn explain_with(
         &self,
-        groups: &Groups,
+        groups: &RequestSample,
         steps: &[Step],
         lineage: Lineage,
         annotations: &[(Instant, Annotation)],
@@ -74,7 +77,11 @@ impl Viewer {
         }
     }
 
-    fn latency_breakdown(&self, traced_run: &TracedRun<'_>, groups: &Groups) -> Why {
+    fn latency_breakdown(
+        &self,
+        traced_run: &TracedRun<'_>,
+        groups: &RequestSample,
+    ) -> LatencyBreakdown {
         let by_place = latency_components(traced_run, groups);
         let by_node = sum_by_node(&by_place, &self.plan.shape);
         let [slow, usual] = [&groups.slow_requests, &groups.typical_requests]
@@ -84,7 +91,7 @@ impl Viewer {
         } else {
             "Slow requests take about as long as typical requests.".to_owned()
         };
-        Why {
+        LatencyBreakdown {
             slow,
             usual,
             parts: self.describe_components(&by_node),
@@ -99,16 +106,16 @@ impl Viewer {
     }
 
     /// Describes the largest components, and sums the rest into one entry.
-    fn describe_components(&self, parts: &LatencyComponents) -> Vec<Part> {
+    fn describe_components(&self, parts: &LatencyComponents) -> Vec<LatencyComponent> {
         let mut parts: Vec<_> = parts.iter().collect();
         sort::by(&mut parts, |(_, left), (_, right)| {
             right.larger_mean().total_cmp(&left.larger_mean())
         });
         let others = parts.split_off(parts.len().min(MAX_COMPONENTS));
         sort::by(&mut parts, |(_, left), (_, right)| right.slow.total_cmp(&left.slow));
-        let mut components: Vec<Part> = parts
+        let mut components: Vec<LatencyComponent> = parts
             .into_iter()
-            .map(|((delay, place), means)| Part {
+            .map(|((delay, place), means)| LatencyComponent {
                 spent: breakdown::category(*delay),
                 says: breakdown::label(*delay, *place, &self.plan.shape),
                 slow: means.slow,
@@ -116,8 +123,8 @@ impl Viewer {
             })
             .collect();
         if !others.is_empty() {
-            components.push(Part {
-                spent: Spent::Rest,
+            components.push(LatencyComponent {
+                spent: LatencyCategory::Rest,
                 says: REST.to_owned(),
                 slow: others.iter().map(|(_, means)| means.slow).sum(),
                 usual: others.iter().map(|(_, means)| means.typical).sum(),
@@ -173,7 +180,7 @@ fn largest_difference<'a>(
 }
 
 /// Mean time of both groups, by process and by call.
-fn latency_components(traced_run: &TracedRun<'_>, groups: &Groups) -> LatencyComponents {
+fn latency_components(traced_run: &TracedRun<'_>, groups: &RequestSample) -> LatencyComponents {
     let mut parts = LatencyComponents::new();
     let set_slow = |means: &mut ComponentMeans, seconds| means.slow = seconds;
     let set_usual = |means: &mut ComponentMeans, seconds| means.typical = seconds;

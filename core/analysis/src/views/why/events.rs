@@ -15,10 +15,10 @@ use netsplit_engine::recording::Recording;
 use netsplit_model::internal::cause;
 use serde::{Deserialize, Serialize};
 
-use super::critical::TracedRun;
+use super::call_tree::{Attempt, Call, CallTree};
+use super::critical_path::TracedRun;
 use super::deliveries::{self, Delivery};
 use super::groups::stratified_sample;
-use super::journey::{Attempt, Call, Journey};
 use super::{Place, breakdown};
 
 /// The maximum number of deliveries to rank. Beyond it, they are sampled.
@@ -282,7 +282,7 @@ impl TracedRun<'_> {
 
 /// The attempt whose handler completed an event, or that is in flight at the end of the run.
 fn handling_attempt<'a>(
-    journey: &'a Journey,
+    journey: &'a CallTree,
     delivery: &Delivery,
 ) -> Option<(&'a Call, &'a Attempt)> {
     let (first, last) = delivery.attempt_times?;
@@ -303,7 +303,7 @@ fn handling_attempt<'a>(
 /// event's acknowledgement. The start is then the last call to the broker or the last handler completion, whichever is later.
 fn publish_start_time(
     shape: &Shape,
-    journey: &Journey,
+    journey: &CallTree,
     broker: u16,
     stored: Instant,
 ) -> Option<Instant> {

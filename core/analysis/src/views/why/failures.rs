@@ -17,9 +17,9 @@ use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
 use netsplit_model::internal::was_killed;
 use serde::{Deserialize, Serialize};
 
-use super::critical::TracedRun;
+use super::call_tree::{Attempt, Call, CallTree};
+use super::critical_path::TracedRun;
 use super::groups::stratified_sample;
-use super::journey::{Attempt, Call, Journey};
 use super::{Place, breakdown, words};
 
 /// The maximum number of failed requests to trace.
@@ -256,7 +256,7 @@ impl TracedRun<'_> {
     pub(super) fn call_root_cause(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
     ) -> RootCause {
         if let Some(attempt) = call.decisive() {
@@ -277,7 +277,7 @@ impl TracedRun<'_> {
     fn shared_outage(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
         at: Instant,
     ) -> Option<RootCause> {
@@ -296,7 +296,7 @@ impl TracedRun<'_> {
     }
 
     /// The state of a callee that explains its response to an attempt.
-    fn callee_state(&self, request: u32, journey: &Journey, attempt: &Attempt) -> Option<Cause> {
+    fn callee_state(&self, request: u32, journey: &CallTree, attempt: &Attempt) -> Option<Cause> {
         let process = attempt.to?;
         let circumstances = &self.conditions;
         let is_down = [attempt.sent, attempt.over]
@@ -334,7 +334,7 @@ impl TracedRun<'_> {
     pub(super) fn attempt_root_cause(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
         attempt: &Attempt,
     ) -> RootCause {

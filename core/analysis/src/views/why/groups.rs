@@ -1,13 +1,13 @@
 //! Selects the requests to trace.
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
-use super::WantedRequests;
+use super::RequestQuery;
 use super::events::EventSample;
 use super::failures::FailureSample;
 
@@ -19,15 +19,14 @@ const MAX_WATERFALLS: usize = 8;
 
 /// The client requests to trace in order to explain a run: samples of slow, typical and failed requests, and the requests that published a
 /// sample of events.
-#[doc(alias = "RequestSample")]
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct Groups {
+pub struct RequestSample {
     /// The requests at or above p99, slowest first.
     pub(super) slow_requests: Vec<u32>,
     /// The 10 % of requests around the median.
     pub(super) typical_requests: Vec<u32>,
     /// The query that selected `waterfall_requests`.
-    pub(super) query: WantedRequests,
+    pub(super) query: RequestQuery,
     /// The requests to show as waterfalls.
     pub(super) waterfall_requests: Vec<u32>,
     /// Requests that failed.
@@ -36,10 +35,10 @@ pub struct Groups {
     pub(super) event_sample: EventSample,
 }
 
-impl Groups {
+impl RequestSample {
     /// Samples the requests of the measurement window, and adds those that `wanted` selects.
-    pub fn of(plan: &Plan, recording: &Recording, wanted: WantedRequests) -> Self {
-        let (from, to) = Facts::new(plan, recording).window();
+    pub fn of(plan: &Plan, recording: &Recording, wanted: RequestQuery) -> Self {
+        let (from, to) = EvaluationContext::new(plan, recording).window();
         let operations = &recording.operations;
         let count_before =
             |moment| operations.partition_point(|request| request.arrived < moment) as u32;
@@ -53,15 +52,15 @@ impl Groups {
         let typical_start = (count - typical_count) / 2;
         let slow_requests = downsample(requests[count - slow_count..].iter().rev(), MAX_PER_GROUP);
         let waterfall_requests = match wanted {
-            WantedRequests::Slowest => slow_requests.iter().take(MAX_WATERFALLS).copied().collect(),
-            WantedRequests::Took { from, to } => {
+            RequestQuery::Slowest => slow_requests.iter().take(MAX_WATERFALLS).copied().collect(),
+            RequestQuery::Took { from, to } => {
                 let [first, last] = [from, to].map(|bound| {
                     requests.partition_point(|number| latency(number).as_secs() < bound)
                 });
                 downsample(requests[first..last.max(first)].iter().rev(), MAX_WATERFALLS)
             }
-            WantedRequests::At(at) => slowest_at(recording, Instant::from_secs(at)),
-            WantedRequests::One(number) => {
+            RequestQuery::At(at) => slowest_at(recording, Instant::from_secs(at)),
+            RequestQuery::One(number) => {
                 let exists = (number as usize) < operations.len();
                 exists.then_some(number).into_iter().collect()
             }
@@ -109,7 +108,7 @@ fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
 /// A stratified random sample of at most `max` items. A fixed stride would correlate with round robin.
 pub(super) fn stratified_sample<T: Copy>(population: &[T], max: usize) -> Vec<T> {
     let count = population.len().min(max) as u64;
-    let random = Luck::new(Seed(0));
+    let random = Rng::new(Seed(0));
     let pick = |range: u64| {
         let [from, to] = [range, range + 1].map(|range| range * population.len() as u64 / count);
         let draw = random.draw(Entity::named("why"), Purpose::Chaos, DrawKey::ordinal(range));

@@ -6,7 +6,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
 use netsplit_machines::events::SourceChange;
-use netsplit_machines::transactions::two_phase::Turn;
+use netsplit_machines::transactions::two_phase::BranchState;
 use netsplit_model::internal::CoordinatorSettings;
 
 /// The observations that attributions look up.
@@ -41,10 +41,10 @@ impl<'a> ObservationIndex<'a> {
                     .entry((transaction as u32, observation.process))
                     .or_insert((observation.at, Instant::NEVER));
                 let lock = lock_of(plan, recording, observation.process, transaction);
-                if matches!(turn, Turn::Committed | Turn::Aborted) {
+                if matches!(turn, BranchState::Committed | BranchState::Aborted) {
                     in_doubt_period.1 = in_doubt_period.1.min(observation.at);
                     index.locks.release(observation, transaction as u32, lock);
-                } else if turn == Turn::Prepared {
+                } else if turn == BranchState::Prepared {
                     index.locks.acquire(observation, lock);
                 }
             }

@@ -1,6 +1,6 @@
 //! Finds the follower whose backlog holds up a majority.
 
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
@@ -9,7 +9,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
 
-use super::critical::TracedRun;
+use super::critical_path::TracedRun;
 
 /// A follower lags if it lacks an entry that is older than this many round trips.
 const MAX_LAG_ROUND_TRIPS: f64 = 4.0;

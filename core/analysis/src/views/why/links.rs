@@ -7,9 +7,9 @@ use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness};
 
 use super::Place;
 use super::attribution::awaited_calls;
-use super::circumstances::node_of;
-use super::critical::TracedRun;
-use super::journey::{Attempt, Call, Journey, Task};
+use super::call_tree::{Attempt, Call, CallTree, Task};
+use super::conditions::node_of;
+use super::critical_path::TracedRun;
 
 /// The number of times that a cause is followed to another request or attempt.
 const MAX_DEPTH: u32 = 4;
@@ -32,7 +32,7 @@ impl TracedRun<'_> {
         Some(self.roots(self.request_trace(witness.request?)?, cause, 0).unwrap_or_default())
     }
 
-    fn roots(&self, journey: &Journey, cause: Cause, depth: u32) -> Option<Vec<Cause>> {
+    fn roots(&self, journey: &CallTree, cause: Cause, depth: u32) -> Option<Vec<Cause>> {
         let mechanism = Some(cause.mechanism).filter(|_| depth < MAX_DEPTH)?;
         let node = cause.place.node(&self.plan.shape);
         match (mechanism, mechanism.delay(), cause.place) {
@@ -98,7 +98,7 @@ impl TracedRun<'_> {
     }
 
     /// The traced attempts that were sent on a route.
-    fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&Journey, &Call, &Attempt)> {
+    fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&CallTree, &Call, &Attempt)> {
         self.request_traces.values().flat_map(move |journey| {
             let calls = journey.calls.iter().filter(move |call| call.route == route);
             calls.flat_map(move |call| {
@@ -109,14 +109,14 @@ impl TracedRun<'_> {
     }
 
     /// A cause, followed by its roots.
-    fn chain(&self, journey: &Journey, cause: Cause, depth: u32) -> Vec<Cause> {
+    fn chain(&self, journey: &CallTree, cause: Cause, depth: u32) -> Vec<Cause> {
         [vec![cause], self.roots(journey, cause, depth + 1).unwrap_or_default()].concat()
     }
 
     /// The reasons why an attempt failed, the nearest first.
     fn failure_chain(
         &self,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
         attempt: &Attempt,
         depth: u32,
@@ -130,7 +130,7 @@ impl TracedRun<'_> {
     /// The reasons why a call takes long, the nearest first. An unfinished call counts until `at`.
     fn wait_chain(
         &self,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
         caller: u32,
         at: Instant,
@@ -147,7 +147,7 @@ impl TracedRun<'_> {
     }
 
     /// What one of the tasks does that hold the threads of a process while a request waits for one, or is turned away.
-    fn thread_holder(&self, waiter: &Journey, process: u32, depth: u32) -> Option<Vec<Cause>> {
+    fn thread_holder(&self, waiter: &CallTree, process: u32, depth: u32) -> Option<Vec<Cause>> {
         let attempts = waiter.calls.iter().flat_map(|call| &call.attempts);
         let waits = attempts.filter(|attempt| attempt.to == Some(process)).map(|attempt| {
             let end = attempt.over.min(self.recording.end);
@@ -171,7 +171,13 @@ impl TracedRun<'_> {
     }
 
     /// The reasons why a task holds its thread until `end`, the nearest first.
-    fn holder_chain(&self, journey: &Journey, task: &Task, end: Instant, depth: u32) -> Vec<Cause> {
+    fn holder_chain(
+        &self,
+        journey: &CallTree,
+        task: &Task,
+        end: Instant,
+        depth: u32,
+    ) -> Vec<Cause> {
         let duration = |call: &Call| call.to.min(end).since(call.from).0;
         let calls = task.calls.iter().map(|call| &journey.calls[*call]);
         if let Some(call) = calls.clone().max_by_key(|call| duration(call))

@@ -8,8 +8,8 @@ mod attribution;
 mod breakdown;
 pub(crate) mod callouts;
 pub(crate) mod change;
-mod circumstances;
-mod critical;
+mod conditions;
+mod critical_path;
 mod deliveries;
 mod difference;
 mod events;
@@ -27,14 +27,14 @@ use serde::{Deserialize, Serialize};
 
 pub use events::{EventDelays, EventPart, EventStage};
 pub use failures::{FailureCause, Failures};
-pub use groups::Groups;
-pub use netsplit_model::figures::request::Spent;
+pub use groups::RequestSample;
+pub use netsplit_model::figures::request::LatencyCategory;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_model::figures::request::journey;
-use netsplit_model::figures::request::spent::{Place, REST};
+use netsplit_model::figures::request::call_tree;
+use netsplit_model::figures::request::latency_category::{Place, REST};
 use netsplit_model::internal::cause::words;
 
 /// Why requests were slow, why they failed, and why events were late.
@@ -42,7 +42,7 @@ use netsplit_model::internal::cause::words;
 #[non_exhaustive]
 pub struct Explanation {
     /// The latency breakdown of slow requests, compared with typical requests.
-    pub latency: Why,
+    pub latency: LatencyBreakdown,
     /// The failed requests, grouped by root cause.
     pub failures: Failures,
     /// The breakdown of event delivery delay; `None` if no event was published in the measurement window.
@@ -50,15 +50,14 @@ pub struct Explanation {
 }
 
 /// A latency breakdown that compares slow requests with typical requests.
-#[doc(alias = "LatencyBreakdown")]
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub struct Why {
+pub struct LatencyBreakdown {
     /// The slowest 1 % of requests.
     pub slow: Group,
     /// The typical requests: the 10 % around the median.
     pub usual: Group,
     /// The latency components, ordered by their time in slow requests. Each group's times add up to its mean latency.
-    pub parts: Vec<Part>,
+    pub parts: Vec<LatencyComponent>,
     /// A sentence that names the largest difference between slow and typical requests.
     pub says: String,
     /// A heading for `shown`, such as `The slowest requests`.
@@ -68,10 +67,9 @@ pub struct Why {
 }
 
 /// A query for the requests to show as waterfalls.
-#[doc(alias = "RequestQuery")]
 #[derive(Clone, Copy, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum WantedRequests {
+pub enum RequestQuery {
     /// The slowest requests of the measurement window.
     #[default]
     Slowest,
@@ -88,7 +86,7 @@ pub enum WantedRequests {
     One(u32),
 }
 
-impl WantedRequests {
+impl RequestQuery {
     /// A heading for the selected requests.
     fn heading(self) -> String {
         match self {
@@ -116,11 +114,10 @@ pub struct Group {
 }
 
 /// A latency component, such as queueing at one node.
-#[doc(alias = "LatencyComponent")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Part {
+pub struct LatencyComponent {
     /// The activity that took the time.
-    pub spent: Spent,
+    pub spent: LatencyCategory,
     /// A short label, such as `queueing for a thread at db`.
     pub says: String,
     /// Mean time that the slowest 1 % of requests spent in this component, in seconds.
@@ -143,15 +140,14 @@ pub struct Waterfall {
     /// A one-sentence summary of the request.
     pub says: String,
     /// The rows (trace spans). Each row comes after the row that it is nested in.
-    pub rows: Vec<Row>,
+    pub rows: Vec<WaterfallSpan>,
     /// Number of rows omitted because the trace exceeds the limit of 80 rows.
     pub more: u32,
 }
 
 /// One span of a request's trace: a call attempt, or a period of waiting or processing within an attempt.
-#[doc(alias = "Span")]
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Row {
+pub struct WaterfallSpan {
     /// The nesting depth.
     pub depth: u32,
     /// Start, in seconds.
@@ -161,7 +157,7 @@ pub struct Row {
     /// A short label, such as `queued for a thread`.
     pub says: String,
     /// The activity that took the time; `None` for the row of a whole attempt.
-    pub spent: Option<Spent>,
+    pub spent: Option<LatencyCategory>,
     /// The outcome, such as `success` or `timeout`.
     pub outcome: String,
     /// `Good` for a successful attempt, `Bad` for a failed attempt, otherwise `Plain`.
@@ -175,7 +171,7 @@ impl Waterfall {
     }
 }
 
-impl Row {
+impl WaterfallSpan {
     /// The duration in seconds; `None` if the row did not end.
     #[doc(alias = "duration")]
     pub fn lasts(&self) -> Option<f64> {

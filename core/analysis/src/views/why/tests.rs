@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use netsplit_base::luck::Seed;
+use netsplit_base::random::Seed;
 use netsplit_base::time::Span;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
@@ -11,7 +11,7 @@ use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
-use super::critical::TracedRun;
+use super::critical_path::TracedRun;
 use super::*;
 use crate::experiment::{self, Run};
 
@@ -27,7 +27,7 @@ fn trace_all(run: &Run) -> Recording {
 }
 
 /// The total time of all requests, by activity.
-fn time_by_activity(run: &Run) -> BTreeMap<Spent, f64> {
+fn time_by_activity(run: &Run) -> BTreeMap<LatencyCategory, f64> {
     let steps = trace_all(run).steps;
     let traced_run = TracedRun::new(&run.plan, &run.recording, &steps);
     let mut activity_times = BTreeMap::new();
@@ -75,7 +75,8 @@ fn mm1_scenario(load: f64) -> Value {
 fn mm1_queueing_fraction_equals_utilisation() {
     for load in [0.3, 0.6] {
         let activity_times = time_by_activity(&run(mm1_scenario(load)));
-        let [waiting, work] = [Spent::Queue, Spent::Work].map(|activity| activity_times[&activity]);
+        let [waiting, work] = [LatencyCategory::Queue, LatencyCategory::Work]
+            .map(|activity| activity_times[&activity]);
         let queueing_fraction = waiting / (waiting + work);
         assert!((queueing_fraction - load).abs() < 0.03, "{load}: {queueing_fraction}");
         assert_eq!(activity_times.len(), 3, "there are links beside: {activity_times:?}");
@@ -83,7 +84,7 @@ fn mm1_queueing_fraction_equals_utilisation() {
 }
 
 /// The latency breakdown of an application that calls three database replicas, after `change`.
-fn replica_breakdown(change: impl Fn(&mut Value)) -> Why {
+fn replica_breakdown(change: impl Fn(&mut Value)) -> LatencyBreakdown {
     let mut scenario = json!({
         "v": 1, "duration": "20s", "warm_up": "1s", "cool_down": "1s",
         "nodes": {
@@ -96,13 +97,13 @@ fn replica_breakdown(change: impl Fn(&mut Value)) -> Why {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s" } }
     });
     change(&mut scenario);
-    experiment::why(&run(scenario), 1)
+    experiment::latency_breakdown(&run(scenario), 1)
 }
 
 #[test]
 fn components_sum_to_the_mean_latency_of_each_group() {
     let breakdown = replica_breakdown(|_| {});
-    let sum = |time: fn(&Part) -> f64| breakdown.parts.iter().map(time).sum::<f64>();
+    let sum = |time: fn(&LatencyComponent) -> f64| breakdown.parts.iter().map(time).sum::<f64>();
     assert!((sum(|part| part.slow) - breakdown.slow.mean).abs() < 1e-9);
     assert!((sum(|part| part.usual) - breakdown.usual.mean).abs() < 1e-9);
     assert!(breakdown.says.contains("processing at db"), "{}", breakdown.says);
@@ -143,8 +144,8 @@ fn retry_latency_is_failed_attempts_plus_backoff() {
     });
     let slow =
         |spent| breakdown.parts.iter().find(|part| part.spent == spent).map(|part| part.slow);
-    assert!(slow(Spent::InVain) > Some(0.02), "{:?}", breakdown.parts);
-    assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", breakdown.parts);
+    assert!(slow(LatencyCategory::InVain) > Some(0.02), "{:?}", breakdown.parts);
+    assert!(slow(LatencyCategory::Backoff) > Some(0.03), "{:?}", breakdown.parts);
     let slowest = &breakdown.shown[0];
     let has_row = |says: &str| slowest.rows.iter().any(|row| row.says == says);
     assert!(has_row("retry backoff"), "{:?}", slowest.rows);
@@ -155,7 +156,7 @@ fn retry_latency_is_failed_attempts_plus_backoff() {
 fn waterfall_rows_nest_within_their_parents() {
     let breakdown = replica_breakdown(|_| {});
     for request in &breakdown.shown {
-        let mut ancestors: Vec<&Row> = Vec::new();
+        let mut ancestors: Vec<&WaterfallSpan> = Vec::new();
         for row in &request.rows {
             ancestors.truncate(row.depth as usize);
             let parent_range =
@@ -178,20 +179,20 @@ fn waterfalls_match_the_request_query() {
         let request = &operations[number as usize];
         (request.completed - request.arrived).as_secs()
     };
-    let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).waterfall_requests;
-    let took = WantedRequests::Took { from: 0.01, to: 0.02 };
+    let shown = |wanted| RequestSample::of(&run.plan, &run.recording, wanted).waterfall_requests;
+    let took = RequestQuery::Took { from: 0.01, to: 0.02 };
     let took = shown(took);
     assert!(!took.is_empty() && took.len() <= 8);
     assert!(took.iter().all(|request| (0.01..0.02).contains(&latency(*request))));
-    let empty_range = WantedRequests::Took { from: 0.02, to: 0.01 };
+    let empty_range = RequestQuery::Took { from: 0.02, to: 0.01 };
     assert!(shown(empty_range).is_empty());
-    let in_flight = shown(WantedRequests::At(12.0));
+    let in_flight = shown(RequestQuery::At(12.0));
     assert!(!in_flight.is_empty());
     assert!(in_flight.iter().all(|request| {
         let request = &operations[*request as usize];
         request.arrived.as_secs() <= 12.0 && request.completed.as_secs() >= 12.0
     }));
     assert!(in_flight.is_sorted_by(|request, next| latency(*request) >= latency(*next)));
-    assert_eq!(shown(WantedRequests::One(7)), [7]);
-    assert!(shown(WantedRequests::One(u32::MAX)).is_empty());
+    assert_eq!(shown(RequestQuery::One(7)), [7]);
+    assert!(shown(RequestQuery::One(u32::MAX)).is_empty());
 }

@@ -6,8 +6,8 @@ use netsplit_engine::internal::{Activity, ActivityChain, QuorumStore, Trigger};
 use netsplit_model::internal::cause::Delay;
 
 use super::Place;
-use super::circumstances::{node_of, outage_delay, paxos_parameters};
-use super::critical::CriticalPathBuilder;
+use super::conditions::{node_of, outage_delay, paxos_parameters};
+use super::critical_path::CriticalPathBuilder;
 
 /// The most activities between two log records of one transaction. The chain of a client's arrivals, for one, is endless.
 const MAX_HOPS: usize = 24;

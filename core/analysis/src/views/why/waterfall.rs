@@ -7,9 +7,9 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
 use netsplit_model::internal::cause::Delay;
 
-use super::critical::TracedRun;
-use super::journey::{Attempt, Call, Journey, Task};
-use super::{Place, Row, Spent, Waterfall, breakdown};
+use super::call_tree::{Attempt, Call, CallTree, Task};
+use super::critical_path::TracedRun;
+use super::{LatencyCategory, Place, Waterfall, WaterfallSpan, breakdown};
 use crate::views::Viewer;
 
 /// The maximum number of rows. A request can make thousands of calls.
@@ -52,13 +52,13 @@ impl Viewer {
 struct RowBuilder<'a> {
     traced_run: &'a TracedRun<'a>,
     shape: &'a Shape,
-    trace: &'a Journey,
-    rows: Vec<Row>,
+    trace: &'a CallTree,
+    rows: Vec<WaterfallSpan>,
 }
 
 /// A child of a call or task in the waterfall.
 enum RowItem<'a> {
-    Time(Spent, Instant),
+    Time(LatencyCategory, Instant),
     /// A wait inside a task's process, until this time.
     Blocked(&'a Task, Instant),
     Attempt(&'a Attempt),
@@ -68,7 +68,7 @@ enum RowItem<'a> {
 impl RowBuilder<'_> {
     /// A call that the request did not wait for. It may end after the request.
     fn add_background_call(&mut self, call: &Call) {
-        self.rows.push(Row {
+        self.rows.push(WaterfallSpan {
             depth: 0,
             from: call.from.as_secs(),
             to: end_seconds(call.to),
@@ -93,7 +93,7 @@ impl RowBuilder<'_> {
         let phases = self.trace.phases(task).into_iter();
         let mut parts: Vec<_> = phases
             .map(|(from, to, spent)| match spent {
-                Spent::Inside => (from, RowItem::Blocked(task, to)),
+                LatencyCategory::Inside => (from, RowItem::Blocked(task, to)),
                 _ => (from, RowItem::Time(spent, to)),
             })
             .collect();
@@ -107,7 +107,7 @@ impl RowBuilder<'_> {
         for (from, part) in parts {
             match part {
                 RowItem::Time(_, to) if to == from => {}
-                RowItem::Time(spent, to) => self.rows.push(Row {
+                RowItem::Time(spent, to) => self.rows.push(WaterfallSpan {
                     depth,
                     from: from.as_secs(),
                     to: end_seconds(to),
@@ -126,12 +126,13 @@ impl RowBuilder<'_> {
                     let description = dominant_delay.map(|(delay, place)| {
                         format!("mostly {}", breakdown::label(delay, place, self.shape))
                     });
-                    self.rows.push(Row {
+                    self.rows.push(WaterfallSpan {
                         depth,
                         from: from.as_secs(),
                         to: end_seconds(to),
-                        says: description.unwrap_or_else(|| Spent::Inside.does(place, self.shape)),
-                        spent: Some(Spent::Inside),
+                        says: description
+                            .unwrap_or_else(|| LatencyCategory::Inside.does(place, self.shape)),
+                        spent: Some(LatencyCategory::Inside),
                         outcome: String::new(),
                         tone: Tone::Plain,
                     });
@@ -150,7 +151,7 @@ impl RowBuilder<'_> {
             1 => callee_label.to_owned(),
             number => format!("{callee_label}, attempt {number}"),
         };
-        self.rows.push(Row {
+        self.rows.push(WaterfallSpan {
             depth,
             from: attempt.sent.as_secs(),
             to: end_seconds(attempt.over),

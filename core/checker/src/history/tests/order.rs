@@ -127,11 +127,11 @@ fn duplicate_indices_are_rejected() {
 
 #[test]
 fn timestamps_are_printed_exactly() {
-    let moment = Moment::nanos(1_764_409_315_123_456_789);
+    let moment = Timestamp::nanos(1_764_409_315_123_456_789);
     assert_eq!(moment.seconds(9), "1764409315.123456789 s");
     assert_eq!(moment.seconds(3), "1764409315.123 s");
-    assert_eq!(Moment::nanos(83_611_592_040).seconds(3), "83.611 s");
-    let decimals_for = |moments: &[u64]| decimals(moments.iter().map(|at| Moment::nanos(*at)));
+    assert_eq!(Timestamp::nanos(83_611_592_040).seconds(3), "83.611 s");
+    let decimals_for = |moments: &[u64]| decimals(moments.iter().map(|at| Timestamp::nanos(*at)));
     assert_eq!(decimals_for(&[0, 1_000_000, 1_000_000]), 3);
     assert_eq!(decimals_for(&[0, 1_000]), 6);
     assert_eq!(decimals_for(&[1_764_409_315_123_456_789, 1_764_409_315_123_456_788]), 9);

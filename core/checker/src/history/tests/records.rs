@@ -34,7 +34,7 @@ fn porcupine_field_names_are_case_insensitive() {
             (history.clock, history.processes),
             (Clock::Nanoseconds, vec!["0".to_owned(), "1".to_owned()])
         );
-        assert_eq!(history.operations[1].invoked, Moment::nanos(30));
+        assert_eq!(history.operations[1].invoked, Timestamp::nanos(30));
     }
 }
 

@@ -30,7 +30,7 @@ use std::str::FromStr;
 
 use netsplit_base::params::{Issue, choose};
 use netsplit_base::sort;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use super::linearizability::{self, Finding, Options, Violation};
 use super::minimal::{self, Oracle};
@@ -137,13 +137,13 @@ pub(super) fn check_with_write_order(
     let verdict = checker.check_subset(&vec![true; accesses.list.len()]);
     let has_failed_cas = accesses.list.iter().any(|access| access.mismatched_value.is_some());
     Ok(match verdict {
-        Holds::No => checker.violation_finding(history),
-        Holds::Yes => Finding {
+        CheckOutcome::No => checker.violation_finding(history),
+        CheckOutcome::Yes => Finding {
             holds: verdict,
             says: messages::pass_message(history, guarantee, has_failed_cas),
             violation: None,
         },
-        Holds::Undecided => Finding {
+        CheckOutcome::Undecided => Finding {
             holds: verdict,
             says: "Inconclusive: the checker reached its step limit.".to_owned(),
             violation: None,
@@ -205,7 +205,7 @@ struct SubsetChecker<'d> {
 
 impl SubsetChecker<'_> {
     /// Checks the accesses flagged in `selection`, and treats all other accesses as indeterminate.
-    fn check_subset(&mut self, selection: &[bool]) -> Holds {
+    fn check_subset(&mut self, selection: &[bool]) -> CheckOutcome {
         let steps = self.steps_per_search.min(self.steps_left);
         let decider = GuaranteeChecker::new(self.accesses, self.sources, selection, steps);
         let decision = decider.decide(self.guarantee);
@@ -214,9 +214,9 @@ impl SubsetChecker<'_> {
             self.steps_left -= steps - decider.steps_left.get();
         }
         match decision {
-            Decision::Satisfied { .. } => Holds::Yes,
-            Decision::Violated(_) => Holds::No,
-            Decision::Exhausted => Holds::Undecided,
+            Decision::Satisfied { .. } => CheckOutcome::Yes,
+            Decision::Violated(_) => CheckOutcome::No,
+            Decision::Exhausted => CheckOutcome::Undecided,
         }
     }
 
@@ -250,7 +250,7 @@ impl SubsetChecker<'_> {
         let violating_operation = operation_index(violating_access);
         let message = messages::violation_message(history, &operations, violating_operation);
         Finding {
-            holds: Holds::No,
+            holds: CheckOutcome::No,
             says: format!("{}: {message}", self.guarantee.verdict(false)),
             violation: Some(Violation {
                 operations,
@@ -269,8 +269,8 @@ impl Oracle for SubsetChecker<'_> {
             selection[*position] = true;
         }
         let holds = self.check_subset(&selection);
-        self.is_minimal &= holds != Holds::Undecided;
-        holds == Holds::No
+        self.is_minimal &= holds != CheckOutcome::Undecided;
+        holds == CheckOutcome::No
     }
 
     fn is_exhausted(&self) -> bool {

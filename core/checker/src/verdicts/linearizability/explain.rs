@@ -7,7 +7,7 @@ use netsplit_base::params::shorten;
 
 use super::model::expected;
 use super::options::{FailedCas, Model, Options};
-use crate::history::{Call, Clock, Completion, History, Moment, Operation, Value, decimals};
+use crate::history::{Call, Clock, Completion, History, Operation, Timestamp, Value, decimals};
 
 /// The `source` value of a simulated operation that belongs to no client request.
 pub(super) const NO_REQUEST: u32 = u32::MAX;
@@ -58,7 +58,7 @@ struct Explanation<'a> {
     evidence: &'a [&'a Operation],
     violating_operation: &'a Operation,
     /// The time at which the violating operation completed.
-    violation_time: Moment,
+    violation_time: Timestamp,
 }
 
 impl Explanation<'_> {
@@ -315,7 +315,7 @@ impl Explanation<'_> {
     }
 
     /// Formats a timestamp, to the millisecond or with enough decimals to distinguish it from its neighbours in the counterexample.
-    fn time_phrase(&self, moment: Moment) -> String {
+    fn time_phrase(&self, moment: Timestamp) -> String {
         match self.history.clock {
             Clock::Lines => return format!("on line {}", moment.at),
             Clock::Index => return format!("at index {}", moment.at),
@@ -327,7 +327,7 @@ impl Explanation<'_> {
         let before = others.clone().filter(|other| *other < moment.at).max();
         let after = others.filter(|other| *other > moment.at).min();
         let neighbours = [before, Some(moment.at), after].into_iter().flatten();
-        let decimals = decimals(neighbours.map(Moment::nanos));
+        let decimals = decimals(neighbours.map(Timestamp::nanos));
         format!("at {}", moment.seconds(decimals))
     }
 }

@@ -29,7 +29,7 @@ pub(super) use model::value_text;
 pub use options::{FailedCas, Model, Nil, Options};
 
 use netsplit_base::params::Issue;
-use netsplit_base::summary::{Evidence, Holds, Verdict};
+use netsplit_base::summary::{CheckOutcome, Evidence, Verdict};
 
 use crate::history::{Clock, Completion, History, Operation};
 use problem::{SearchProblem, SearchRole, Timeline};
@@ -40,7 +40,7 @@ use shrink::{Counterexample, may_be_violated_before, shrink};
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
     /// Whether the history satisfies the checked guarantee.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// The verdict in one sentence.
     pub says: String,
     /// The counterexample, if the guarantee is violated.
@@ -228,7 +228,7 @@ fn violation_finding(
     );
     let indices = history_indices(history, operations);
     Finding {
-        holds: Holds::No,
+        holds: CheckOutcome::No,
         says: format!("Not linearizable: {message}"),
         violation: Some(Violation {
             operations: counterexample.operations.iter().map(|index| indices[*index]).collect(),
@@ -249,9 +249,9 @@ fn history_indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
 
 fn no_violation_finding(history: &History, undecided_keys: usize, key_count: usize) -> Finding {
     let (holds, says) = match undecided_keys {
-        0 => (Holds::Yes, pass_message(history.operations.len(), key_count)),
+        0 => (CheckOutcome::Yes, pass_message(history.operations.len(), key_count)),
         _ => (
-            Holds::Undecided,
+            CheckOutcome::Undecided,
             format!(
                 "Inconclusive: the checker reached its step limit with {undecided_keys} of {key_count} keys unchecked."
             ),

@@ -9,7 +9,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use super::Options;
 use super::model::{Effect, State, StateSpace};
 use super::value_counts::ValueUse;
-use crate::history::{Moment, Operation};
+use crate::history::{Operation, Timestamp};
 
 /// The sentinel for a missing index.
 pub(super) const NO_INDEX: u32 = u32::MAX;
@@ -108,7 +108,7 @@ impl<'h> Timeline<'h> {
 }
 
 /// True if, among these simultaneous events, some process completes one operation and invokes another.
-fn has_process_tie(operations: &[&Operation], events: &[(Moment, bool, u32)]) -> bool {
+fn has_process_tie(operations: &[&Operation], events: &[(Timestamp, bool, u32)]) -> bool {
     let process = |operation: u32| operations[operation as usize].process;
     let mut return_by_process = SortedMap::new();
     let mut returns = events.iter().filter(|(_, is_return, _)| *is_return);

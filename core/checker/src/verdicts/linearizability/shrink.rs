@@ -9,7 +9,7 @@ use super::Options;
 use super::check_key;
 use super::problem::{SearchRole, Timeline};
 use super::search::SearchResult;
-use crate::history::{Call, Moment, Operation};
+use crate::history::{Call, Operation, Timestamp};
 use crate::verdicts::minimal::{self, Oracle};
 
 /// Operations that cannot be ordered.
@@ -42,7 +42,7 @@ pub(super) fn shrink(
 pub(super) fn may_be_violated_before(
     options: &Options,
     timeline: &Timeline<'_>,
-    end: Option<Moment>,
+    end: Option<Timestamp>,
 ) -> bool {
     let operations = timeline.operations;
     let role = |index: usize| match operations[index] {

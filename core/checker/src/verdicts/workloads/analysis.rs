@@ -5,11 +5,11 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use super::anomalies::{Anomalies, Anomaly, AnomalyDetail, AnomalyKind};
 use super::transactions::{KeyInterner, parse_micro_ops};
-use super::{Judgement, Step, Tree, invalid_value_error, unsupported_error};
+use super::{Tree, WorkloadOperation, WorkloadVerdict, invalid_value_error, unsupported_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::polygraph::{
@@ -83,7 +83,7 @@ impl Read<'_> {
 
 /// A history of transactions under analysis.
 pub(super) struct Analysis<'a> {
-    pub(super) steps: &'a [Step],
+    pub(super) steps: &'a [WorkloadOperation],
     pub(super) level: IsolationLevel,
     pub(super) writes: Vec<Write<'a>>,
     pub(super) versions: Vec<KeyVersions>,
@@ -98,7 +98,7 @@ pub(super) struct Analysis<'a> {
 impl<'a> Analysis<'a> {
     /// Indexes the writes of a history, and returns its reads in the order of their transactions.
     pub(super) fn new(
-        steps: &'a [Step],
+        steps: &'a [WorkloadOperation],
         level: IsolationLevel,
         syntax: &WorkloadSyntax,
     ) -> Result<(Self, Vec<Read<'a>>), Issue> {
@@ -152,7 +152,7 @@ impl<'a> Analysis<'a> {
         Ok((analysis, reads))
     }
 
-    pub(super) fn step(&self, transaction: u32) -> &'a Step {
+    pub(super) fn step(&self, transaction: u32) -> &'a WorkloadOperation {
         &self.steps[transaction as usize]
     }
 
@@ -215,7 +215,11 @@ impl<'a> Analysis<'a> {
     }
 
     /// The verdict and the names of its anomalies. `has_reads` is false if no read constrains the history.
-    pub(super) fn finish(mut self, has_reads: bool, max_steps: u64) -> (Judgement, Vec<String>) {
+    pub(super) fn finish(
+        mut self,
+        has_reads: bool,
+        max_steps: u64,
+    ) -> (WorkloadVerdict, Vec<String>) {
         let count = self.steps.len();
         let name = self.level.name();
         let inconclusive = |reason: &str| {
@@ -223,7 +227,7 @@ impl<'a> Analysis<'a> {
                 "{}: inconclusive. {reason}",
                 crate::verdicts::counted(count, "transaction")
             );
-            (Judgement::inconclusive(&message), Vec::new())
+            (WorkloadVerdict::inconclusive(&message), Vec::new())
         };
         if !self.steps.iter().any(|step| step.end == End::Done) {
             return inconclusive("No transaction succeeded.");
@@ -244,9 +248,12 @@ impl<'a> Analysis<'a> {
         } else {
             polygraph::known_cycle(&observations, self.level)
         };
-        let (holds, negation) =
-            if self.anomalies.is_empty() { (Holds::Yes, "") } else { (Holds::No, "not ") };
-        let judgement = Judgement {
+        let (holds, negation) = if self.anomalies.is_empty() {
+            (CheckOutcome::Yes, "")
+        } else {
+            (CheckOutcome::No, "not ")
+        };
+        let judgement = WorkloadVerdict {
             holds,
             says: format!("{}: {negation}{name}.", crate::verdicts::counted(count, "transaction")),
             evidence: self.anomalies.evidence(self.steps, &self.keys),

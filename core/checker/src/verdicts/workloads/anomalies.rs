@@ -4,7 +4,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use super::transactions::KeyInterner;
-use super::{Fault, Link, Step};
+use super::{CycleEdge, WorkloadAnomaly, WorkloadOperation};
 use crate::verdicts::isolation::polygraph::Cycle;
 use crate::verdicts::isolation::{Dependency, Edge, Precedence};
 
@@ -97,7 +97,11 @@ impl Anomalies {
     }
 
     /// Formats the kept examples of each anomaly kind, followed by the dependency cycle if there is one.
-    pub(super) fn evidence(&self, steps: &[Step], keys: &KeyInterner<'_>) -> Vec<Fault> {
+    pub(super) fn evidence(
+        &self,
+        steps: &[WorkloadOperation],
+        keys: &KeyInterner<'_>,
+    ) -> Vec<WorkloadAnomaly> {
         let formatter = EvidenceFormatter { steps, keys };
         let mut evidence = Vec::new();
         for (kind, (count, examples)) in &self.by_kind {
@@ -105,7 +109,7 @@ impl Anomalies {
             if *count > examples.len() {
                 let message =
                     format!("{} more ({})", count - examples.len(), kind.common_and_elle_names().1);
-                evidence.push(Fault::involving(&[], message));
+                evidence.push(WorkloadAnomaly::involving(&[], message));
             }
         }
         evidence.extend(self.cycle.iter().map(|cycle| formatter.describe_cycle(cycle)));
@@ -115,12 +119,12 @@ impl Anomalies {
 
 /// Maps transaction and key indices to the lines and keys of the history file.
 struct EvidenceFormatter<'a> {
-    steps: &'a [Step],
+    steps: &'a [WorkloadOperation],
     keys: &'a KeyInterner<'a>,
 }
 
 impl EvidenceFormatter<'_> {
-    fn describe_anomaly(&self, anomaly: &Anomaly) -> Fault {
+    fn describe_anomaly(&self, anomaly: &Anomaly) -> WorkloadAnomaly {
         let Anomaly { key, reader, other_transaction: other, .. } = *anomaly;
         let (title, code) = anomaly.kind.common_and_elle_names();
         let link = |from, to, dependency| {
@@ -142,13 +146,13 @@ impl EvidenceFormatter<'_> {
                 let message = format!(
                     "{title} ({code}): The transaction on line {line} read key {key} {text}."
                 );
-                return Fault::involving(&involved_steps, message);
+                return WorkloadAnomaly::involving(&involved_steps, message);
             }
         };
         describe_edges(&format!("{title} ({code})"), links, "")
     }
 
-    fn describe_cycle(&self, cycle: &Cycle) -> Fault {
+    fn describe_cycle(&self, cycle: &Cycle) -> WorkloadAnomaly {
         let edges = cycle.edges.iter();
         let links = edges.map(|edge| self.describe_edge(edge, cycle.precedence));
         let omission_note = match cycle.length - cycle.edges.len() {
@@ -167,7 +171,7 @@ impl EvidenceFormatter<'_> {
         describe_edges(&heading, links.collect(), &(omission_note + order_note))
     }
 
-    fn describe_edge(&self, edge: &Edge, precedence: Precedence) -> Link {
+    fn describe_edge(&self, edge: &Edge, precedence: Precedence) -> CycleEdge {
         let [earlier, later] = [edge.from, edge.to].map(|index| &self.steps[index as usize]);
         let (from, to) = (earlier.line, later.line);
         let key = match edge.dependency {
@@ -206,18 +210,18 @@ impl EvidenceFormatter<'_> {
                 ),
             ),
         };
-        Link { from: earlier.turns.0, to: later.turns.0, key, code, says }
+        CycleEdge { from: earlier.turns.0, to: later.turns.0, key, code, says }
     }
 }
 
 /// Describes an anomaly with one sentence per dependency edge.
-fn describe_edges(heading: &str, edges: Vec<Link>, remark: &str) -> Fault {
+fn describe_edges(heading: &str, edges: Vec<CycleEdge>, remark: &str) -> WorkloadAnomaly {
     let sentences: Vec<&str> = edges.iter().map(|link| link.says.as_str()).collect();
     let endpoints = edges.iter().flat_map(|link| [link.from, link.to]);
     let mut event_indices: Vec<u32> = endpoints.collect();
     sort::ascending(&mut event_indices);
     event_indices.dedup();
-    Fault {
+    WorkloadAnomaly {
         says: format!("{heading}: {}{remark}", sentences.join(" ")),
         turns: event_indices,
         circle: edges,

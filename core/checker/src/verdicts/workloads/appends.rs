@@ -11,7 +11,7 @@ use netsplit_base::params::Issue;
 
 use super::analysis::{Analysis, Read, WorkloadSyntax, WriteId};
 use super::anomalies::{Anomaly, AnomalyKind};
-use super::{Judgement, Step, Tree, invalid_value_error};
+use super::{Tree, WorkloadOperation, WorkloadVerdict, invalid_value_error};
 use crate::history::workload::End;
 use crate::verdicts::isolation::IsolationLevel;
 use crate::verdicts::linearizability::Options;
@@ -37,10 +37,10 @@ struct ListChecker<'a> {
 }
 
 pub(super) fn check(
-    steps: &[Step],
+    steps: &[WorkloadOperation],
     level: IsolationLevel,
     options: &Options,
-) -> Result<(Judgement, Vec<String>), Issue> {
+) -> Result<(WorkloadVerdict, Vec<String>), Issue> {
     let (analysis, mut reads) = Analysis::new(steps, level, &SYNTAX)?;
     reads.retain(|read| !options.ignores_read_of(read.value.leaf()));
     let mut checker = ListChecker {

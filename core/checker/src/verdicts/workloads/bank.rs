@@ -5,10 +5,16 @@
 
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, invalid_value_error, unsupported_error};
+use super::{
+    Tree, WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error,
+    unsupported_error,
+};
 use crate::history::workload::End;
 
-pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, Issue> {
+pub(super) fn check(
+    steps: &[WorkloadOperation],
+    initial: Option<i64>,
+) -> Result<WorkloadVerdict, Issue> {
     let mut total = None;
     let mut read_count = 0;
     let mut account_count = 0;
@@ -32,25 +38,25 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
             );
             let mut involved_steps = vec![first_read, step];
             involved_steps.dedup();
-            evidence.push(Fault::involving(&involved_steps, message));
+            evidence.push(WorkloadAnomaly::involving(&involved_steps, message));
         } else if let Some(negative_balance) = balances.iter().find(|balance| **balance < 0) {
             let message = format!(
                 "The read on line {line} returns a negative balance of {negative_balance}."
             );
-            evidence.push(Fault::involving(&[step], message));
+            evidence.push(WorkloadAnomaly::involving(&[step], message));
         }
     }
     let Some((total, _)) = total.filter(|_| account_count > 0) else {
-        return Ok(Judgement::inconclusive(
+        return Ok(WorkloadVerdict::inconclusive(
             "The history has no successful read of the account balances.",
         ));
     };
     if read_count == 1 && initial.is_none() && evidence.is_empty() {
-        return Ok(Judgement::inconclusive(
+        return Ok(WorkloadVerdict::inconclusive(
             "The total balance cannot be checked: only one read succeeded, and no initial balance was given.",
         ));
     }
-    Ok(Judgement::pass_or_fail(
+    Ok(WorkloadVerdict::pass_or_fail(
         format!(
             "Every read returns a total balance of {total} and no negative balance ({} checked).",
             crate::verdicts::counted(read_count, "read")
@@ -63,7 +69,7 @@ pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, I
     ))
 }
 
-fn parse_balances(step: &Step) -> Result<Vec<i64>, Issue> {
+fn parse_balances(step: &WorkloadOperation) -> Result<Vec<i64>, Issue> {
     let Tree::Map(accounts) = &step.told else {
         return Err(invalid_value_error(step, "a map from accounts to integers"));
     };

@@ -9,7 +9,9 @@
 
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, invalid_value_error, unsupported_error};
+use super::{
+    WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error, unsupported_error,
+};
 use crate::history::workload::End;
 
 /// An event that moves the counter's bounds, or is checked against them.
@@ -18,11 +20,11 @@ enum CounterEvent<'a> {
     AddBegins(i64),
     /// An add is acknowledged, so later reads must include it.
     AddEnds(i64),
-    ReadBegins(&'a Step),
-    ReadEnds(&'a Step),
+    ReadBegins(&'a WorkloadOperation),
+    ReadEnds(&'a WorkloadOperation),
 }
 
-pub(super) fn check(steps: &[Step], initial: i64) -> Result<Judgement, Issue> {
+pub(super) fn check(steps: &[WorkloadOperation], initial: i64) -> Result<WorkloadVerdict, Issue> {
     let mut events = Vec::new();
     for step in steps {
         let (invoked_at, completed_at) = step.turns;
@@ -63,7 +65,10 @@ impl DeltaSums {
     }
 }
 
-fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
+fn check_bounds(
+    events: Vec<(u32, CounterEvent<'_>)>,
+    initial: i64,
+) -> Result<WorkloadVerdict, Issue> {
     let mut invoked_sums = DeltaSums::default();
     let mut acked_sums = DeltaSums::default();
     invoked_sums.add(initial);
@@ -92,15 +97,15 @@ fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Ju
                     let message = format!(
                         "The read on line {line} returns {value}, but the counter must have been between {min} and {max}."
                     );
-                    evidence.push(Fault::involving(&[step], message));
+                    evidence.push(WorkloadAnomaly::involving(&[step], message));
                 }
             }
         }
     }
     if read_count == 0 {
-        return Ok(Judgement::inconclusive("No read succeeded."));
+        return Ok(WorkloadVerdict::inconclusive("No read succeeded."));
     }
-    Ok(Judgement::pass_or_fail(
+    Ok(WorkloadVerdict::pass_or_fail(
         format!(
             "Every read of the counter is within the lower and upper bounds implied by the increments ({} checked).",
             crate::verdicts::counted(read_count, "read")

@@ -12,13 +12,13 @@ use netsplit_base::params::Issue;
 use netsplit_base::sort;
 
 use super::transactions::{internal_inconsistency, parse_micro_ops};
-use super::{Fault, Judgement, Step, Tree, invalid_value_error};
+use super::{Tree, WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// A read of a group of keys.
 struct GroupRead<'a> {
-    step: &'a Step,
+    step: &'a WorkloadOperation,
     /// The keys read, sorted.
     keys: Vec<&'a Value>,
     /// The keys that had a value, sorted.
@@ -26,7 +26,7 @@ struct GroupRead<'a> {
 }
 
 /// True if the history is not empty and has only read-only transactions.
-pub(super) fn is_read_only_history(steps: &[Step]) -> bool {
+pub(super) fn is_read_only_history(steps: &[WorkloadOperation]) -> bool {
     let is_read_only = |step| {
         parse_micro_ops(step).is_ok_and(|micro_ops| {
             !micro_ops.is_empty() && micro_ops.iter().all(|(function, ..)| *function == "r")
@@ -35,7 +35,7 @@ pub(super) fn is_read_only_history(steps: &[Step]) -> bool {
     !steps.is_empty() && steps.iter().all(is_read_only)
 }
 
-pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+pub(super) fn check(steps: &[WorkloadOperation]) -> Result<WorkloadVerdict, Issue> {
     let mut values = SortedMap::new();
     let mut reads = Vec::new();
     for step in steps.iter().filter(|step| step.end == End::Done) {
@@ -43,7 +43,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     }
     let mut reads: Vec<_> = reads.iter().filter(|read| !read.keys.is_empty()).collect();
     if reads.is_empty() {
-        return Ok(Judgement::inconclusive("No read succeeded."));
+        return Ok(WorkloadVerdict::inconclusive("No read succeeded."));
     }
     // In this sort order, each read of a key group sees a superset of the previous read's writes, unless there is a fork.
     sort::by_key(&mut reads, |read| (&read.keys, read.present_keys.len()));
@@ -54,19 +54,19 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     anomalies.extend(aborted_reads(steps, &reads));
     if anomalies.is_empty() {
         if let Some(says) = describe_overlap(&reads) {
-            return Ok(Judgement::inconclusive(&says));
+            return Ok(WorkloadVerdict::inconclusive(&says));
         }
         if !pairs.any(|pair| pair[0].keys.len() > 1) {
             let message = "The long fork check needs two reads of the same group of keys, but the history has no such pair.";
-            return Ok(Judgement::inconclusive(message));
+            return Ok(WorkloadVerdict::inconclusive(message));
         }
         if values.is_empty() {
-            return Ok(Judgement::inconclusive(
+            return Ok(WorkloadVerdict::inconclusive(
                 "There is nothing to check, because no write succeeded or was observed by a read.",
             ));
         }
     }
-    Ok(Judgement::pass_or_fail(
+    Ok(WorkloadVerdict::pass_or_fail(
         format!("All reads agree on the order of writes ({} checked).", reads.len()),
         "Two reads observed the same writes in conflicting orders.".to_owned(),
         anomalies,
@@ -74,8 +74,8 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
 }
 
 /// Finds reads that saw a value for a key even though every write to that key failed.
-fn aborted_reads(steps: &[Step], reads: &[&GroupRead<'_>]) -> Vec<Fault> {
-    let mut writers: SortedMap<&Value, &Step> = SortedMap::new();
+fn aborted_reads(steps: &[WorkloadOperation], reads: &[&GroupRead<'_>]) -> Vec<WorkloadAnomaly> {
+    let mut writers: SortedMap<&Value, &WorkloadOperation> = SortedMap::new();
     for step in steps {
         let writes = parse_micro_ops(step).into_iter().flatten();
         for (_, key, _) in writes.filter(|(function, ..)| *function == "w") {
@@ -92,7 +92,7 @@ fn aborted_reads(steps: &[Step], reads: &[&GroupRead<'_>]) -> Vec<Fault> {
             "An aborted read (G1a): the read on line {} sees key {key}, whose write on line {} failed.",
             read.step.line, writer.line
         );
-        Some(Fault::involving(&[writer, read.step], message))
+        Some(WorkloadAnomaly::involving(&[writer, read.step], message))
     });
     anomalies.collect()
 }
@@ -112,7 +112,10 @@ fn describe_overlap(reads: &[&GroupRead<'_>]) -> Option<String> {
 
 impl<'a> GroupRead<'a> {
     /// Collects a transaction's reads. `values` tracks each key's value, so that a second value for a key can be rejected.
-    fn parse(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
+    fn parse(
+        step: &'a WorkloadOperation,
+        values: &mut SortedMap<&'a Value, &'a Tree>,
+    ) -> Result<Self, Issue> {
         let mut keys = Vec::new();
         let mut seen = Vec::new();
         for (function, key, value) in parse_micro_ops(step)? {
@@ -143,12 +146,12 @@ impl<'a> GroupRead<'a> {
     }
 }
 
-fn find_fork<'a>(left: &GroupRead<'a>, right: &GroupRead<'a>) -> Option<Fault> {
+fn find_fork<'a>(left: &GroupRead<'a>, right: &GroupRead<'a>) -> Option<WorkloadAnomaly> {
     let left_only_key = left.key_missed_by(right)?;
     let right_only_key = right.key_missed_by(left)?;
     let message = format!(
         "Long fork: the read on line {} sees the write to key {left_only_key} but not to key {right_only_key}, while the read on line {} sees the write to key {right_only_key} but not to key {left_only_key}.",
         left.step.line, right.step.line
     );
-    Some(Fault::involving(&[left.step, right.step], message))
+    Some(WorkloadAnomaly::involving(&[left.step, right.step], message))
 }

@@ -20,13 +20,16 @@ mod transactions;
 use std::str::FromStr;
 
 use netsplit_base::params::Issue;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 
 use crate::history::Value;
-use crate::history::workload::{End, Step, Tree};
+use crate::history::workload::{End, Tree, WorkloadOperation};
 use crate::verdicts::isolation::{IsolationLevel, Level};
 use crate::verdicts::linearizability::Options;
 pub(super) use set::is_keyed as is_keyed_set;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::verdicts_workloads::*;
 
 /// A Jepsen workload: the data type and operations of a test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -69,7 +72,7 @@ impl Workload {
     }
 
     /// Detects the workload from a history's operations; `None` if they match no known workload.
-    pub fn of(steps: &[Step]) -> Option<Self> {
+    pub fn of(steps: &[WorkloadOperation]) -> Option<Self> {
         let detected = steps.iter().find_map(|step| match step.function.as_str() {
             "transfer" => Some(Self::Bank),
             "enqueue" | "dequeue" | "drain" => Some(Self::Queue),
@@ -81,8 +84,8 @@ impl Workload {
     }
 
     /// Distinguishes a counter from a set by the values that reads return.
-    fn counter_or_set(steps: &[Step]) -> Self {
-        let is_numeric_read = |step: &Step| {
+    fn counter_or_set(steps: &[WorkloadOperation]) -> Self {
+        let is_numeric_read = |step: &WorkloadOperation| {
             step.function == "read" && step.end == End::Done && step.told.number().is_some()
         };
         if steps.iter().any(is_numeric_read) { Self::Counter } else { Self::Set }
@@ -106,34 +109,31 @@ impl FromStr for Workload {
 }
 
 /// The verdict on a Jepsen workload history, with the anomalies found.
-#[doc(alias = "Verdict")]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Judgement {
+pub struct WorkloadVerdict {
     /// Whether the history satisfies the workload's invariants.
-    pub holds: Holds,
+    pub holds: CheckOutcome,
     /// The result in a sentence.
     pub says: String,
     /// The anomalies found, truncated if there are many.
-    pub evidence: Vec<Fault>,
+    pub evidence: Vec<WorkloadAnomaly>,
 }
 
 /// An anomaly found in a workload history.
-#[doc(alias = "Anomaly")]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Fault {
+pub struct WorkloadAnomaly {
     /// Human-readable description of the anomaly.
     pub says: String,
     /// The operations involved, each identified by the event index of its invocation.
     pub turns: Vec<u32>,
     /// The dependency cycle, for an isolation anomaly.
     #[doc(alias = "cycle")]
-    pub circle: Vec<Link>,
+    pub circle: Vec<CycleEdge>,
 }
 
 /// A dependency edge between two transactions, with its explanation.
-#[doc(alias = "Edge")]
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Link {
+pub struct CycleEdge {
     /// The earlier transaction, identified by the event index of its invocation.
     pub from: u32,
     /// The later transaction, identified by the event index of its invocation.
@@ -146,9 +146,9 @@ pub struct Link {
     pub says: String,
 }
 
-impl Fault {
+impl WorkloadAnomaly {
     /// An anomaly that involves these operations.
-    fn involving(steps: &[&Step], says: String) -> Self {
+    fn involving(steps: &[&WorkloadOperation], says: String) -> Self {
         Self { says, turns: steps.iter().map(|step| step.turns.0).collect(), circle: Vec::new() }
     }
 }
@@ -156,25 +156,29 @@ impl Fault {
 /// Maximum number of anomalies reported.
 const MAX_ANOMALIES: usize = 8;
 
-impl Judgement {
+impl WorkloadVerdict {
     /// A pass with the message `pass_message` if `evidence` is empty, and otherwise a failure with the message `fail_message`.
-    fn pass_or_fail(pass_message: String, fail_message: String, mut evidence: Vec<Fault>) -> Self {
+    fn pass_or_fail(
+        pass_message: String,
+        fail_message: String,
+        mut evidence: Vec<WorkloadAnomaly>,
+    ) -> Self {
         let omitted_count = evidence.len().saturating_sub(MAX_ANOMALIES);
         evidence.truncate(MAX_ANOMALIES);
         if omitted_count > 0 {
-            evidence.push(Fault::involving(&[], format!("{omitted_count} more")));
+            evidence.push(WorkloadAnomaly::involving(&[], format!("{omitted_count} more")));
         }
         let (holds, says) = if evidence.is_empty() {
-            (Holds::Yes, pass_message)
+            (CheckOutcome::Yes, pass_message)
         } else {
-            (Holds::No, fail_message)
+            (CheckOutcome::No, fail_message)
         };
         Self { holds, says, evidence }
     }
 
     /// An inconclusive verdict.
     fn inconclusive(says: &str) -> Self {
-        Self { holds: Holds::Undecided, says: says.to_owned(), evidence: Vec::new() }
+        Self { holds: CheckOutcome::Undecided, says: says.to_owned(), evidence: Vec::new() }
     }
 }
 
@@ -185,10 +189,10 @@ impl Judgement {
 /// Returns the line of an operation that the workload does not support.
 pub fn check(
     workload: Workload,
-    steps: &[Step],
+    steps: &[WorkloadOperation],
     level: Level,
     options: &Options,
-) -> Result<Judgement, Issue> {
+) -> Result<WorkloadVerdict, Issue> {
     let result = check_with_anomalies(workload, steps, level.into(), options);
     result.map(|(judgement, _)| judgement)
 }
@@ -196,10 +200,10 @@ pub fn check(
 /// Like [`check`], but accepts any isolation level and also returns Elle's names for `list-append` and `rw-register` anomalies.
 pub(super) fn check_with_anomalies(
     workload: Workload,
-    steps: &[Step],
+    steps: &[WorkloadOperation],
     level: IsolationLevel,
     options: &Options,
-) -> Result<(Judgement, Vec<String>), Issue> {
+) -> Result<(WorkloadVerdict, Vec<String>), Issue> {
     let initial = match options.initial {
         Value::Int(number) => Some(number),
         Value::Nil | Value::Text(_) | Value::Form(_) => None,
@@ -218,7 +222,7 @@ pub(super) fn check_with_anomalies(
 }
 
 /// The error for an unsupported operation.
-fn unsupported_error(step: &Step, expected: &str) -> Issue {
+fn unsupported_error(step: &WorkloadOperation, expected: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!("expected {expected}, found operation {}", step.function),
@@ -226,7 +230,7 @@ fn unsupported_error(step: &Step, expected: &str) -> Issue {
 }
 
 /// The error for an operation with an invalid value.
-fn invalid_value_error(step: &Step, expected: &str) -> Issue {
+fn invalid_value_error(step: &WorkloadOperation, expected: &str) -> Issue {
     Issue {
         path: format!("line {}", step.line),
         problem: format!(
@@ -237,6 +241,6 @@ fn invalid_value_error(step: &Step, expected: &str) -> Issue {
 }
 
 /// The items of the list that an operation returned.
-fn result_list<'a>(step: &'a Step, expected: &str) -> Result<&'a [Tree], Issue> {
+fn result_list<'a>(step: &'a WorkloadOperation, expected: &str) -> Result<&'a [Tree], Issue> {
     step.told.list().ok_or_else(|| invalid_value_error(step, expected))
 }

@@ -10,11 +10,11 @@
 //! Sources: the model `multi-register` of Knossos; Lowe 2017, "Testing for linearizability", section 4 (just-in-time linearization).
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::params::{Issue, listed};
+use netsplit_base::params::{Issue, join_names};
 use netsplit_base::sort;
 
 use super::transactions::{KeyInterner, parse_micro_ops};
-use super::{Fault, Judgement, Step, invalid_value_error};
+use super::{WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::linearizability::{Nil, Options};
@@ -32,7 +32,7 @@ struct Access {
 
 /// A committed or indeterminate transaction.
 struct Transaction<'a> {
-    step: &'a Step,
+    step: &'a WorkloadOperation,
     accesses: Vec<Access>,
 }
 
@@ -54,22 +54,25 @@ struct Search<'a> {
     completions: Vec<u32>,
 }
 
-pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
+pub(super) fn check(
+    steps: &[WorkloadOperation],
+    options: &Options,
+) -> Result<WorkloadVerdict, Issue> {
     let search = Search::new(steps, options)?;
     let mut accesses = search.transactions.iter().flat_map(|transaction| &transaction.accesses);
     if accesses.all(|access| access.is_write) {
-        return Ok(Judgement::inconclusive("No read succeeded."));
+        return Ok(WorkloadVerdict::inconclusive("No read succeeded."));
     }
     let Some(explained_count) = search.max_explained(options.steps) else {
         let message = format!(
             "The checker reached its limit of {} steps before it found a valid order of the transactions.",
             options.steps
         );
-        return Ok(Judgement::inconclusive(&message));
+        return Ok(WorkloadVerdict::inconclusive(&message));
     };
     let first_unexplained = search.completions.get(explained_count);
     let transaction_count = steps.len();
-    Ok(Judgement::pass_or_fail(
+    Ok(WorkloadVerdict::pass_or_fail(
         format!("{}: linearizable.", crate::verdicts::counted(transaction_count, "transaction")),
         format!(
             "{}: not linearizable.",
@@ -84,7 +87,7 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
 
 impl<'a> Transaction<'a> {
     fn parse(
-        step: &'a Step,
+        step: &'a WorkloadOperation,
         [keys, values]: &mut [KeyInterner<'a>; 2],
         nil: Nil,
     ) -> Result<Self, Issue> {
@@ -131,7 +134,7 @@ impl<'a> Transaction<'a> {
 }
 
 impl<'a> Search<'a> {
-    fn new(steps: &'a [Step], options: &'a Options) -> Result<Self, Issue> {
+    fn new(steps: &'a [WorkloadOperation], options: &'a Options) -> Result<Self, Issue> {
         let mut interners = [KeyInterner::default(), KeyInterner::default()];
         interners[1].intern(&options.initial);
         let parse_step = |step| Transaction::parse(step, &mut interners, options.nil);
@@ -219,10 +222,10 @@ impl<'a> Search<'a> {
     }
 
     /// Describes the first transaction that no order explains, and lists the writes that it may have read.
-    fn describe_violation(&self, transaction: &Transaction<'_>) -> Fault {
+    fn describe_violation(&self, transaction: &Transaction<'_>) -> WorkloadAnomaly {
         let keys: SortedSet<usize> = transaction.accessed_keys(false).collect();
         let writers = keys.into_iter().flat_map(|key| self.visible_writers(key, transaction.step));
-        let mut involved_steps: Vec<&Step> = writers.collect();
+        let mut involved_steps: Vec<&WorkloadOperation> = writers.collect();
         sort::by_key(&mut involved_steps, |step| step.turns.0);
         involved_steps.dedup();
         let lines: Vec<_> =
@@ -232,12 +235,12 @@ impl<'a> Search<'a> {
         } else {
             format!(
                 "The most recent writes to the keys read by this transaction are on {}",
-                listed(lines.iter().map(String::as_str))
+                join_names(lines.iter().map(String::as_str))
             )
         };
-        let Step { line, told, .. } = transaction.step;
+        let WorkloadOperation { line, told, .. } = transaction.step;
         involved_steps.push(transaction.step);
-        Fault::involving(
+        WorkloadAnomaly::involving(
             &involved_steps,
             format!(
                 "The transaction on line {line}, {told}, read values that are impossible in any valid order of the transactions. {writers_sentence}."
@@ -246,7 +249,11 @@ impl<'a> Search<'a> {
     }
 
     /// The writers of `key` that `reader` could have observed: they began before `reader` ended, and were not definitely overwritten before it began.
-    fn visible_writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
+    fn visible_writers(
+        &self,
+        key: usize,
+        reader: &WorkloadOperation,
+    ) -> Vec<&'a WorkloadOperation> {
         let (from, to) = reader.turns;
         let writers = self.transactions.iter().filter(|transaction| {
             transaction.accessed_keys(true).any(|written_key| written_key == key)

@@ -6,14 +6,17 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, invalid_value_error, result_list, unsupported_error};
+use super::{
+    Tree, WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error, result_list,
+    unsupported_error,
+};
 use crate::history::Value;
 use crate::history::workload::End;
 
 /// An element's acknowledged enqueues, possible enqueues and dequeues.
 struct ElementCounts<'a> {
     /// The first enqueue or dequeue of the element.
-    first_step: &'a Step,
+    first_step: &'a WorkloadOperation,
     acked_enqueues: u32,
     attempted_enqueues: u32,
     dequeues: u32,
@@ -24,7 +27,7 @@ struct ElementCounts<'a> {
 }
 
 impl ElementCounts<'_> {
-    fn record_dequeue(&mut self, step: &Step) {
+    fn record_dequeue(&mut self, step: &WorkloadOperation) {
         self.dequeues += 1;
         self.first_dequeued = self.first_dequeued.min(step.turns.1);
     }
@@ -41,7 +44,7 @@ type CountsByElement<'a> = SortedMap<&'a Value, ElementCounts<'a>>;
 /// The counts of an element, created on first use.
 fn counts_of<'c, 'a>(
     counts: &'c mut CountsByElement<'a>,
-    step: &'a Step,
+    step: &'a WorkloadOperation,
     tree: &'a Tree,
 ) -> Result<&'c mut ElementCounts<'a>, Issue> {
     let element = tree.leaf().ok_or_else(|| invalid_value_error(step, "one element"))?;
@@ -55,7 +58,7 @@ fn counts_of<'c, 'a>(
     }))
 }
 
-pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+pub(super) fn check(steps: &[WorkloadOperation]) -> Result<WorkloadVerdict, Issue> {
     let mut counts = CountsByElement::new();
     for step in steps {
         match step.function.as_str() {
@@ -80,11 +83,14 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         }
     }
     let judgement = check_counts(&counts);
-    Ok(inconclusive_reason(steps, &counts).map_or(judgement, Judgement::inconclusive))
+    Ok(inconclusive_reason(steps, &counts).map_or(judgement, WorkloadVerdict::inconclusive))
 }
 
 /// Returns a reason if the history cannot show whether the queue loses elements.
-fn inconclusive_reason(steps: &[Step], counts: &CountsByElement<'_>) -> Option<&'static str> {
+fn inconclusive_reason(
+    steps: &[WorkloadOperation],
+    counts: &CountsByElement<'_>,
+) -> Option<&'static str> {
     if counts.values().any(ElementCounts::is_phantom) {
         return None;
     }
@@ -110,16 +116,16 @@ fn inconclusive_reason(steps: &[Step], counts: &CountsByElement<'_>) -> Option<&
     )
 }
 
-fn check_counts(counts: &CountsByElement<'_>) -> Judgement {
+fn check_counts(counts: &CountsByElement<'_>) -> WorkloadVerdict {
     let mut evidence = Vec::new();
     for (element, count) in counts {
         if count.dequeues < count.acked_enqueues {
             let message =
                 format!("Element {element} was successfully enqueued but never dequeued.");
-            evidence.push(Fault::involving(&[count.first_step], message));
+            evidence.push(WorkloadAnomaly::involving(&[count.first_step], message));
         } else if count.is_phantom() {
             let message = format!("Element {element} was dequeued but never enqueued.");
-            evidence.push(Fault::involving(&[count.first_step], message));
+            evidence.push(WorkloadAnomaly::involving(&[count.first_step], message));
         }
     }
     let acknowledged: u32 = counts.values().map(|count| count.acked_enqueues).sum();
@@ -133,7 +139,7 @@ fn check_counts(counts: &CountsByElement<'_>) -> Judgement {
             crate::verdicts::counted(count, "element")
         ),
     };
-    Judgement::pass_or_fail(
+    WorkloadVerdict::pass_or_fail(
         format!(
             "Every successfully enqueued element was dequeued ({acknowledged} in total).{duplicate_note}"
         ),

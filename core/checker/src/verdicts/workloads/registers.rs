@@ -11,7 +11,7 @@ use netsplit_base::params::Issue;
 
 use super::analysis::{Analysis, Read, WorkloadSyntax};
 use super::anomalies::{Anomaly, AnomalyKind};
-use super::{Judgement, Step, invalid_value_error};
+use super::{WorkloadOperation, WorkloadVerdict, invalid_value_error};
 use crate::history::Value;
 use crate::history::workload::End;
 use crate::verdicts::isolation::IsolationLevel;
@@ -24,10 +24,10 @@ const SYNTAX: WorkloadSyntax = WorkloadSyntax {
 };
 
 pub(super) fn check(
-    steps: &[Step],
+    steps: &[WorkloadOperation],
     level: IsolationLevel,
     options: &Options,
-) -> Result<(Judgement, Vec<String>), Issue> {
+) -> Result<(WorkloadVerdict, Vec<String>), Issue> {
     let (mut analysis, mut reads) = Analysis::new(steps, level, &SYNTAX)?;
     reads.retain(|read| !options.ignores_read_of(read.value.leaf()));
     for read in &reads {

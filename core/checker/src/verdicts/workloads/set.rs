@@ -7,7 +7,10 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::Issue;
 
-use super::{Fault, Judgement, Step, Tree, invalid_value_error, result_list, unsupported_error};
+use super::{
+    Tree, WorkloadAnomaly, WorkloadOperation, WorkloadVerdict, invalid_value_error, result_list,
+    unsupported_error,
+};
 use crate::history::Value;
 use crate::history::workload::End;
 
@@ -17,16 +20,16 @@ struct SetHistory<'a> {
     /// The elements whose add did not fail, each with the event index of its first invocation.
     attempted_adds: SortedMap<&'a Value, u32>,
     /// The elements known to have been present, each with the earliest operation that proves its presence.
-    known_present: SortedMap<&'a Value, &'a Step>,
+    known_present: SortedMap<&'a Value, &'a WorkloadOperation>,
     /// The final read and its result.
-    final_read: Option<(&'a Step, &'a [Tree])>,
+    final_read: Option<(&'a WorkloadOperation, &'a [Tree])>,
 }
 
-pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
+pub(super) fn check(steps: &[WorkloadOperation]) -> Result<WorkloadVerdict, Issue> {
     let sets = sets_by_key(steps)?;
     let evidence: Vec<_> = sets.values().flat_map(SetHistory::anomalies).collect();
     if sets.values().all(|set| set.final_read.is_none()) {
-        return Ok(Judgement::inconclusive("No read succeeded."));
+        return Ok(WorkloadVerdict::inconclusive("No read succeeded."));
     }
     let lacks_read =
         |set: &SetHistory<'_>| set.final_read.is_none() && !set.known_present.is_empty();
@@ -34,11 +37,11 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         && evidence.is_empty()
     {
         let message = format!("No read of the set at key {key} succeeded.");
-        return Ok(Judgement::inconclusive(&message));
+        return Ok(WorkloadVerdict::inconclusive(&message));
     }
     let known_count: usize = sets.values().map(|set| set.known_present.len()).sum();
     if known_count == 0 {
-        return Ok(Judgement::inconclusive(
+        return Ok(WorkloadVerdict::inconclusive(
             "There is nothing to check, because no add was acknowledged and no element was read from the set.",
         ));
     }
@@ -49,7 +52,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
             )
         }
         unchecked_count if unchecked_count == known_count && evidence.is_empty() => {
-            return Ok(Judgement::inconclusive(
+            return Ok(WorkloadVerdict::inconclusive(
                 "The set cannot be checked for lost elements, because no read started after an add was acknowledged.",
             ));
         }
@@ -61,17 +64,17 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         "Elements that were lost (added but later missing) or unexpected (read but never added): {}.",
         evidence.len()
     );
-    Ok(Judgement::pass_or_fail(pass_message, fail_message, evidence))
+    Ok(WorkloadVerdict::pass_or_fail(pass_message, fail_message, evidence))
 }
 
 /// True if additions are tuples `[key element]`.
-pub(in crate::verdicts) fn is_keyed(steps: &[Step]) -> bool {
+pub(in crate::verdicts) fn is_keyed(steps: &[WorkloadOperation]) -> bool {
     let first_add = steps.iter().find(|step| step.function == "add");
     first_add.is_some_and(|step| split_tuple(&step.asked).is_some())
 }
 
 /// The sets by key. A history without keys has one set, under nil.
-fn sets_by_key(steps: &[Step]) -> Result<SortedMap<&Value, SetHistory<'_>>, Issue> {
+fn sets_by_key(steps: &[WorkloadOperation]) -> Result<SortedMap<&Value, SetHistory<'_>>, Issue> {
     let is_keyed = is_keyed(steps);
     let mut sets: SortedMap<_, SetHistory<'_>> = SortedMap::new();
     for step in steps {
@@ -100,7 +103,7 @@ fn split_tuple(value: &Tree) -> Option<(&Value, &Tree)> {
 }
 
 impl<'a> SetHistory<'a> {
-    fn record_add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
+    fn record_add(&mut self, step: &'a WorkloadOperation, element: &'a Tree) -> Result<(), Issue> {
         let element = element.leaf().ok_or_else(|| invalid_value_error(step, "one element"))?;
         if step.end != End::Failed {
             self.attempted_adds.entry(element).or_insert(step.turns.0);
@@ -112,7 +115,7 @@ impl<'a> SetHistory<'a> {
     }
 
     /// Records a read, whose result is either `[key elements]` or just the elements.
-    fn record_read(&mut self, step: &'a Step, key: &Value) -> Result<(), Issue> {
+    fn record_read(&mut self, step: &'a WorkloadOperation, key: &Value) -> Result<(), Issue> {
         const EXPECTED: &str = "a set of elements";
         let keyed_result = split_tuple(&step.told).filter(|(read_key, _)| *read_key == key);
         let keyed_elements = keyed_result.and_then(|(_, elements)| elements.list());
@@ -127,7 +130,7 @@ impl<'a> SetHistory<'a> {
         Ok(())
     }
 
-    fn mark_present(&mut self, step: &'a Step, element: &'a Value) {
+    fn mark_present(&mut self, step: &'a WorkloadOperation, element: &'a Value) {
         let witness = self.known_present.entry(element).or_insert(step);
         if step.turns.1 < witness.turns.1 {
             *witness = step;
@@ -135,13 +138,13 @@ impl<'a> SetHistory<'a> {
     }
 
     /// The elements that were once present but are missing from the final read.
-    fn missing_elements(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
+    fn missing_elements(&self) -> impl Iterator<Item = (&&'a Value, &&'a WorkloadOperation)> {
         let last_read = self.final_read.iter().flat_map(|(_, elements)| *elements);
         let present: SortedSet<_> = last_read.filter_map(Tree::leaf).collect();
         self.known_present.iter().filter(move |(element, _)| !present.contains(*element))
     }
 
-    fn anomalies(&self) -> impl Iterator<Item = Fault> {
+    fn anomalies(&self) -> impl Iterator<Item = WorkloadAnomaly> {
         let missing_elements = self
             .missing_elements()
             .filter(|(element, _)| self.attempted_adds.contains_key(*element));
@@ -150,7 +153,7 @@ impl<'a> SetHistory<'a> {
             let line = witness.line;
             let message =
                 format!("Element {element} was successfully added on line {line} but later lost from the set.");
-            Some(Fault::involving(&[witness, final_read], message))
+            Some(WorkloadAnomaly::involving(&[witness, final_read], message))
         });
         let known_elements = self.known_present.iter();
         lost_elements.chain(known_elements.filter_map(|(element, read)| {
@@ -164,7 +167,7 @@ impl<'a> SetHistory<'a> {
                 }
                 Some(_) => return None,
             };
-            Some(Fault::involving(&[read], message))
+            Some(WorkloadAnomaly::involving(&[read], message))
         }))
     }
 }

@@ -5,7 +5,7 @@ use crate::history::{Value, workload};
 use crate::verdicts::linearizability::Nil;
 
 /// A history of consecutive operations, each `(function, argument, type, result)` in EDN.
-fn sequential_history(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
+fn sequential_history(operations: &[(&str, &str, &str, &str)]) -> Vec<WorkloadOperation> {
     let events = operations.iter().map(|(function, argument, outcome, result)| {
         format!(
             "{{:process 0, :type :invoke, :f :{function}, :value {argument}}}\n\
@@ -16,21 +16,22 @@ fn sequential_history(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
     workload::read(text.as_bytes()).unwrap()
 }
 
-fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
+fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> WorkloadVerdict {
     check(workload, &sequential_history(operations), Level::Serializable, &Options::default())
         .unwrap()
 }
 
 /// A history of committed transactions with these results.
-fn committed_history(results: &[&str]) -> Vec<Step> {
+fn committed_history(results: &[&str]) -> Vec<WorkloadOperation> {
     let operations: Vec<_> = results.iter().map(|result| ("txn", *result, "ok", *result)).collect();
     sequential_history(&operations)
 }
 
 fn strongest_level(workload: Workload, results: &[&str]) -> Option<Level> {
     let steps = committed_history(results);
-    let holds =
-        |level| check(workload, &steps, level, &Options::default()).unwrap().holds == Holds::Yes;
+    let holds = |level| {
+        check(workload, &steps, level, &Options::default()).unwrap().holds == CheckOutcome::Yes
+    };
     [Level::Serializable, Level::Snapshot, Level::ReadCommitted]
         .into_iter()
         .find(|level| holds(*level))
@@ -83,7 +84,10 @@ fn an_aborted_append_must_not_be_read() {
         "{judgement:?}"
     );
     let indeterminate_append = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
-    assert_eq!(run_checker(Workload::ListAppend, &[indeterminate_append, read]).holds, Holds::Yes);
+    assert_eq!(
+        run_checker(Workload::ListAppend, &[indeterminate_append, read]).holds,
+        CheckOutcome::Yes
+    );
 }
 
 #[test]
@@ -139,16 +143,16 @@ fn bank_reads_must_preserve_the_total() {
     assert_eq!(
         (judgement.holds, judgement.says.as_str()),
         (
-            Holds::Yes,
+            CheckOutcome::Yes,
             "Every read returns a total balance of 20 and no negative balance (2 reads checked)."
         )
     );
     assert_eq!(
         run_checker(Workload::Bank, &[read("{0 10, 1 10}"), read("{0 5, 1 10}")]).holds,
-        Holds::No
+        CheckOutcome::No
     );
-    assert_eq!(run_checker(Workload::Bank, &[read("{0 -1, 1 21}")]).holds, Holds::No);
-    assert_eq!(run_checker(Workload::Bank, &[transfer]).holds, Holds::Undecided);
+    assert_eq!(run_checker(Workload::Bank, &[read("{0 -1, 1 21}")]).holds, CheckOutcome::No);
+    assert_eq!(run_checker(Workload::Bank, &[transfer]).holds, CheckOutcome::Undecided);
 }
 
 #[test]
@@ -156,10 +160,10 @@ fn counter_reads_must_be_within_bounds() {
     let add = |outcome| ("add", "2", outcome, "2");
     let read = |result| ("read", "nil", "ok", result);
     let holds = |operations: &[_]| run_checker(Workload::Counter, operations).holds;
-    assert_eq!(holds(&[add("ok"), read("2")]), Holds::Yes);
-    assert_eq!(holds(&[add("ok"), read("0")]), Holds::No);
-    assert_eq!(holds(&[add("info"), read("0"), read("2")]), Holds::Yes);
-    assert_eq!(holds(&[add("fail"), read("2")]), Holds::No);
+    assert_eq!(holds(&[add("ok"), read("2")]), CheckOutcome::Yes);
+    assert_eq!(holds(&[add("ok"), read("0")]), CheckOutcome::No);
+    assert_eq!(holds(&[add("info"), read("0"), read("2")]), CheckOutcome::Yes);
+    assert_eq!(holds(&[add("fail"), read("2")]), CheckOutcome::No);
 }
 
 #[test]
@@ -168,26 +172,29 @@ fn lost_set_and_queue_elements_are_detected() {
     let holds = |workload, operations: &[_]| run_checker(workload, operations).holds;
     assert_eq!(
         holds(Workload::Set, &[add("add", "ok"), ("read", "nil", "ok", "#{1}")]),
-        Holds::Yes
+        CheckOutcome::Yes
     );
-    assert_eq!(holds(Workload::Set, &[add("add", "ok"), ("read", "nil", "ok", "#{}")]), Holds::No);
+    assert_eq!(
+        holds(Workload::Set, &[add("add", "ok"), ("read", "nil", "ok", "#{}")]),
+        CheckOutcome::No
+    );
     assert_eq!(
         holds(Workload::Set, &[add("add", "fail"), ("read", "nil", "ok", "[1]")]),
-        Holds::No
+        CheckOutcome::No
     );
     let dequeue = ("dequeue", "nil", "ok", "1");
-    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), dequeue]), Holds::Yes);
+    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), dequeue]), CheckOutcome::Yes);
     assert_eq!(
         holds(Workload::Queue, &[add("enqueue", "ok"), dequeue, dequeue]),
-        Holds::Yes,
+        CheckOutcome::Yes,
         "at least once"
     );
     let empty_drain = ("drain", "nil", "ok", "[]");
-    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), empty_drain]), Holds::No);
-    assert_eq!(holds(Workload::Queue, &[dequeue]), Holds::No);
+    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), empty_drain]), CheckOutcome::No);
+    assert_eq!(holds(Workload::Queue, &[dequeue]), CheckOutcome::No);
     assert_eq!(
         holds(Workload::Queue, &[add("enqueue", "ok"), ("drain", "nil", "ok", "[1]")]),
-        Holds::Yes
+        CheckOutcome::Yes
     );
 }
 
@@ -226,7 +233,7 @@ fn multi_register_writes_must_be_atomic() {
     ] {
         assert_eq!(
             [sees_both, sees_one, sees_neither]
-                .map(|read| check_read(outcome, read).holds == Holds::Yes),
+                .map(|read| check_read(outcome, read).holds == CheckOutcome::Yes),
             expected,
             "{outcome}"
         );
@@ -244,11 +251,11 @@ fn multi_register_honours_initial_value_and_step_limit() {
         check(Workload::MultiRegister, &steps, Level::default(), options).unwrap().holds
     };
     let mut options = Options { initial: Value::Int(0), ..Options::default() };
-    assert_eq!(holds(&options), Holds::No);
+    assert_eq!(holds(&options), CheckOutcome::No);
     options.nil = Nil::Unknown;
-    assert_eq!(holds(&options), Holds::Yes);
+    assert_eq!(holds(&options), CheckOutcome::Yes);
     options.steps = 0;
-    assert_eq!(holds(&options), Holds::Undecided);
+    assert_eq!(holds(&options), CheckOutcome::Undecided);
 }
 
 #[test]
@@ -262,11 +269,11 @@ fn keyed_sets_are_checked_independently() {
         ];
         run_checker(Workload::Set, &operations).holds
     };
-    assert_eq!(holds("ok", "[1 #{6}]"), Holds::Yes);
-    assert_eq!(holds("ok", "[6]"), Holds::Yes);
-    assert_eq!(holds("ok", "[1 #{}]"), Holds::No);
-    assert_eq!(holds("ok", "[1 #{5 6}]"), Holds::No);
-    assert_eq!(holds("fail", "[1 nil]"), Holds::Undecided);
+    assert_eq!(holds("ok", "[1 #{6}]"), CheckOutcome::Yes);
+    assert_eq!(holds("ok", "[6]"), CheckOutcome::Yes);
+    assert_eq!(holds("ok", "[1 #{}]"), CheckOutcome::No);
+    assert_eq!(holds("ok", "[1 #{5 6}]"), CheckOutcome::No);
+    assert_eq!(holds("fail", "[1 nil]"), CheckOutcome::Undecided);
 }
 
 #[test]
@@ -274,12 +281,12 @@ fn final_set_read_must_contain_all_known_elements() {
     let holds = |operations: &[_]| run_checker(Workload::Set, operations).holds;
     let [acked_add, indeterminate_add] = ["ok", "info"].map(|outcome| ("add", "1", outcome, "1"));
     let [full_read, empty_read] = ["#{1}", "#{}"].map(|result| ("read", "nil", "ok", result));
-    assert_eq!(holds(&[indeterminate_add, empty_read]), Holds::Undecided);
-    assert_eq!(holds(&[indeterminate_add, full_read, empty_read]), Holds::No);
-    assert_eq!(holds(&[acked_add, empty_read, full_read]), Holds::Yes);
-    assert_eq!(holds(&[empty_read, acked_add]), Holds::Undecided);
-    assert_eq!(holds(&[acked_add, full_read, ("add", "2", "ok", "2")]), Holds::Yes);
-    assert_eq!(holds(&[full_read, empty_read]), Holds::No);
+    assert_eq!(holds(&[indeterminate_add, empty_read]), CheckOutcome::Undecided);
+    assert_eq!(holds(&[indeterminate_add, full_read, empty_read]), CheckOutcome::No);
+    assert_eq!(holds(&[acked_add, empty_read, full_read]), CheckOutcome::Yes);
+    assert_eq!(holds(&[empty_read, acked_add]), CheckOutcome::Undecided);
+    assert_eq!(holds(&[acked_add, full_read, ("add", "2", "ok", "2")]), CheckOutcome::Yes);
+    assert_eq!(holds(&[full_read, empty_read]), CheckOutcome::No);
 }
 
 #[test]
@@ -289,10 +296,10 @@ fn reads_alone_show_a_long_fork() {
             committed_history(&["[[:r 0 1] [:r 1 nil]]", "[[:r 0 1] [:r 1 1]]", last_transaction]);
         long_fork::check(&steps).ok().map(|judgement| judgement.holds)
     };
-    assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(Holds::No));
-    assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(Holds::Yes));
-    assert_eq!(holds("[[:r 2 1] [:r 3 nil]]"), Some(Holds::Yes));
-    assert_eq!(holds("[[:r 0 nil] [:r 1 1] [:r 2 nil]]"), Some(Holds::Undecided));
+    assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(CheckOutcome::No));
+    assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(CheckOutcome::Yes));
+    assert_eq!(holds("[[:r 2 1] [:r 3 nil]]"), Some(CheckOutcome::Yes));
+    assert_eq!(holds("[[:r 0 nil] [:r 1 1] [:r 2 nil]]"), Some(CheckOutcome::Undecided));
     assert_eq!(holds("[[:w 0 2]]"), None);
 }
 
@@ -314,11 +321,11 @@ fn internally_inconsistent_reads_are_detected() {
     let group = "[[:r 0 1] [:r 1 1]]";
     let holds =
         |result| long_fork::check(&committed_history(&[group, group, result])).unwrap().holds;
-    assert_eq!(holds("[[:r 0 nil] [:r 0 1]]"), Holds::No);
-    assert_eq!(holds("[[:r 0 1] [:r 1 1] [:r 0 nil]]"), Holds::No);
-    assert_eq!(holds("[[:w 0 1] [:r 0 nil]]"), Holds::No);
-    assert_eq!(holds("[[:r 0 1] [:r 0 1]]"), Holds::Yes);
-    assert_eq!(holds("[[:r 0 nil] [:w 0 1] [:r 0 1]]"), Holds::Yes);
+    assert_eq!(holds("[[:r 0 nil] [:r 0 1]]"), CheckOutcome::No);
+    assert_eq!(holds("[[:r 0 1] [:r 1 1] [:r 0 nil]]"), CheckOutcome::No);
+    assert_eq!(holds("[[:w 0 1] [:r 0 nil]]"), CheckOutcome::No);
+    assert_eq!(holds("[[:r 0 1] [:r 0 1]]"), CheckOutcome::Yes);
+    assert_eq!(holds("[[:r 0 nil] [:w 0 1] [:r 0 1]]"), CheckOutcome::Yes);
 }
 
 #[test]
@@ -338,7 +345,7 @@ fn unwritten_values_fail_every_level() {
 fn adds_without_reads_are_inconclusive() {
     for workload in [Workload::Counter, Workload::Set] {
         let judgement = run_checker(workload, &[("add", "5", "ok", "5")]);
-        assert_eq!(judgement, Judgement::inconclusive("No read succeeded."));
+        assert_eq!(judgement, WorkloadVerdict::inconclusive("No read succeeded."));
     }
 }
 
@@ -354,8 +361,8 @@ fn a_slow_counter_read_may_return_a_transient_value() {
         steps[0].turns.1 = 9;
         counter::check(&steps, 0).unwrap().holds
     };
-    assert_eq!(holds("3", "-3", "3"), Holds::Yes);
-    assert_eq!(holds("-3", "3", "-3"), Holds::Yes);
-    assert_eq!(holds("3", "-3", "4"), Holds::No);
-    assert_eq!(holds("-3", "3", "-4"), Holds::No);
+    assert_eq!(holds("3", "-3", "3"), CheckOutcome::Yes);
+    assert_eq!(holds("-3", "3", "-3"), CheckOutcome::Yes);
+    assert_eq!(holds("3", "-3", "4"), CheckOutcome::No);
+    assert_eq!(holds("-3", "3", "-4"), CheckOutcome::No);
 }

@@ -3,7 +3,9 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issue;
 
-use super::{Fault, Step, Tree, Workload, invalid_value_error, unsupported_error};
+use super::{
+    Tree, Workload, WorkloadAnomaly, WorkloadOperation, invalid_value_error, unsupported_error,
+};
 use crate::history::Value;
 use crate::history::workload::End;
 
@@ -11,7 +13,7 @@ use crate::history::workload::End;
 pub(super) type MicroOp<'a> = (&'a str, &'a Value, &'a Tree);
 
 /// A transaction's micro-operations: from its completion if it succeeded, otherwise from its invocation.
-pub(super) fn parse_micro_ops(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
+pub(super) fn parse_micro_ops(step: &WorkloadOperation) -> Result<Vec<MicroOp<'_>>, Issue> {
     const EXPECTED: &str = "a list of micro-operations such as [:r 3 nil]";
     // Jepsen's long-fork test names its transactions `read` and `write`.
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
@@ -35,7 +37,7 @@ pub(super) fn parse_micro_ops(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
 }
 
 /// Detects the workload from a transaction's micro-operations.
-pub(super) fn detect_workload(step: &Step) -> Option<Workload> {
+pub(super) fn detect_workload(step: &WorkloadOperation) -> Option<Workload> {
     parse_micro_ops(step).ok()?.iter().find_map(|micro_op| match micro_op {
         ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
         ("w", ..) => Some(Workload::RwRegister),
@@ -45,7 +47,7 @@ pub(super) fn detect_workload(step: &Step) -> Option<Workload> {
 }
 
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
-pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
+pub(super) fn internal_inconsistency(step: &WorkloadOperation) -> Option<WorkloadAnomaly> {
     let mut last_values = SortedMap::new();
     let (_, key, _) = parse_micro_ops(step).ok()?.into_iter().find(|&(function, key, value)| {
         last_values.insert(key, value).is_some_and(|previous_value| previous_value != value)
@@ -55,7 +57,7 @@ pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
         "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line
     );
-    Some(Fault::involving(&[step], message))
+    Some(WorkloadAnomaly::involving(&[step], message))
 }
 
 /// Interns keys as integers, in order of first appearance.

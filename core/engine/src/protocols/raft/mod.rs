@@ -16,7 +16,7 @@ use netsplit_machines::consensus::raft::{
 use netsplit_machines::consensus::{ClientCommand, ClientReply};
 
 use crate::driver::raft;
-use crate::driver::{Driver, Incoming, Job, Leadership, ReadPromise, Replica};
+use crate::driver::{ConsistencyLevel, Driver, Incoming, Job, Leadership, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
 use crate::packet::Request;
 use crate::protocols::commands::{command_of, outcome_of};
@@ -267,10 +267,10 @@ impl MachineSettings for Parameters {
         Some(Leadership::ByMajority)
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         match self.read_mode {
-            ReadMode::LeaderLocal | ReadMode::ReadIndex | ReadMode::Any => ReadPromise::Unsaid,
-            ReadMode::Causal => ReadPromise::Causal,
+            ReadMode::LeaderLocal | ReadMode::ReadIndex | ReadMode::Any => ConsistencyLevel::Unsaid,
+            ReadMode::Causal => ConsistencyLevel::Causal,
         }
     }
 
@@ -360,7 +360,7 @@ impl MachineSettings for RaftWithLease {
         self.parameters.leadership()
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         self.parameters.read_promise()
     }
 

@@ -2,10 +2,10 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Span;
-use netsplit_machines::transactions::saga::{Key, Report};
+use netsplit_machines::transactions::saga::{CommandReply, IdempotencyKey};
 
-use crate::driver::Errand;
-use crate::packet::Order;
+use crate::driver::OutboundCall;
+use crate::packet::TransactionCall;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
 
@@ -41,7 +41,7 @@ pub struct CallTarget {
 #[non_exhaustive]
 pub struct StepCall {
     /// The idempotency key of the step.
-    pub key: Key,
+    pub key: IdempotencyKey,
     /// The definition of the saga step that the call belongs to.
     pub step: CallStep,
     /// The destination of this call: that of the step's action, or of its compensation.
@@ -53,8 +53,8 @@ pub struct StepCall {
 }
 
 impl StepCall {
-    pub(crate) fn outbound_call(&self, number: u32) -> Errand {
-        Errand {
+    pub(crate) fn outbound_call(&self, number: u32) -> OutboundCall {
+        OutboundCall {
             number,
             route: self.target.route,
             task: None,
@@ -67,14 +67,18 @@ impl StepCall {
 
     pub(crate) fn payload(&self) -> Payload {
         match self.target.transaction {
-            Some(transaction) => Payload::Transaction(Order { transaction, token: 0 }),
+            Some(transaction) => Payload::Transaction(TransactionCall { transaction, token: 0 }),
             None => Payload::Value(written_by(self.key.saga as u32)),
         }
     }
 
     /// The report that the state machine receives if this call succeeds.
-    pub(super) fn success_report(&self) -> Report {
-        if self.compensates { Report::Compensated(self.key) } else { Report::Acted(self.key) }
+    pub(super) fn success_report(&self) -> CommandReply {
+        if self.compensates {
+            CommandReply::Compensated(self.key)
+        } else {
+            CommandReply::Acted(self.key)
+        }
     }
 }
 
@@ -95,7 +99,7 @@ pub(crate) fn is_rejection(outcome: Outcome) -> bool {
 pub(super) struct PendingCalls {
     by_number: SortedMap<u32, StepCall>,
     /// The id of each step's latest in-flight call.
-    latest_by_step: SortedMap<Key, u32>,
+    latest_by_step: SortedMap<IdempotencyKey, u32>,
     /// The sagas whose command timeout has expired, but that are waiting for a call that has its own timeout.
     pub(super) overdue_sagas: SortedSet<u64>,
     /// Number of calls so far, across restarts.
@@ -121,7 +125,7 @@ impl PendingCalls {
 
     /// The latest call in flight of each step of a saga.
     pub(super) fn of_saga(&self, saga: u64) -> impl Iterator<Item = &StepCall> {
-        let key = |step| Key { saga, step };
+        let key = |step| IdempotencyKey { saga, step };
         let call_ids = self.latest_by_step.range(key(0)..=key(u32::MAX));
         call_ids.filter_map(|(_, call_id)| self.by_number.get(call_id))
     }

@@ -3,12 +3,15 @@
 use std::ops::RangeInclusive;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Purpose, Sampler};
+use netsplit_base::random::{DrawKey, Purpose, Sampler};
 use netsplit_base::time::Instant;
 
-use crate::driver::{Runtime, TimerKey, Way};
+use crate::driver::{Address, Runtime, TimerKey};
 use crate::packet::Packet;
 use crate::vocabulary::{MessageKind, Outcome};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::saga_commands::*;
 
 /// The key of the random draws for one attempt of a command.
 fn draw_key(packet: &Packet) -> DrawKey {
@@ -49,22 +52,22 @@ impl Sender {
         message: M,
         run: &mut dyn Runtime,
     ) {
-        let address = Way { route: self.route, back: true, caller: self.process };
+        let address = Address { route: self.route, back: true, caller: self.process };
         let payload_handle = run.letters().post(message);
         run.converse(transaction, address, kind, payload_handle);
     }
 }
 
 /// The commands that an orchestrator or coordinator has sent and that await a response. Each counts as an in-flight attempt in the call statistics.
-pub struct Unanswered<K>(SortedMap<K, u16>);
+pub struct PendingCommands<K>(SortedMap<K, u16>);
 
-impl<K> Default for Unanswered<K> {
+impl<K> Default for PendingCommands<K> {
     fn default() -> Self {
         Self(SortedMap::new())
     }
 }
 
-impl<K: Copy + Ord> Unanswered<K> {
+impl<K: Copy + Ord> PendingCommands<K> {
     /// Records that the command `key` was sent. `original` is false for a retry.
     pub fn start(&mut self, key: K, route: u16, original: bool, run: &mut dyn Runtime) {
         self.0.insert(key, route);

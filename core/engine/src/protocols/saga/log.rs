@@ -6,12 +6,12 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::machine::Output;
 
-use super::waiting::{Waiting, part};
-use crate::driver::replicated_log::{Cursor, ReplicatedLog, TIMERS, Turn};
+use super::waiting::{DeferredEffect, split_outputs};
+use crate::driver::replicated_log::{Cursor, LeadershipChange, ReplicatedLog, TIMERS};
 use crate::driver::{Driver, Runtime, TimerKey, begin_sync};
 use crate::kernel::Disk;
-use crate::letters::Letter;
 use crate::packet::Packet;
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::Observed;
 
 /// A log of records `P`, and the outputs `O` that wait until their records are durable.
@@ -19,11 +19,11 @@ pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
 
 enum Storage<P: Clone + 'static, O> {
     Disk {
-        disk: Disk<P, Waiting<O>>,
+        disk: Disk<P, DeferredEffect<O>>,
         /// The incarnation of a process that has started and has not read its log yet.
         started: Option<u32>,
     },
-    Group(Box<ReplicatedLog<P, Waiting<O>>>),
+    Group(Box<ReplicatedLog<P, DeferredEffect<O>>>),
 }
 
 /// A leadership or durability event that the orchestrator or coordinator using the log must handle.
@@ -89,16 +89,16 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
             }
             // Leadership is checked first: a deposed leader's commit index may cover entries that replaced its records.
             Storage::Group(log) => match log.turn_from(cursor) {
-                Some(Turn::Serves(term, records)) => {
+                Some(LeadershipChange::Serves(term, records)) => {
                     return Some(LogEvent::Leading(term as u32, records));
                 }
-                Some(Turn::Deposed) => return Some(LogEvent::Deposed),
+                Some(LeadershipChange::Deposed) => return Some(LogEvent::Deposed),
                 None => log.next_ready(),
             },
         };
         match released_item {
-            Some(Waiting::Fact(observation)) => Some(LogEvent::Durable(observation)),
-            Some(Waiting::Output(output)) => Some(LogEvent::Ready(output)),
+            Some(DeferredEffect::Fact(observation)) => Some(LogEvent::Durable(observation)),
+            Some(DeferredEffect::Output(output)) => Some(LogEvent::Ready(output)),
             None => {
                 self.begin_sync(run);
                 None
@@ -139,7 +139,13 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 
     /// Handles a message from another replica of the log.
-    pub fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    pub fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        letter: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         if let Storage::Group(log) = &mut self.0 {
             log.replica.receive(from, packet, letter, run);
         }
@@ -208,7 +214,9 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
         run: &mut dyn Runtime,
     ) -> Vec<Output<M, P, T, R, V>> {
         let log = match &mut self.0 {
-            Storage::Disk { disk, .. } => return part(disk, outputs, |_| observation.take()),
+            Storage::Disk { disk, .. } => {
+                return split_outputs(disk, outputs, |_| observation.take());
+            }
             Storage::Group(log) => log,
         };
         let mut immediate_outputs = Vec::new();
@@ -219,12 +227,12 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
                     let record_index = log.append(record, run);
                     awaited_index = Some(record_index);
                     if let Some(observation) = observation.take() {
-                        log.wait(record_index, Waiting::Fact(observation));
+                        log.wait(record_index, DeferredEffect::Fact(observation));
                     }
                 }
                 // A decision is announced only once a majority stores it, so that every later leader repeats it.
                 Output::Send { .. } | Output::Reply { .. } => match awaited_index {
-                    Some(last) => log.wait(last, Waiting::Output(output)),
+                    Some(last) => log.wait(last, DeferredEffect::Output(output)),
                     None => immediate_outputs.push(output),
                 },
                 Output::SetTimer { .. } | Output::CancelTimer(_) => immediate_outputs.push(output),

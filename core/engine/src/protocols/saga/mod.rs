@@ -1,11 +1,11 @@
 //! Drivers of a saga's orchestrator and participants.
 
-#[doc(hidden)]
-pub mod alarms;
 mod calls;
 #[doc(hidden)]
 pub mod commands;
 pub(crate) mod footprint;
+#[doc(hidden)]
+pub mod keyed_timers;
 #[doc(hidden)]
 pub mod log;
 mod orchestrator;
@@ -20,4 +20,7 @@ pub mod waiting;
 pub(crate) use calls::is_rejection;
 #[doc(hidden)]
 pub use calls::{CallStep, CallTarget, StepCall};
-pub use settings::{Moves, OrchestratorSettings, OrderPlan, ParticipantSettings};
+pub use settings::{BalanceChange, OrchestratorSettings, ParticipantSettings, SagaStepPlan};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::protocols_saga::*;

@@ -9,18 +9,18 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga::{
-    self, Command, Input, Key, Orchestrator, Order, Phase, Record, Report, SagaReply, SagaSettings,
-    Step, UndoPolicy,
+    self, Command, CommandReply, IdempotencyKey, Input, Orchestrator, Phase, Record, SagaCommand,
+    SagaReply, SagaSettings, Step, UndoPolicy,
 };
 
-use super::alarms::Alarms;
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
-use super::commands::Unanswered;
+use super::commands::PendingCommands;
+use super::keyed_timers::KeyedTimers;
 use super::log::{Archive, LogEvent, TransactionLog};
-use super::settings::{OrchestratorSettings, OrderPlan};
-use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
-use crate::letters::Letter;
+use super::settings::{OrchestratorSettings, SagaStepPlan};
+use crate::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::packet::{Packet, Request};
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
 type SagaOutput = saga::Output<Command, TaskId>;
@@ -49,9 +49,9 @@ pub(super) struct OrchestratorDriver {
     waiting_requests: SortedSet<TaskId>,
     calls: PendingCalls,
     /// Steps without a compensation, which count as compensated once the current outputs are handled.
-    skipped_compensations: VecDeque<Key>,
-    timers: Alarms<Timeout>,
-    pending_commands: Unanswered<Key>,
+    skipped_compensations: VecDeque<IdempotencyKey>,
+    timers: KeyedTimers<Timeout>,
+    pending_commands: PendingCommands<IdempotencyKey>,
     in_progress: BTreeSet<u64>,
 }
 
@@ -59,7 +59,7 @@ pub(super) struct OrchestratorDriver {
 fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]> {
     let amount = settings.amount;
     let steps = settings.steps.iter().enumerate();
-    let step = |(index, step_plan): (usize, &OrderPlan)| Step {
+    let step = |(index, step_plan): (usize, &SagaStepPlan)| Step {
         joined: settings.at_once && index > 0,
         ..step_plan.command(key, amount).at(u32::from(step_plan.route))
     };
@@ -81,8 +81,8 @@ impl OrchestratorDriver {
             waiting_requests: SortedSet::new(),
             calls: PendingCalls::default(),
             skipped_compensations: VecDeque::new(),
-            timers: Alarms::new(timer),
-            pending_commands: Unanswered::default(),
+            timers: KeyedTimers::new(timer),
+            pending_commands: PendingCommands::default(),
             in_progress: BTreeSet::new(),
         }
     }
@@ -133,7 +133,7 @@ impl OrchestratorDriver {
     }
 
     /// Reports an action that has failed. Unlike a rejected one, it may have taken effect.
-    fn fail_step(&mut self, key: Key, run: &mut dyn Runtime) {
+    fn fail_step(&mut self, key: IdempotencyKey, run: &mut dyn Runtime) {
         self.drive(key.saga, run, |machine, outputs| machine.fail_step(key, outputs));
     }
 
@@ -213,24 +213,24 @@ impl OrchestratorDriver {
         }
     }
 
-    fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
+    fn send_command(&mut self, route: u16, command: SagaCommand<Command>, run: &mut dyn Runtime) {
         let key = command.key();
         let saga = command.key().saga;
         self.pending_commands.end(key, Outcome::Timeout, run);
         let (is_action, kind) = match command {
-            Order::Act { .. } => (true, MessageKind::Act),
-            Order::Compensate { .. } => (false, MessageKind::Compensate),
+            SagaCommand::Act { .. } => (true, MessageKind::Act),
+            SagaCommand::Compensate { .. } => (false, MessageKind::Compensate),
         };
         let attempt =
             run.conversation(saga).map(|saga| saga.count_order(command.key().step, is_action));
         self.pending_commands.start(key, route, attempt == Some(1), run);
-        let address = Way { route, back: false, caller: self.replica_index };
+        let address = Address { route, back: false, caller: self.replica_index };
         let payload_handle = run.letters().post(command);
         run.converse(saga, address, kind, payload_handle);
     }
 
     fn time_out_commands(&mut self, saga: u64, run: &mut dyn Runtime) {
-        let key = |step| Key { saga, step };
+        let key = |step| IdempotencyKey { saga, step };
         self.pending_commands.time_out(key(0)..=key(u32::MAX), run);
     }
 
@@ -241,10 +241,15 @@ impl OrchestratorDriver {
 
 /// Saga steps that call a service or a database.
 impl OrchestratorDriver {
-    fn start_step_call(&mut self, step: CallStep, order: Order<Command>, run: &mut dyn Runtime) {
+    fn start_step_call(
+        &mut self,
+        step: CallStep,
+        order: SagaCommand<Command>,
+        run: &mut dyn Runtime,
+    ) {
         let (key, command, compensates) = match order {
-            Order::Act { key, command } => (key, command, false),
-            Order::Compensate { key, command } => (key, command, true),
+            SagaCommand::Act { key, command } => (key, command, false),
+            SagaCommand::Compensate { key, command } => (key, command, true),
         };
         let target = match (compensates, step.compensation) {
             (false, _) => step.action,
@@ -317,7 +322,7 @@ impl OrchestratorDriver {
                     let Some(key) = self.skipped_compensations.pop_front() else {
                         return;
                     };
-                    self.step(key.saga, Input::Received(Report::Compensated(key)), run);
+                    self.step(key.saga, Input::Received(CommandReply::Compensated(key)), run);
                 }
             }
         }
@@ -406,7 +411,7 @@ impl Driver for OrchestratorDriver {
         if outcome.is_success() {
             self.step(saga, Input::Received(call.success_report()), run);
         } else if !call.compensates && is_rejection(outcome) {
-            self.step(saga, Input::Received(Report::Refused(call.key)), run);
+            self.step(saga, Input::Received(CommandReply::Refused(call.key)), run);
         } else if !call.compensates && self.machine.awaits(call.success_report()) {
             self.fail_step(call.key, run);
         }
@@ -417,8 +422,14 @@ impl Driver for OrchestratorDriver {
     }
 
     /// Handles a participant's report, or a log message from another replica.
-    fn receive(&mut self, from: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
-        let Some(report) = run.letters().open::<Report>(letter) else {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        letter: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
+        let Some(report) = run.letters().open::<CommandReply>(letter) else {
             self.log.receive(from, packet, letter, run);
             return self.handle_log_events(run);
         };
@@ -432,8 +443,8 @@ impl Driver for OrchestratorDriver {
         // A late or duplicate report matches no outstanding command.
         if is_awaited {
             let outcome = match report {
-                Report::Acted(_) | Report::Compensated(_) => Outcome::Success,
-                Report::Refused(_) => Outcome::Error,
+                CommandReply::Acted(_) | CommandReply::Compensated(_) => Outcome::Success,
+                CommandReply::Refused(_) => Outcome::Error,
             };
             self.pending_commands.end(key, outcome, run);
         }

@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::internal::collect_map;
-use netsplit_machines::transactions::saga::Key;
+use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::footprint::Footprint;
 use super::{CallStep, CallTarget};
@@ -61,7 +61,7 @@ pub struct Pairings(BTreeMap<(usize, u32, RequestKind), Pairing>);
 
 impl Pairings {
     /// Matches the compensating transactions of the saga step `key` to those of its action, for request type `kind`. The result is cached.
-    pub fn get(&mut self, plan: &Plan, key: Key, kind: RequestKind) -> &Pairing {
+    pub fn get(&mut self, plan: &Plan, key: IdempotencyKey, kind: RequestKind) -> &Pairing {
         let node = (key.saga >> 32) as usize;
         self.0.entry((node, key.step, kind)).or_insert_with(|| {
             let orchestrator = plan.orchestrator(plan.shape.topology.nodes[node].first);

@@ -3,31 +3,31 @@
 use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::transactions::saga::{
-    Command, Effect, Entry, Order, Participant, ParticipantOutput, Report,
+    Command, CommandReply, Effect, Entry, Participant, ParticipantOutput, SagaCommand,
 };
 
 use super::commands::{InService, Sender, accepts};
 use super::settings::{ParticipantSettings, RemoteLogSettings};
 use super::stored::{AGAIN, Completed, StoredLog};
-use super::waiting::{Waiting, next_output, part};
+use super::waiting::{DeferredEffect, next_output, split_outputs};
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::kernel::Disk;
-use crate::letters::Letter;
 use crate::packet::{Packet, Request};
+use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, SagaChange};
 
 /// The driver of one saga participant process, with its disk and in-progress commands.
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
-    disk: Disk<Entry, Waiting<ParticipantOutput>>,
+    disk: Disk<Entry, DeferredEffect<ParticipantOutput>>,
     /// The log in a remote store, if one is configured, and the retry delay for calls to that store.
     remote_log: Option<(StoredLog, Span)>,
     /// True while recovery reads the log from the remote store.
     is_recovering: bool,
     /// The total balance of the participant's bank accounts, in dollars.
     total_balance: i64,
-    in_service: InService<(Sender, Order<Command>)>,
+    in_service: InService<(Sender, SagaCommand<Command>)>,
 }
 
 impl ParticipantDriver {
@@ -43,7 +43,12 @@ impl ParticipantDriver {
         }
     }
 
-    fn execute_command(&mut self, from: Sender, command: Order<Command>, run: &mut dyn Runtime) {
+    fn execute_command(
+        &mut self,
+        from: Sender,
+        command: SagaCommand<Command>,
+        run: &mut dyn Runtime,
+    ) {
         debug_assert!(!self.is_recovering, "a command runs before the log is replayed");
         let key = command.key();
         let is_accepted = accepts(key.saga, key.step, self.settings.refuse, run);
@@ -62,7 +67,7 @@ impl ParticipantDriver {
         let mut observation = entry
             .filter(|entry| previous_effect != Some(entry.effect) || entry.change != 0)
             .map(to_observation);
-        for output in part(&mut self.disk, outputs, |_| observation.take()) {
+        for output in split_outputs(&mut self.disk, outputs, |_| observation.take()) {
             send_report(&output, run);
         }
         self.start_sync(run);
@@ -117,9 +122,9 @@ fn to_observation(entry: Entry) -> Observed {
 fn send_report(output: &ParticipantOutput, run: &mut dyn Runtime) {
     if let Output::Send { to, message } = *output {
         let kind = match message {
-            Report::Acted(_) => MessageKind::Acted,
-            Report::Refused(_) => MessageKind::Refused,
-            Report::Compensated(_) => MessageKind::Compensated,
+            CommandReply::Acted(_) => MessageKind::Acted,
+            CommandReply::Refused(_) => MessageKind::Refused,
+            CommandReply::Compensated(_) => MessageKind::Compensated,
         };
         Sender::at(to).reply(message.key().saga, kind, message, run);
     }
@@ -139,9 +144,15 @@ impl Driver for ParticipantDriver {
     }
 
     /// Starts processing a command, which executes once its service time has elapsed.
-    fn receive(&mut self, process: u32, packet: &Packet, letter: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        process: u32,
+        packet: &Packet,
+        letter: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         // During recovery a duplicate cannot be recognised, so commands are dropped. The orchestrator retries them.
-        if let Some(command) = run.letters().open::<Order<Command>>(letter)
+        if let Some(command) = run.letters().open::<SagaCommand<Command>>(letter)
             && !self.is_recovering
             && let Some(from) = Sender::of(process, packet, run)
         {

@@ -2,7 +2,7 @@
 
 use std::any::Any;
 
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::saga;
 
@@ -26,7 +26,7 @@ pub struct OrchestratorSettings {
     /// True if all steps run in parallel.
     pub at_once: bool,
     /// The steps that each saga executes, in order.
-    pub steps: Vec<OrderPlan>,
+    pub steps: Vec<SagaStepPlan>,
     /// The amount of money that each step debits from or credits to a bank account held by its participant.
     pub amount: u32,
     /// For each step, its action and compensation calls; `None` if the step sends a command to a participant node instead.
@@ -36,20 +36,19 @@ pub struct OrchestratorSettings {
 }
 
 /// One step of a saga.
-#[doc(alias = "StepPlan")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct OrderPlan {
+pub struct SagaStepPlan {
     /// Index of the route (caller-to-callee edge) from the orchestrator to the step's participant.
     pub route: u16,
     /// Whether the step debits or credits a bank account held by its participant, or moves no money.
-    pub moves: Moves,
+    pub moves: BalanceChange,
     /// Number of bank accounts that the participant holds. The step uses account `key % accounts`, where `key` is the request's data key.
     pub accounts: u32,
 }
 
 /// How a saga step changes the balance of a bank account held by its participant. Such steps model the parts of a money transfer.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Moves {
+pub enum BalanceChange {
     /// Withdraws the saga's transfer amount from a bank account at the participant.
     Debit,
     /// Deposits the saga's transfer amount into a bank account at the participant.
@@ -58,7 +57,7 @@ pub enum Moves {
     Nothing,
 }
 
-impl Moves {
+impl BalanceChange {
     /// The step's keyword: `debit`, `credit` or `action`.
     pub fn word(self) -> &'static str {
         match self {
@@ -69,15 +68,15 @@ impl Moves {
     }
 }
 
-impl OrderPlan {
+impl SagaStepPlan {
     /// Builds the step's command, which debits or credits `amount` on the participant's bank account `key % accounts`. A step that moves
     /// no money credits 0.
     pub fn command(&self, key: u32, amount: u32) -> saga::Command {
         let account = key % self.accounts;
         match self.moves {
-            Moves::Debit => saga::Command::Debit { account, amount },
-            Moves::Credit => saga::Command::Credit { account, amount },
-            Moves::Nothing => saga::Command::Credit { account, amount: 0 },
+            BalanceChange::Debit => saga::Command::Debit { account, amount },
+            BalanceChange::Credit => saga::Command::Credit { account, amount },
+            BalanceChange::Nothing => saga::Command::Credit { account, amount: 0 },
         }
     }
 }
@@ -225,7 +224,7 @@ impl Plan {
     }
 
     /// Index of the participant process that receives the command of the saga step `order`.
-    pub fn participant(&self, order: OrderPlan) -> u32 {
+    pub fn participant(&self, order: SagaStepPlan) -> u32 {
         let node = self.shape.routes[order.route as usize].to;
         self.shape.topology.nodes[node as usize].first
     }

@@ -14,7 +14,7 @@ use std::ops::Range;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 
-use crate::driver::{Errand, Runtime, TimerKey};
+use crate::driver::{OutboundCall, Runtime, TimerKey};
 use crate::kernel::Disk;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb, written_by};
@@ -40,7 +40,7 @@ pub struct StoredLog {
     /// Indices of the segments that have not been requested yet.
     unread_segments: Range<usize>,
     /// The calls that are in flight or awaiting a retry, by call id.
-    calls: SortedMap<u32, Errand>,
+    calls: SortedMap<u32, OutboundCall>,
     /// Number of calls so far, across restarts.
     call_count: u32,
 }
@@ -91,7 +91,7 @@ impl StoredLog {
 
     fn call_store(&mut self, verb: Verb, key: u32, value: u32, run: &mut dyn Runtime) {
         self.call_count += 1;
-        let store_call = Errand {
+        let store_call = OutboundCall {
             number: STORE_CALL_ID_BASE + self.call_count,
             route: self.route,
             task: None,
@@ -120,7 +120,7 @@ impl StoredLog {
             run.wake_after(pause, TimerKey { timer, setting });
             return None;
         }
-        let Errand { verb, key, .. } = self.calls.remove(&number)?;
+        let OutboundCall { verb, key, .. } = self.calls.remove(&number)?;
         if verb.mutates() {
             self.segments.push(Segment {
                 key,

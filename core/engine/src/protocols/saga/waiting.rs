@@ -6,8 +6,11 @@ use crate::driver::Runtime;
 use crate::kernel::Disk;
 use crate::vocabulary::Observed;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::saga_waiting::*;
+
 /// An effect that is held back until its log records are durable.
-pub enum Waiting<O> {
+pub enum DeferredEffect<O> {
     /// An observation to record.
     Fact(Observed),
     /// A state machine output to execute.
@@ -15,14 +18,17 @@ pub enum Waiting<O> {
 }
 
 /// A disk, with the outputs that wait for a sync.
-type DiskOf<M, P, T, R, V> = Disk<P, Waiting<Output<M, P, T, R, V>>>;
+type DiskOf<M, P, T, R, V> = Disk<P, DeferredEffect<Output<M, P, T, R, V>>>;
 
 /// Takes the next output whose records are durable, and records the observations queued before it.
-pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) -> Option<O> {
+pub fn next_output<R, O>(
+    disk: &mut Disk<R, DeferredEffect<O>>,
+    run: &mut dyn Runtime,
+) -> Option<O> {
     loop {
         match disk.next_ready()? {
-            Waiting::Fact(observation) => run.observe(observation),
-            Waiting::Output(output) => return Some(output),
+            DeferredEffect::Fact(observation) => run.observe(observation),
+            DeferredEffect::Output(output) => return Some(output),
         }
     }
 }
@@ -31,7 +37,7 @@ pub fn next_output<R, O>(disk: &mut Disk<R, Waiting<O>>, run: &mut dyn Runtime) 
 ///
 /// Outputs that must wait for a record to become durable are queued on the disk. `observation` maps a log record to the protocol event, if any,
 /// to report once the record is durable.
-pub fn part<M, P, T, R, V>(
+pub fn split_outputs<M, P, T, R, V>(
     disk: &mut DiskOf<M, P, T, R, V>,
     outputs: Vec<Output<M, P, T, R, V>>,
     mut observation: impl FnMut(&P) -> Option<Observed>,
@@ -45,13 +51,13 @@ pub fn part<M, P, T, R, V>(
                 disk.append(record);
                 has_new_record = true;
                 if let Some(observation) = observation {
-                    let ready = disk.wait(Waiting::Fact(observation));
+                    let ready = disk.wait(DeferredEffect::Fact(observation));
                     debug_assert!(ready.is_none(), "a record is durable before its sync");
                 }
             }
             // A vote or decision is irrevocable once received, so it must be durable before it is sent.
             Output::Send { .. } | Output::Reply { .. } if has_new_record => {
-                let ready = disk.wait(Waiting::Output(output));
+                let ready = disk.wait(DeferredEffect::Output(output));
                 debug_assert!(ready.is_none(), "a record is durable before its sync");
             }
             Output::Send { .. }

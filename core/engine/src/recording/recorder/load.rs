@@ -3,7 +3,7 @@
 use netsplit_base::time::{Instant, Span};
 
 use super::{NodeQueue, ProcessLoad, Recorder, overlap_nanos};
-use crate::recording::What;
+use crate::recording::TraceEvent;
 
 impl Recorder {
     /// Records the new numbers of busy and queued requests of a process.
@@ -42,7 +42,7 @@ impl Recorder {
             self.update_queue_length(now, process, old_load.queued, queued);
         }
         if should_trace {
-            self.trace(now, What::Load { process, busy, queued });
+            self.trace(now, TraceEvent::Load { process, busy, queued });
         }
     }
 

@@ -4,12 +4,13 @@ mod load;
 
 use netsplit_base::time::{Instant, Span};
 
-use super::entry::{Entry, What};
+use super::entry::{Entry, TraceEvent};
 use super::memory::{ENTRY_BYTES, OPERATION_BYTES};
 use super::series::{BinCursor, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
 use super::unsampled::SampledRequests;
 use super::{
-    Asked, Budget, ClientRequest, Guarded, Level, Observation, Recording, StoreCall, Told,
+    BreakerAdmission, BreakerCall, BreakerResult, Budget, ClientRequest, Level, Observation,
+    Recording, StoreCall,
 };
 use crate::plan::{Plan, ResolvedTarget};
 use crate::vocabulary::{
@@ -233,7 +234,7 @@ impl Recorder {
 
     /// Appends an event to the trace, if the recording level is [`Level::Full`].
     #[inline]
-    pub fn trace(&mut self, now: Instant, what: What) {
+    pub fn trace(&mut self, now: Instant, what: TraceEvent) {
         match self.level {
             Level::Full => self.recording.entries.push(Entry { at: now, what }),
             Level::Totals => self.omitted_entries += 1,
@@ -243,7 +244,7 @@ impl Recorder {
 
     /// Records a status change of a process.
     pub fn status(&mut self, now: Instant, process: u32, status: Status) {
-        self.trace(now, What::Status { process, status });
+        self.trace(now, TraceEvent::Status { process, status });
     }
 
     /// Records the resolved target of a fault that is starting.
@@ -272,13 +273,13 @@ impl Recorder {
     }
 
     /// Records a circuit breaker's admission decision. Returns the index for [`Self::told`].
-    pub fn asked(&mut self, decision: Asked) -> u32 {
+    pub fn asked(&mut self, decision: BreakerAdmission) -> u32 {
         let record_index = self.recording.guarded.len() as u32;
         let turn = self.next_turn();
         if !self.keeps_all() {
             return record_index;
         }
-        self.recording.guarded.push(Guarded { asked: decision, turn, told: None });
+        self.recording.guarded.push(BreakerCall { asked: decision, turn, told: None });
         record_index
     }
 
@@ -286,13 +287,13 @@ impl Recorder {
     pub fn told(&mut self, record_index: u32, at: Instant, local: Instant, shows: Feedback) {
         let turn = self.next_turn();
         if let Some(breaker_call) = self.recording.guarded.get_mut(record_index as usize) {
-            breaker_call.told = Some(Told { at, local, turn, shows });
+            breaker_call.told = Some(BreakerResult { at, local, turn, shows });
         }
     }
 
     /// Records a state change of a circuit breaker.
     pub fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
-        self.trace(now, What::Breaker { process, route, state });
+        self.trace(now, TraceEvent::Breaker { process, route, state });
     }
 
     /// Records a driver's state values, skipping those that have not changed.
@@ -306,7 +307,7 @@ impl Recorder {
                 continue;
             }
             *last_report = Some((now, value));
-            self.trace(now, What::Report { process, name, value });
+            self.trace(now, TraceEvent::Report { process, name, value });
         }
     }
 

@@ -1,10 +1,10 @@
 //! Records the accesses of calls and of two-phase commits, and gives each write a unique value.
 
-use netsplit_base::luck::{Entity, Fortune};
+use netsplit_base::random::{Entity, RandomKey};
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase;
 
-use crate::packet::{CallId, Order, Request};
+use crate::packet::{CallId, Request, TransactionCall};
 use crate::payload::{Payload, PayloadTag};
 use crate::plan::Plan;
 use crate::recording::StoreCall;
@@ -143,7 +143,7 @@ impl Simulation {
     /// Opens or closes the accesses of a database branch. They outlive their coordinator, because its successor may finish the branch.
     pub(in crate::simulation) fn record_branch(
         &mut self,
-        branch: two_phase::Key,
+        branch: two_phase::BranchId,
         change: BranchAccess,
     ) {
         let outcome = match change {
@@ -171,8 +171,8 @@ impl Simulation {
 
 /// True if a named transaction of a database, or of the shards of a router, has a `write` statement.
 pub fn transaction_writes(plan: &Plan, node: u16, transaction: u32) -> bool {
-    let payload = Payload::Transaction(Order { transaction, token: 0 });
-    let request = Request::internal(Fortune::of_request(Entity::named(""), 0, 0));
+    let payload = Payload::Transaction(TransactionCall { transaction, token: 0 });
+    let request = Request::internal(RandomKey::of_request(Entity::named(""), 0, 0));
     let database = plan.settings[0].database_settings(&plan.shape, node);
     database.is_some_and(|database| database.changes_data(&request.with_payload(payload)))
 }

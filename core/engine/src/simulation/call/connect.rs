@@ -9,13 +9,13 @@
 //!
 //! A connection is identified by the id of the call that opened it. That call bypasses admission control and is not counted as an attempt.
 
-use netsplit_base::luck::{DrawKey, Fortune, Purpose};
+use netsplit_base::random::{DrawKey, Purpose, RandomKey};
 
 use crate::gate::{Connection, GATES};
 use crate::packet::{Body, CallId, Packet, Request};
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
+use crate::simulation::state::call::{Call, CallContext, Caller, Permits};
 use crate::vocabulary::{MessageKind, NO_REQUEST, Outcome};
 
 impl Simulation {
@@ -70,7 +70,7 @@ impl Simulation {
         let entity = self.shape.processes[process as usize].entity;
         let route_entity = self.shape.routes[route as usize].entity;
         // `u64::MAX` keeps these random draws separate from those of a driver's calls on this route.
-        let stream_key = Fortune::of_request(entity, u32::from(route), connection_number)
+        let stream_key = RandomKey::of_request(entity, u32::from(route), connection_number)
             .call(route_entity, u64::MAX);
         let key = DrawKey::leg(stream_key, 0, 0);
         let draw = self.rng.draw(route_entity, Purpose::Balance, key);
@@ -86,7 +86,7 @@ impl Simulation {
         };
         let context = CallContext::without_request(stream_key, self.is_traced(entity, key));
         let mut call = Call::new(Caller::Gate(gate), process, route, callee, context);
-        call.start_attempt(callee, Tickets::default(), self.now);
+        call.start_attempt(callee, Permits::default(), self.now);
         (self.calls.insert(call), call, instance.is_some() || excluded.is_some())
     }
 
@@ -99,7 +99,7 @@ impl Simulation {
         if !outcome.is_success() || call.attempt >= round_trips {
             return self.finish_handshake(id, outcome);
         }
-        call.start_attempt(call.callee, Tickets::default(), self.now);
+        call.start_attempt(call.callee, Permits::default(), self.now);
         let call = *call;
         self.send_connect(id, &call);
     }
@@ -179,7 +179,7 @@ impl Simulation {
         let sender = self.shape.topology.links[link as usize].from;
         let entity = self.shape.processes[sender as usize].entity;
         let sequence = self.processes[sender].connections.next_sequence();
-        let stream_key = Fortune::of_request(entity, link, sequence);
+        let stream_key = RandomKey::of_request(entity, link, sequence);
         self.send(Packet {
             fortune: stream_key,
             link,

@@ -4,7 +4,7 @@
 
 use netsplit_machines::resilience::Deadline;
 
-use crate::driver::Errand;
+use crate::driver::OutboundCall;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, Caller};
 use crate::vocabulary::{Observed, Outcome, Verb};
@@ -19,7 +19,7 @@ impl Simulation {
         let Some(lookup_count) = self.policies.start_lookup(process, route, now) else {
             return;
         };
-        let lookup = Errand {
+        let lookup = OutboundCall {
             // The call id includes the route, because one registry may serve several callees.
             number: u32::from(route) << 20 | lookup_count,
             route: settings.registry,

@@ -4,18 +4,18 @@
 use std::ops::Range;
 use std::sync::Arc;
 
-use netsplit_base::luck::{Draw, DrawKey, Purpose};
+use netsplit_base::random::{Draw, DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
 
 use super::held::POOL_GATE;
 use crate::gate::{Admission, Assignment, BREAKER_GATE, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::Load;
-use crate::recording::Asked;
+use crate::recording::BreakerAdmission;
 use crate::recording::failures::FailureSource;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::{Call, Tickets};
+use crate::simulation::state::call::{Call, Permits};
 use crate::vocabulary::{
     BreakerState, Cause, EndpointChange, Feedback, NO_REQUEST, Observed, Outcome,
 };
@@ -56,7 +56,7 @@ impl Caller for GateContext<'_> {
     }
 
     fn asked(&mut self, passed: bool) -> u32 {
-        let decision = Asked {
+        let decision = BreakerAdmission {
             process: self.process,
             route: self.route,
             request: self.request,
@@ -239,7 +239,7 @@ impl Simulation {
     }
 
     /// Runs an attempt through the admission policies (gates), starting at index `first_gate`, and sends it if all admit it.
-    pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Tickets, first_gate: usize) {
+    pub(super) fn pass_gates(&mut self, id: CallId, mut tickets: Permits, first_gate: usize) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
@@ -287,14 +287,14 @@ impl Simulation {
     }
 
     /// Delays an admitted attempt by `wait`.
-    fn delay_admission(&mut self, id: CallId, gate: usize, tickets: Tickets, wait: Span) {
+    fn delay_admission(&mut self, id: CallId, gate: usize, tickets: Permits, wait: Span) {
         if let Some(call) = self.calls.wait_at_gate(id, gate, tickets) {
             let process = call.process;
             self.schedule_on_local_clock(process, wait, Event::Admitted { call: id });
         }
     }
 
-    fn queue_at_gate(&mut self, id: CallId, gate: usize, tickets: Tickets, max_wait: Span) {
+    fn queue_at_gate(&mut self, id: CallId, gate: usize, tickets: Permits, max_wait: Span) {
         let Some(call) = self.calls.wait_at_gate(id, gate, tickets) else {
             return;
         };
@@ -341,11 +341,11 @@ impl Simulation {
         self.fail_fast(id, outcome);
     }
 
-    /// Returns an attempt's permits (tickets) to the admission policies that issued them, and admits queued attempts.
+    /// Returns an attempt's permits to the admission policies that issued them, and admits queued attempts.
     pub(super) fn return_tickets(
         &mut self,
         caller: (u32, u16, u32),
-        tickets: Tickets,
+        tickets: Permits,
         outcome: Outcome,
     ) {
         for (gate, ticket) in tickets.by_gate() {

@@ -10,14 +10,14 @@
 
 use std::sync::Arc;
 
-use netsplit_base::luck::{DrawKey, Fortune, Purpose};
+use netsplit_base::random::{DrawKey, Purpose, RandomKey};
 
 use crate::packet::{Body, CONNECTION_RESET, CallId, Packet, Request};
 use crate::plan::CheckSettings;
 use crate::plan::options::PlanOptions;
 use crate::simulation::event::{Event, HealthCheck};
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
+use crate::simulation::state::call::{Call, CallContext, Caller, Permits};
 use crate::simulation::state::listings::Unlisted;
 use crate::vocabulary::{HealthChange, MessageKind, Observed, Outcome};
 
@@ -46,10 +46,10 @@ impl Simulation {
         }
     }
 
-    fn health_check_stream_key(&self, check: HealthCheck, sequence: u32) -> Fortune {
+    fn health_check_stream_key(&self, check: HealthCheck, sequence: u32) -> RandomKey {
         let caller = self.shape.processes[check.process as usize].entity;
         let route = self.shape.routes[check.route as usize].entity;
-        Fortune::of_request(caller, check.callee, sequence)
+        RandomKey::of_request(caller, check.callee, sequence)
             .call(route, u64::MAX - 1 - u64::from(check.start_stop_count))
     }
 
@@ -75,7 +75,7 @@ impl Simulation {
         let context =
             CallContext { is_original: true, ..CallContext::without_request(stream_key, traced) };
         let mut call = Call::new(Caller::HealthCheck(sequence), process, route, callee, context);
-        call.start_attempt(callee, Tickets::default(), self.now);
+        call.start_attempt(callee, Permits::default(), self.now);
         let id = self.calls.insert(call);
         let attempt = call.attempt;
         let link = route_plan.link(self.shape.processes[process as usize].replica, callee);

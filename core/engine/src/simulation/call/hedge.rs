@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 use crate::packet::CallId;
 use crate::simulation::event::AttemptTimer;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::Tickets;
+use crate::simulation::state::call::Permits;
 
 impl Simulation {
     /// Starts the hedge timer of an attempt that was just sent.
@@ -35,7 +35,7 @@ impl Simulation {
         let has_begun = call.in_flight.get(attempt).is_some_and(|original| original.has_begun);
         let hedging = self.policies.hedging(&self.settings, call.process, call.route);
         if hedging.is_some_and(|hedging| hedging.try_second(has_begun, now)) {
-            self.pass_gates(id, Tickets::default(), 0);
+            self.pass_gates(id, Permits::default(), 0);
         }
     }
 

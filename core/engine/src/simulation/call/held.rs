@@ -1,11 +1,11 @@
 //! Connections that a request holds between its calls, as an open transaction or an ORM session does.
 
 use crate::driver::TaskId;
-use crate::gate::{GATES, Ticket};
+use crate::gate::{GATES, GatePermit};
 use crate::packet::CallId;
 use crate::plan::options::PlanOptions;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::{Call, Tickets};
+use crate::simulation::state::call::{Call, Permits};
 use crate::vocabulary::{NO_REQUEST, Outcome};
 
 /// The index of the connection pool, which is the last admission policy (gate) that an attempt passes.
@@ -21,7 +21,7 @@ impl Simulation {
     }
 
     /// Lets a request keep the connection of a finished attempt, unless the attempt timed out, was refused or was redirected.
-    pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Tickets, outcome: Outcome) {
+    pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Permits, outcome: Outcome) {
         if tickets.get(POOL_GATE).is_some()
             && !matches!(outcome, Outcome::Timeout | Outcome::Refused | Outcome::NotLeader)
             && let Some(call) = self.calls.get(id)
@@ -42,7 +42,7 @@ impl Simulation {
         id: CallId,
         gate: usize,
         assigned: Option<u32>,
-    ) -> Option<Ticket> {
+    ) -> Option<GatePermit> {
         if gate != POOL_GATE || self.calls.held_connections.is_empty() {
             return None;
         }

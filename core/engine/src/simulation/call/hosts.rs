@@ -1,6 +1,6 @@
 //! Host selection rules: choosing the instance for a retry, using backup instances, and failing when no instance is left.
 
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_machines::traffic::Policy;
 
 use crate::gate::{Assignment, BULKHEAD};

@@ -4,7 +4,7 @@
 
 use crate::packet::CallId;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::Tickets;
+use crate::simulation::state::call::Permits;
 use crate::simulation::state::listings::{Unlisted, merge_exclusions};
 use crate::vocabulary::Outcome;
 
@@ -82,7 +82,7 @@ impl Simulation {
 
     /// Fails an admitted attempt with HTTP 503, because the callee has no usable instance.
     #[cold]
-    pub(super) fn fail_unavailable(&mut self, id: CallId, tickets: Tickets) {
+    pub(super) fn fail_unavailable(&mut self, id: CallId, tickets: Permits) {
         if let Some(call) = self.calls.get(id) {
             self.return_tickets(call.origin(), tickets, Outcome::ServiceUnavailable);
             self.fail_fast(id, Outcome::ServiceUnavailable);

@@ -28,11 +28,11 @@ mod timers;
 
 use super::event::AttemptTimer;
 use super::run::Simulation;
-use super::state::call::{Attempt, Call, CallContext, Caller, Tickets};
+use super::state::call::{Attempt, Call, CallContext, Caller, Permits};
 use super::state::calls::OutboundResult;
-use crate::packet::{CallId, Request, TimeLeft};
+use crate::packet::{CallId, RemainingDeadline, Request};
 use crate::plan::RetryHost;
-use crate::recording::Stepped;
+use crate::recording::StepEvent;
 use crate::vocabulary::{Outcome, Verb};
 
 /// The maximum number of leader redirects that one call follows.
@@ -72,7 +72,7 @@ impl Simulation {
         {
             self.calls.track_cancellable(task, id);
         }
-        let trace_step = Stepped::Called { call: id, by: caller.task(), route };
+        let trace_step = StepEvent::Called { call: id, by: caller.task(), route };
         self.recorder.step(self.now, context.request, trace_step);
         if self.settings.routes[route as usize].retry_limits.is_some() {
             let now = self.local_now(process);
@@ -91,7 +91,7 @@ impl Simulation {
         };
         let (process, route, request) = call.origin();
         let is_past_deadline = self.is_past_deadline(process, call.deadline);
-        self.recorder.step(self.now, request, Stepped::Due { call: id });
+        self.recorder.step(self.now, request, StepEvent::Due { call: id });
         // The deadline can have passed only during a backoff or a queue wait, because no call starts after its deadline.
         if is_past_deadline {
             return self.finish_call(id, Outcome::Timeout, 0);
@@ -102,14 +102,14 @@ impl Simulation {
             return self.pass_gates(id, tickets, 0);
         }
         if self.settings.routes[route as usize].has_gates() {
-            self.pass_gates(id, Tickets::default(), 0);
+            self.pass_gates(id, Permits::default(), 0);
         } else {
-            self.choose_and_send(id, Tickets::default());
+            self.choose_and_send(id, Permits::default());
         }
     }
 
     /// Sends the next attempt to the instance that it is pinned to, or else to an instance chosen by load balancing.
-    fn choose_and_send(&mut self, id: CallId, tickets: Tickets) {
+    fn choose_and_send(&mut self, id: CallId, tickets: Permits) {
         let Some(call) = self.calls.get(id) else {
             return;
         };
@@ -195,7 +195,7 @@ impl Simulation {
         Some(callee)
     }
 
-    fn send_attempt(&mut self, id: CallId, callee: u32, tickets: Tickets) {
+    fn send_attempt(&mut self, id: CallId, callee: u32, tickets: Permits) {
         let now = self.now;
         let Some(call) = self.calls.get_mut(id) else {
             return;
@@ -204,7 +204,7 @@ impl Simulation {
         let Call { process, route, attempt, context, deadline, .. } = *call;
         let original = call.is_original();
         self.recorder.attempt(self.now, route, original);
-        let trace_step = Stepped::Sent { call: id, attempt, callee };
+        let trace_step = StepEvent::Sent { call: id, attempt, callee };
         self.recorder.step(self.now, context.request, trace_step);
         let settings = &self.settings.routes[route as usize];
         let timeout = deadline.limit(self.local_now(process), settings.timeout);
@@ -220,7 +220,7 @@ impl Simulation {
             versions: context.versions,
             endpoint: context.endpoint,
             attempt,
-            left: TimeLeft::new(timeout.filter(|_| settings.propagate)),
+            left: RemainingDeadline::new(timeout.filter(|_| settings.propagate)),
             verb: context.verb,
             original,
             traced: context.traced,
@@ -242,7 +242,7 @@ impl Simulation {
     /// Records the end of an attempt, if its request is selected for detailed tracing.
     #[inline]
     fn record_attempt_end(&mut self, call: CallId, request: u32, attempt: u16, outcome: Outcome) {
-        let step = Stepped::Over { call, attempt, outcome };
+        let step = StepEvent::Over { call, attempt, outcome };
         self.recorder.step(self.now, request, step);
     }
 
@@ -292,8 +292,8 @@ impl Simulation {
             && may_redirect
             && self.resolved_primary(caller.0, caller.1).is_none()
         {
-            // The redirected attempt inherits the admission permits (tickets) and returns them when it ends.
-            let tickets = Tickets::default();
+            // The redirected attempt inherits the admission permits and returns them when it ends.
+            let tickets = Permits::default();
             self.release_attempt(caller, Attempt { tickets, ..ended }, outcome);
             return self.follow_redirect(id, value - 1, ended.tickets);
         }
@@ -379,7 +379,7 @@ impl Simulation {
             self.abandon_remaining_attempts(id, &call);
         }
         self.report_to_breaker(&call, outcome);
-        self.recorder.step(self.now, call.request(), Stepped::Ended { call: id });
+        self.recorder.step(self.now, call.request(), StepEvent::Ended { call: id });
         if let Some(limits) = self.policies.retry_limits(&self.settings, call.process, call.route) {
             limits.call_ends();
             if call.is_retry() {
@@ -429,7 +429,7 @@ impl Simulation {
     }
 
     /// Follows a redirect to the leader. It does not count as a retry, because no work was done.
-    fn follow_redirect(&mut self, id: CallId, leader: u32, tickets: Tickets) {
+    fn follow_redirect(&mut self, id: CallId, leader: u32, tickets: Permits) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -476,7 +476,7 @@ impl Simulation {
             }
             for attempt in call.in_flight.attempts() {
                 // The crash destroyed the admission policies, so there are no permits to return.
-                let tickets = Tickets::default();
+                let tickets = Permits::default();
                 let attempt = Attempt { tickets, ..attempt };
                 self.release_attempt(call.origin(), attempt, Outcome::Cancelled);
             }

@@ -1,8 +1,8 @@
 //! Outbound calls of drivers: forwarded requests and background calls.
 
-use netsplit_base::luck::{DrawKey, Fortune};
+use netsplit_base::random::{DrawKey, RandomKey};
 
-use crate::driver::Errand;
+use crate::driver::OutboundCall;
 use crate::payload::{Payload, PayloadTag, SessionVersions};
 use crate::protocols::saga::StepCall;
 use crate::simulation::run::Simulation;
@@ -16,7 +16,7 @@ impl Simulation {
     pub(in crate::simulation) fn start_outbound_call(
         &mut self,
         process: u32,
-        outbound_call: &Errand,
+        outbound_call: &OutboundCall,
         content: Option<(Payload, u16)>,
     ) {
         let task_context = outbound_call.task.and_then(|task| self.tasks.call_context(task));
@@ -100,12 +100,16 @@ impl Simulation {
 
     /// Builds the context of a driver's call that belongs to no task. Its random numbers derive from the process and the call id. A write of an
     /// existing value is attributed to the request that first wrote that value.
-    pub(super) fn background_context(&self, process: u32, outbound_call: &Errand) -> CallContext {
+    pub(super) fn background_context(
+        &self,
+        process: u32,
+        outbound_call: &OutboundCall,
+    ) -> CallContext {
         let writer = writer_of(outbound_call.value);
         let writer = writer.filter(|_| outbound_call.verb.mutates());
         let entity = self.shape.processes[process as usize].entity;
         let stream_key =
-            Fortune::of_request(entity, u32::from(outbound_call.route), outbound_call.number);
+            RandomKey::of_request(entity, u32::from(outbound_call.route), outbound_call.number);
         CallContext {
             stream_key,
             lineage: stream_key,

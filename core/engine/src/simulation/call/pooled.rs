@@ -5,9 +5,9 @@
 
 use crate::gate::BULKHEAD;
 use crate::packet::CallId;
-use crate::recording::Stepped;
+use crate::recording::StepEvent;
 use crate::simulation::run::Simulation;
-use crate::simulation::state::call::Tickets;
+use crate::simulation::state::call::Permits;
 use crate::vocabulary::Outcome;
 
 impl Simulation {
@@ -36,7 +36,7 @@ impl Simulation {
     pub(super) fn assigned_instance(
         &mut self,
         caller: (u32, u16, u32),
-        tickets: Tickets,
+        tickets: Permits,
     ) -> Option<u32> {
         let permit = tickets.get(BULKHEAD)?;
         self.with_gate(caller, BULKHEAD, |bulkhead, _| bulkhead.bound_to(permit))?
@@ -50,7 +50,7 @@ impl Simulation {
     }
 
     /// Sends an attempt to the instance that it is pinned to. Returns false if the attempt is not pinned.
-    pub(super) fn send_if_pinned(&mut self, id: CallId, tickets: Tickets) -> bool {
+    pub(super) fn send_if_pinned(&mut self, id: CallId, tickets: Permits) -> bool {
         let Some(caller) = self.calls.get(id).map(super::Call::origin) else {
             return false;
         };
@@ -78,7 +78,7 @@ impl Simulation {
     }
 
     /// Fails an attempt that could not connect to `callee`. The failure counts against that instance, so a retry avoids it.
-    fn fail_unconnected(&mut self, id: CallId, callee: u32, tickets: Tickets) {
+    fn fail_unconnected(&mut self, id: CallId, callee: u32, tickets: Permits) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -93,7 +93,7 @@ impl Simulation {
     }
 
     /// Follows a leader redirect. The attempt returns its connection to the pool and requests a connection to the leader.
-    pub(super) fn redirect_pooled(&mut self, id: CallId, leader: u32, mut tickets: Tickets) {
+    pub(super) fn redirect_pooled(&mut self, id: CallId, leader: u32, mut tickets: Permits) {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
@@ -112,7 +112,7 @@ impl Simulation {
             gates.position(|gate| gate.as_ref().is_some_and(|gate| gate.holds_connections()));
         let pool_index = pool_index.unwrap_or_default();
         self.return_tickets(caller, tickets.split_off(pool_index), Outcome::NotLeader);
-        self.recorder.step(self.now, caller.2, Stepped::Due { call: id });
+        self.recorder.step(self.now, caller.2, StepEvent::Due { call: id });
         if self.assigned_instance(caller, tickets).is_some() {
             // The bulkhead permit is valid only for the follower, so the attempt needs a new permit.
             self.return_tickets(caller, tickets.take(BULKHEAD), Outcome::NotLeader);

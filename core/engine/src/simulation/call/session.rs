@@ -9,7 +9,7 @@
 //! Stores without a single log use per-key versions, which travel in the same way.
 
 use crate::driver::TaskId;
-use crate::packet::{CallId, Seen};
+use crate::packet::{CallId, LogPosition};
 use crate::payload::SessionVersions;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
@@ -20,7 +20,7 @@ impl Simulation {
     pub(in crate::simulation) fn receive_session(
         &mut self,
         (call, attempt): (CallId, u16),
-        log_position: Seen,
+        log_position: LogPosition,
         versions: SessionVersions,
     ) {
         if log_position.position() > 0 {

@@ -2,12 +2,12 @@
 
 use std::num::NonZeroU32;
 
-use netsplit_base::luck::{DrawKey, Entity, Fortune, Luck, Purpose};
+use netsplit_base::random::{DrawKey, Entity, Purpose, RandomKey, Rng};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::resilience::{CallKind, Deadline, Failure};
 
 use crate::driver::TaskId;
-use crate::gate::{GATES, Ticket};
+use crate::gate::{GATES, GatePermit};
 use crate::observer::IN_TRANSIT;
 use crate::packet::CONNECTION_RESET;
 use crate::payload::{PayloadTag, SessionVersions};
@@ -35,7 +35,7 @@ pub(crate) struct Call {
     /// The attempt that is queued in admission control, if any.
     pub(crate) at_gate: Option<QueuedAttempt>,
     /// The permit from a circuit breaker that counts whole calls instead of attempts. It covers every attempt of the call.
-    pub(crate) breaker_ticket: Option<Ticket>,
+    pub(crate) breaker_ticket: Option<GatePermit>,
     /// The backoff before the current attempt.
     last_backoff: Span,
     /// The call's access, if it reads or writes data.
@@ -56,7 +56,7 @@ pub(crate) struct Attempt {
     pub(crate) number: u16,
     /// The callee instance that the attempt was sent to.
     pub(crate) callee: u32,
-    pub(crate) tickets: Tickets,
+    pub(crate) tickets: Permits,
     pub(crate) sent_at: Instant,
     /// True for a hedged attempt.
     pub(crate) is_hedge: bool,
@@ -66,18 +66,18 @@ pub(crate) struct Attempt {
     pub(crate) is_exempt_from_ejection: bool,
 }
 
-/// The permits (tickets) of an attempt, one from each admission policy (gate) that it has passed.
+/// The permits of an attempt, one from each admission policy (gate) that it has passed.
 ///
 /// Each ticket is stored incremented by 1, so that `None` needs no extra space.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Tickets([Option<NonZeroU32>; GATES]);
+pub(crate) struct Permits([Option<NonZeroU32>; GATES]);
 
-impl Tickets {
-    pub(crate) fn get(self, gate: usize) -> Option<Ticket> {
-        self.0[gate].map(|stored| Ticket(stored.get() - 1))
+impl Permits {
+    pub(crate) fn get(self, gate: usize) -> Option<GatePermit> {
+        self.0[gate].map(|stored| GatePermit(stored.get() - 1))
     }
 
-    pub(crate) fn set(&mut self, gate: usize, ticket: Ticket) {
+    pub(crate) fn set(&mut self, gate: usize, ticket: GatePermit) {
         self.0[gate] = Some(NonZeroU32::MIN.saturating_add(ticket.0));
     }
 
@@ -87,7 +87,7 @@ impl Tickets {
     }
 
     /// Iterates over the permits, as `(admission policy index, permit)` pairs.
-    pub(crate) fn by_gate(self) -> impl Iterator<Item = (usize, Ticket)> {
+    pub(crate) fn by_gate(self) -> impl Iterator<Item = (usize, GatePermit)> {
         (0..GATES).filter_map(move |gate| Some((gate, self.get(gate)?)))
     }
 
@@ -111,7 +111,7 @@ impl Tickets {
 pub(crate) struct QueuedAttempt {
     pub(crate) gate: u8,
     /// The permits from earlier admission policies, plus this policy's permit once it admits the attempt.
-    pub(crate) tickets: Tickets,
+    pub(crate) tickets: Permits,
 }
 
 /// The attempts of a call that are in flight.
@@ -207,9 +207,9 @@ impl Caller {
 /// The request context that propagates from call to call.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct CallContext {
-    pub(crate) stream_key: Fortune,
+    pub(crate) stream_key: RandomKey,
     /// The random key that all retries of the operation share, which identifies duplicate writes.
-    pub(crate) lineage: Fortune,
+    pub(crate) lineage: RandomKey,
     pub(crate) request: u32,
     pub(crate) key: u32,
     /// The value to write, or another encoded payload; see [`Request::value`].
@@ -226,7 +226,7 @@ pub(crate) struct CallContext {
 
 impl CallContext {
     /// The context of a connection attempt or a health check, which serves no request and carries no data.
-    pub(crate) fn without_request(stream_key: Fortune, traced: bool) -> Self {
+    pub(crate) fn without_request(stream_key: RandomKey, traced: bool) -> Self {
         Self {
             stream_key,
             lineage: stream_key,
@@ -281,7 +281,7 @@ impl Call {
 
     /// Puts the next attempt in flight.
     #[inline]
-    pub(crate) fn start_attempt(&mut self, callee: u32, tickets: Tickets, now: Instant) {
+    pub(crate) fn start_attempt(&mut self, callee: u32, tickets: Permits, now: Instant) {
         self.attempt += 1;
         self.callee = callee;
         let is_hedge = self.in_flight.count() > 0;
@@ -302,7 +302,7 @@ impl Call {
     }
 
     /// The random key that all retries of the operation share, which identifies duplicate writes.
-    pub(crate) fn lineage(&self) -> Fortune {
+    pub(crate) fn lineage(&self) -> RandomKey {
         self.context.lineage
     }
 
@@ -343,7 +343,7 @@ impl Call {
         &self,
         (outcome, value): (Outcome, u32),
         settings: &RouteSettings,
-        rng: Luck,
+        rng: Rng,
         entity: Entity,
     ) -> Option<Span> {
         let mut failure = outcome.failure().filter(|_| settings.retried.contain(outcome))?;

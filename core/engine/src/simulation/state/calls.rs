@@ -3,16 +3,16 @@
 use std::collections::VecDeque;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::Fortune;
+use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::two_phase;
 use slotmap::{SecondaryMap, SlotMap};
 
-use super::call::{Call, Caller, QueuedAttempt, Tickets};
+use super::call::{Call, Caller, Permits, QueuedAttempt};
 use super::process_index::ProcessIndex;
 use super::tasks::Tasks;
 use super::writes::WriteOrdinals;
 use crate::driver::TaskId;
-use crate::gate::Ticket;
+use crate::gate::GatePermit;
 use crate::packet::{CallId, Request};
 use crate::plan::{Op, Plan, Program};
 use crate::recording::accesses::AccessId;
@@ -38,12 +38,12 @@ pub(crate) struct Calls {
     /// Results that drivers have not received yet.
     undelivered_results: VecDeque<OutboundResult>,
     /// The lineage (retry identity) of each ended call whose request may still arrive. It is kept here because it does not fit in a packet.
-    ended_lineages: SortedMap<CallId, Fortune>,
+    ended_lineages: SortedMap<CallId, RandomKey>,
     /// The connections that each task holds between its calls, with their routes. A crash leaves stale entries, which are never read.
-    pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Tickets)>>,
+    pub(crate) held_connections: SecondaryMap<TaskId, Vec<(u16, Permits)>>,
     pub(crate) write_ordinals: WriteOrdinals,
     /// The accesses of the two-phase commit branches that have not ended, by branch and node.
-    pub(crate) open_branches: SortedMap<(two_phase::Key, u16), AccessId>,
+    pub(crate) open_branches: SortedMap<(two_phase::BranchId, u16), AccessId>,
     /// True if any handler has an `async` step or publishes events.
     pub(crate) has_async_steps: bool,
     may_repeat: bool,
@@ -134,7 +134,7 @@ impl Calls {
 
     /// The random key that all attempts of a request's operation share.
     #[inline]
-    pub(crate) fn lineage_of(&self, request: &Request) -> Fortune {
+    pub(crate) fn lineage_of(&self, request: &Request) -> RandomKey {
         if !self.may_repeat {
             return request.fortune;
         }
@@ -218,7 +218,7 @@ impl Calls {
         &mut self,
         id: CallId,
         gate: usize,
-        tickets: Tickets,
+        tickets: Permits,
     ) -> Option<&Call> {
         let call = self.by_id.get_mut(id)?;
         let gate = gate as u8;
@@ -227,7 +227,7 @@ impl Calls {
     }
 
     /// Gives a queued call its admission permit. Returns false if the call is no longer queued.
-    pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: Ticket) -> bool {
+    pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: GatePermit) -> bool {
         let Some(queued_attempt) = self.by_id.get_mut(id).and_then(|call| call.at_gate.as_mut())
         else {
             return false;

@@ -1,11 +1,11 @@
 //! The state of clients: inter-arrival times, in-flight requests, users and their sessions.
 
-use netsplit_base::luck::Luck;
-use netsplit_machines::traffic::Gaps;
+use netsplit_base::random::Rng;
+use netsplit_machines::traffic::InterarrivalTimes;
 
 use super::call::CallContext;
 use super::versions::VersionTable;
-use crate::packet::Token;
+use crate::packet::SessionToken;
 use crate::payload::SessionVersions;
 use crate::plan::{Load, Plan};
 use crate::vocabulary::Outcome;
@@ -23,18 +23,18 @@ struct User {
 
 /// The state of all clients. Each vector is indexed by node.
 pub(crate) struct Clients {
-    arrival_gaps: Vec<Gaps>,
+    arrival_gaps: Vec<InterarrivalTimes>,
     open_requests: Vec<u32>,
     users: Vec<Vec<User>>,
     pub(crate) versions: VersionTable,
 }
 
 impl Clients {
-    pub(crate) fn new(plan: &Plan, rng: Luck) -> Self {
+    pub(crate) fn new(plan: &Plan, rng: Rng) -> Self {
         let entities = plan.shape.entities.iter();
         let node_count = plan.shape.traits.len();
         Self {
-            arrival_gaps: entities.map(|entity| Gaps::new(rng, *entity)).collect(),
+            arrival_gaps: entities.map(|entity| InterarrivalTimes::new(rng, *entity)).collect(),
             open_requests: vec![0; node_count],
             users: vec![Vec::new(); node_count],
             versions: VersionTable::new(plan),
@@ -46,7 +46,7 @@ impl Clients {
     }
 
     /// Switches to a new random number generator for all later inter-arrival times.
-    pub(crate) fn reseed(&mut self, rng: Luck) {
+    pub(crate) fn reseed(&mut self, rng: Rng) {
         for gaps in &mut self.arrival_gaps {
             gaps.go_on_with(rng);
         }
@@ -67,13 +67,18 @@ impl Clients {
 
     /// The session token of a read: the oldest state that the user may see.
     #[inline]
-    pub(crate) fn session_token(&self, client: u16, user: u32, load: Option<&Load>) -> Token {
+    pub(crate) fn session_token(
+        &self,
+        client: u16,
+        user: u32,
+        load: Option<&Load>,
+    ) -> SessionToken {
         match (load, self.users[client as usize].get(user as usize)) {
             (Some(Load::Closed { tokens: true, .. }), Some(user)) => {
-                Token::Write(user.last_written)
+                SessionToken::Write(user.last_written)
             }
-            (_, Some(user)) => Token::Position(user.session_position),
-            (_, None) => Token::Nothing,
+            (_, Some(user)) => SessionToken::Position(user.session_position),
+            (_, None) => SessionToken::Nothing,
         }
     }
 

@@ -15,7 +15,7 @@ use std::cmp::Reverse;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::traffic::{
-    Autoscaler, Census, Deployment, Pod, RolloutSettings, ScalingDecision,
+    Autoscaler, Deployment, Pod, ReplicaCounts, RolloutSettings, ScalingDecision,
 };
 
 use super::faults::Faults;
@@ -183,8 +183,8 @@ impl Controller {
         }
     }
 
-    fn count_replicas(&self, replicas: &[Replica]) -> Census {
-        let mut census = Census::default();
+    fn count_replicas(&self, replicas: &[Replica]) -> ReplicaCounts {
+        let mut census = ReplicaCounts::default();
         for member in &self.members {
             let replica = &replicas[member.process as usize];
             if !replica.is_live() {

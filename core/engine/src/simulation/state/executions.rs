@@ -1,7 +1,7 @@
 //! Tracks executed writes to detect duplicates. A write is identified by its lineage, a key that all its retries share.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::luck::Fortune;
+use netsplit_base::random::RandomKey;
 use netsplit_base::sort;
 
 use super::task::Task;
@@ -12,17 +12,17 @@ use crate::recording::RetriedWrite;
 struct SubmittedWrite {
     request: u32,
     store: u16,
-    write: (Fortune, u32),
+    write: (RandomKey, u32),
     /// The call's identity, if the store deduplicates the attempts of one call.
-    call: Option<Fortune>,
+    call: Option<RandomKey>,
 }
 
 #[derive(Default)]
 pub(crate) struct WriteExecutions {
     /// Acknowledged writes, by lineage and key.
-    acked_writes: SortedSet<(Fortune, u32)>,
+    acked_writes: SortedSet<(RandomKey, u32)>,
     /// The acknowledged calls to stores that deduplicate the attempts of one call.
-    acked_calls: SortedSet<(Fortune, u32)>,
+    acked_calls: SortedSet<(RandomKey, u32)>,
     submissions: Vec<SubmittedWrite>,
 }
 

@@ -1,6 +1,6 @@
 //! Active faults, and the conditions of processes and links that result from them.
 
-use netsplit_base::luck::{self};
+use netsplit_base::random::{self};
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 
@@ -250,6 +250,6 @@ impl Outage {
     /// Samples the exponentially distributed time until the process next fails or recovers.
     pub(crate) fn sample_delay(self, outages: Outages, uniform: f64) -> Span {
         let mean = if self.is_failure() { outages.mttf } else { outages.mttr };
-        mean.scaled(-luck::ln(uniform))
+        mean.scaled(-random::ln(uniform))
     }
 }

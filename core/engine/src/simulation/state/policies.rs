@@ -4,13 +4,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Luck, Purpose};
+use netsplit_base::random::{DrawKey, Purpose, Rng};
 use netsplit_base::time::Instant;
 use netsplit_machines::detection::HealthChecks;
-use netsplit_machines::resilience::{Ejection, Hedging, RetryLimits};
+use netsplit_machines::resilience::{Hedging, OutlierDetection, RetryLimits};
 use netsplit_machines::traffic::{Endpoints, InstanceSet, LoadBalancer, Policy};
 
-use super::call::{Call, Tickets};
+use super::call::{Call, Permits};
 use super::interned::Interner;
 use super::leader_contact::LeaderContact;
 use super::listings::Listings;
@@ -24,7 +24,7 @@ struct RouteState {
     /// The retry budgets.
     retry_limits: Option<Box<RetryLimits>>,
     /// The outlier detector.
-    outlier_detector: Option<Box<Ejection>>,
+    outlier_detector: Option<Box<OutlierDetection>>,
     /// The results of the caller's health checks.
     health: Option<Box<HealthChecks>>,
     /// The hedging state, including recent latencies.
@@ -41,7 +41,7 @@ struct RouteState {
 struct AttemptHistory {
     processes: Vec<u32>,
     /// The permits that the call keeps during a backoff, while it holds its connection slot for a retry on the same instance.
-    kept_tickets: Option<Tickets>,
+    kept_tickets: Option<Permits>,
 }
 
 /// A DNS response for the name of a callee.
@@ -128,7 +128,7 @@ impl CallPolicies {
         &mut self,
         call: &Call,
         settings: &RouteSettings,
-        rng: Luck,
+        rng: Rng,
         avoid: &[u32],
     ) -> u32 {
         let entity = self.shape.routes[call.route as usize].entity;
@@ -200,12 +200,13 @@ impl CallPolicies {
         (settings, listings): (&Settings, &Listings),
         process: u32,
         route: u16,
-    ) -> Option<&mut Ejection> {
+    ) -> Option<&mut OutlierDetection> {
         let rules = settings.routes[route as usize].eject_rules;
         let settings = settings.routes[route as usize].eject?;
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let state = &mut self.routes[self.shape.load_balancer(process, route)].outlier_detector;
-        let state = state.get_or_insert_with(|| Ejection::new(settings, first, end - first).into());
+        let state =
+            state.get_or_insert_with(|| OutlierDetection::new(settings, first, end - first).into());
         state.configure(settings);
         state.set_rules(rules);
         state.set_unlisted(listings.unlisted(&self.shape, route));
@@ -222,14 +223,14 @@ impl CallPolicies {
     }
 
     /// Keeps a call counted as outstanding at the instance that it last tried, until [`Self::release_slot`].
-    pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Tickets) {
+    pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Permits) {
         self.load_balancer(call.process, call.route).bind(call.callee);
         self.attempt_histories.entry(id).or_default().kept_tickets = Some(tickets);
     }
 
     /// Undoes [`Self::keep_slot`], and returns the permits that the call kept, if any.
     #[inline(never)]
-    pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
+    pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Permits> {
         let tickets = self.attempt_histories.get_mut(&id)?.kept_tickets.take()?;
         self.load_balancer(call.process, call.route).done(call.callee, true);
         Some(tickets)
@@ -237,7 +238,7 @@ impl CallPolicies {
 
     /// Drops the attempt history of a finished call, and returns any permits that it kept for a retry.
     #[inline]
-    pub(crate) fn forget_tried(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
+    pub(crate) fn forget_tried(&mut self, id: CallId, call: &Call) -> Option<Permits> {
         if self.attempt_histories.is_empty() {
             return None;
         }
@@ -311,7 +312,7 @@ impl CallPolicies {
         &self,
         process: u32,
         route: u16,
-        tickets: Tickets,
+        tickets: Permits,
     ) -> Option<CallId> {
         let gates = &self.gates[self.shape.load_balancer(process, route)];
         let mut tickets = tickets.by_gate();

@@ -17,7 +17,7 @@
 mod barrier;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_machines::transactions::saga::{Effect, Key};
+use netsplit_machines::transactions::saga::{Effect, IdempotencyKey};
 
 use self::barrier::{Barrier, WriteId};
 use crate::driver::TaskId;
@@ -32,7 +32,7 @@ use crate::vocabulary::Outcome;
 pub(crate) struct SagaSteps {
     /// The saga step of each call. Includes ended calls, whose requests may still arrive.
     context_by_call: SortedMap<CallId, StepContext>,
-    steps: SortedMap<Key, StepState>,
+    steps: SortedMap<IdempotencyKey, StepState>,
     pairings: Pairings,
     /// The newest timeline (leadership epoch) of each database, by node index.
     timelines: SortedMap<u16, u32>,

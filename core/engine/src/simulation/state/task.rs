@@ -1,11 +1,11 @@
 //! The state of a single task, which is a request that a process is handling.
 
-use netsplit_base::luck::{Entity, Fortune};
+use netsplit_base::random::{Entity, RandomKey};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::resilience::Deadline;
 
 use super::call::CallContext;
-use crate::packet::{Order, Packet, Request};
+use crate::packet::{Packet, Request, TransactionCall};
 use crate::payload::Payload;
 use crate::plan::{Alternative, Fork, Op, Put};
 use crate::vocabulary::{EventId, Outcome, RequestKind, Verb};
@@ -53,7 +53,7 @@ pub(crate) struct Task {
     /// How the task is scheduled in its process.
     pub(crate) placement: Placement,
     /// The random key that all retries of the operation share, which identifies duplicate writes.
-    pub(crate) lineage: Fortune,
+    pub(crate) lineage: RandomKey,
 }
 
 /// How the task is scheduled in its process.
@@ -79,7 +79,7 @@ impl Task {
         process: u32,
         request: Request,
         kind: RequestKind,
-        lineage: Fortune,
+        lineage: RandomKey,
         arrived: Instant,
     ) -> Self {
         Self {
@@ -229,7 +229,7 @@ impl Task {
     fn transaction_payload(&self, transaction: u32, verb: Verb) -> Payload {
         let token = self.fencing_token;
         if verb.mutates() || token > 0 {
-            return Payload::Transaction(Order { transaction, token });
+            return Payload::Transaction(TransactionCall { transaction, token });
         }
         let read_payload = Payload::ReadOnly { transaction, position: 0 };
         read_payload.with_session_token(self.request.payload().session())

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_machines::traffic::{Admission, Next, Pool, PoolSettings};
+use netsplit_machines::traffic::{Admission, Dequeued, PoolSettings, ThreadPool};
 use slotmap::SlotMap;
 
 use super::call::CallContext;
@@ -19,7 +19,7 @@ use crate::plan::Plan;
 /// The workers of one process.
 #[derive(Default)]
 struct Workers {
-    pool: Pool<TaskId>,
+    pool: ThreadPool<TaskId>,
     /// The number of parked tasks, which wait without holding a worker.
     parked: u32,
 }
@@ -125,7 +125,7 @@ impl Tasks {
         process: u32,
         now: Instant,
         settings: &PoolSettings,
-    ) -> Option<Next<TaskId>> {
+    ) -> Option<Dequeued<TaskId>> {
         self.workers[process as usize].pool.next(now, settings)
     }
 

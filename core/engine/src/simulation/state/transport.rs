@@ -7,16 +7,16 @@ pub(crate) use ordered::ConnectionSharing;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{Fortune, Luck, Purpose};
+use netsplit_base::random::{Purpose, RandomKey, Rng};
 use netsplit_base::time::Instant;
 
-use crate::driver::{Conversation, Way};
+use crate::driver::{Address, TransactionMessages};
 use crate::kernel::{
-    Class, LinkCondition, LinkProfile, MessageLuck, Network, Queue, RETRANSMISSION_LIMIT, Streams,
+    Class, LinkCondition, LinkProfile, MessageRng, Network, Queue, RETRANSMISSION_LIMIT, Streams,
     Transit,
 };
-use crate::letters::{Letter, Letters};
 use crate::packet::{Body, Packet};
+use crate::payload_store::{PayloadHandle, PayloadStore};
 use crate::plan::{Plan, Settings, Shape};
 use crate::recording::failures::FailureSource;
 use crate::recording::{MessageNote, Recorder};
@@ -52,22 +52,22 @@ impl Packet {
 /// The inputs that decide whether and when a packet arrives.
 #[derive(Clone, Copy)]
 pub(crate) struct LinkContext<'a> {
-    rng: Luck,
+    rng: Rng,
     settings: &'a Settings,
     condition: LinkCondition,
 }
 
 impl<'a> LinkContext<'a> {
     #[inline]
-    pub(crate) fn new(luck: Luck, settings: &'a Settings, condition: LinkCondition) -> Self {
+    pub(crate) fn new(luck: Rng, settings: &'a Settings, condition: LinkCondition) -> Self {
         Self { rng: luck, settings, condition }
     }
 
     /// Returns the packet's source of randomness and the link's condition, including any extra latency configured for the message type.
     #[inline(always)]
-    fn rng_and_condition(&self, packet: &Packet, shape: &Shape) -> (MessageLuck, LinkCondition) {
+    fn rng_and_condition(&self, packet: &Packet, shape: &Shape) -> (MessageRng, LinkCondition) {
         let route = shape.topology.links[packet.link as usize].route as usize;
-        let message_rng = MessageLuck {
+        let message_rng = MessageRng {
             luck: self.rng,
             entity: shape.routes[route].entity,
             fortune: packet.fortune,
@@ -151,8 +151,8 @@ pub(crate) struct Transport {
     streams: Streams<Packet>,
     /// How each link shares connections.
     connection_sharing: Vec<ConnectionSharing>,
-    payloads: Letters,
-    conversations: SortedMap<u64, Conversation>,
+    payloads: PayloadStore,
+    conversations: SortedMap<u64, TransactionMessages>,
     /// The end of the run.
     run_end: Instant,
 }
@@ -166,7 +166,7 @@ impl Transport {
             streams: Streams::new(links.len()),
             connection_sharing: ConnectionSharing::of_links(plan),
             network: Network::new(links.map(|link| link.from).collect()),
-            payloads: Letters::default(),
+            payloads: PayloadStore::default(),
             conversations: SortedMap::new(),
             run_end: Instant::ZERO + plan.duration,
         }
@@ -317,7 +317,7 @@ impl Transport {
     }
 
     #[inline]
-    pub(crate) fn payloads(&mut self) -> &mut Letters {
+    pub(crate) fn payloads(&mut self) -> &mut PayloadStore {
         &mut self.payloads
     }
 
@@ -330,22 +330,22 @@ impl Transport {
         (self.network.held() + self.streams.len()) as u64
     }
 
-    pub(crate) fn conversation(&mut self, id: u64) -> Option<&mut Conversation> {
+    pub(crate) fn conversation(&mut self, id: u64) -> Option<&mut TransactionMessages> {
         self.conversations.get_mut(&id)
     }
 
-    /// Creates the message bookkeeping ([`Conversation`]) of a distributed transaction, unless it already exists.
-    pub(crate) fn begin_conversation(&mut self, id: u64, fortune: Fortune, traced: bool) {
-        self.conversations.entry(id).or_insert_with(|| Conversation::new(fortune, traced));
+    /// Creates the message bookkeeping ([`TransactionMessages`]) of a distributed transaction, unless it already exists.
+    pub(crate) fn begin_conversation(&mut self, id: u64, fortune: RandomKey, traced: bool) {
+        self.conversations.entry(id).or_insert_with(|| TransactionMessages::new(fortune, traced));
     }
 
     /// Wraps the next payload of a conversation in a packet. Discards the payload if the conversation is unknown.
     pub(crate) fn conversation_packet(
         &mut self,
         id: u64,
-        (address, callee): (Way, u32),
+        (address, callee): (Address, u32),
         kind: MessageKind,
-        payload: Letter,
+        payload: PayloadHandle,
     ) -> Option<Packet> {
         let route = &self.shape.routes[address.route as usize];
         let Some(conversation) = self.conversations.get_mut(&id) else {

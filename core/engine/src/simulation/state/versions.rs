@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedMap;
 
 use super::dependencies::CausalDependencies;
 use super::interned::Interner;
-use crate::driver::ReadPromise;
+use crate::driver::ConsistencyLevel;
 use crate::packet::{Body, Packet};
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::Plan;
@@ -29,7 +29,7 @@ pub(crate) struct VersionTable {
 }
 
 /// True if any store offers this read guarantee at some time in the run.
-fn has_guarantee(plan: &Plan, guarantee: ReadPromise) -> bool {
+fn has_guarantee(plan: &Plan, guarantee: ConsistencyLevel) -> bool {
     let nodes = plan.settings.iter().flat_map(|settings| &settings.nodes);
     let mut machines = nodes.filter_map(|node| node.machine.as_ref());
     machines.any(|machine| machine.read_promise() == guarantee)
@@ -38,9 +38,9 @@ fn has_guarantee(plan: &Plan, guarantee: ReadPromise) -> bool {
 impl VersionTable {
     pub(crate) fn new(plan: &Plan) -> Self {
         let dependencies =
-            has_guarantee(plan, ReadPromise::Dependencies).then(CausalDependencies::default);
+            has_guarantee(plan, ConsistencyLevel::Dependencies).then(CausalDependencies::default);
         Self {
-            is_enabled: dependencies.is_some() || has_guarantee(plan, ReadPromise::Session),
+            is_enabled: dependencies.is_some() || has_guarantee(plan, ConsistencyLevel::Session),
             dependencies,
             ..Self::default()
         }
@@ -148,7 +148,7 @@ impl VersionTable {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{Entity, Fortune};
+    use netsplit_base::random::{Entity, RandomKey};
 
     use super::*;
     use crate::packet::Request;
@@ -160,7 +160,7 @@ mod tests {
         let left = table.with_minimums(SessionVersions::NONE, [(1, u64::MAX), (2, 5)]);
         let right = table.with_minimums(SessionVersions::NONE, [(1, 3), (2, 7)]);
         let merged = table.merged(left, right);
-        let stream_key = Fortune::of_request(Entity::named("users"), 0, 0);
+        let stream_key = RandomKey::of_request(Entity::named("users"), 0, 0);
         let request = Request::internal(stream_key).with_payload(Payload::Unlock(9));
         let mut packet = request.packet();
         table.pack(&mut packet, merged);

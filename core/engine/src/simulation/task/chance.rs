@@ -1,6 +1,6 @@
 //! Handler instructions that make random choices: weighted branches, correlated durations and poison messages.
 
-use netsplit_base::luck::{DrawKey, Entity, Purpose, Sampler};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Sampler};
 use netsplit_base::time::Span;
 
 use crate::simulation::run::Simulation;

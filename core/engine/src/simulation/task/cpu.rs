@@ -5,7 +5,7 @@ use netsplit_base::time::{Instant, Span};
 
 use crate::driver::TaskId;
 use crate::kernel::ProcessCondition;
-use crate::recording::{Annotation, Stepped};
+use crate::recording::{Annotation, StepEvent};
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::cpu::Cpu;
@@ -56,7 +56,7 @@ impl Simulation {
         };
         let started_at = task.shorten_work(remaining);
         let until = self.now;
-        let step = Stepped::Works { task: id, until };
+        let step = StepEvent::Works { task: id, until };
         self.recorder.step(started_at, task.request.request, step);
     }
 

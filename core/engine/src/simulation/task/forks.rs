@@ -5,7 +5,7 @@
 
 use crate::driver::TaskId;
 use crate::plan::{Fork, Op};
-use crate::recording::Stepped;
+use crate::recording::StepEvent;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::Task;
 use crate::vocabulary::Outcome;
@@ -53,7 +53,7 @@ impl Simulation {
             let is_cancellable =
                 !request.is_probe() && self.propagates_cancellation(self.route_of(request.link));
             self.tasks.forks.add_subtask(parent, id, is_cancellable);
-            let trace_step = Stepped::Forked { task: id, parent };
+            let trace_step = StepEvent::Forked { task: id, parent };
             self.recorder.step(self.now, request.request, trace_step);
         }
         true

@@ -1,6 +1,6 @@
 //! Jobs: tasks that a driver starts for other replicas. A job queues for a thread like a request, but has no caller.
 
-use netsplit_base::luck::Fortune;
+use netsplit_base::random::RandomKey;
 use netsplit_machines::traffic::Admission;
 
 use crate::driver::{Job, TaskId};
@@ -24,7 +24,7 @@ impl Simulation {
     /// See [`crate::driver::Runtime::start_job`].
     pub(in crate::simulation) fn start_job(&mut self, process: u32, job_id: u32, job: Job) -> bool {
         let entity = self.shape.processes[process as usize].entity;
-        let stream_key = Fortune::of_request(entity, NO_REQUEST - 1, job_id);
+        let stream_key = RandomKey::of_request(entity, NO_REQUEST - 1, job_id);
         let request = Request { key: job_id, ..Request::internal(stream_key) };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
         pool.queue = pool.queue.filter(|_| job != Job::Apply);

@@ -18,7 +18,7 @@ mod locks;
 mod saga_steps;
 mod slots;
 
-use netsplit_base::luck::{DrawKey, Purpose, Sampler};
+use netsplit_base::random::{DrawKey, Purpose, Sampler};
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::Deadline;
 
@@ -26,11 +26,11 @@ use super::event::Event;
 use super::run::Simulation;
 use super::state::call::Caller;
 use super::state::task::{JoinPolicy, Placement, Task};
-use crate::driver::{Deed, TaskId};
+use crate::driver::{CacheOperation, TaskId};
 use crate::packet::Request;
 use crate::payload::Payload;
 use crate::plan::{Alternative, Failures, Op, ProcessPlan, Program, Put};
-use crate::recording::Stepped;
+use crate::recording::StepEvent;
 use crate::vocabulary::{CrashCause, EventId, Outcome};
 
 impl Simulation {
@@ -79,7 +79,7 @@ impl Simulation {
             return;
         };
         if task.op_index == 0 {
-            let trace_step = Stepped::Begun { task: id };
+            let trace_step = StepEvent::Begun { task: id };
             self.recorder.step(self.now, task.request.request, trace_step);
             if !self.saga_steps.is_empty() && self.deduplicate_step(id, &task) {
                 return;
@@ -148,7 +148,7 @@ impl Simulation {
     }
 
     /// Sends a cache operation to the process's driver and waits for its reply.
-    fn send_cache_op(&mut self, id: TaskId, task: &Task, cache_op: Deed) {
+    fn send_cache_op(&mut self, id: TaskId, task: &Task, cache_op: CacheOperation) {
         let request = task.request.with_payload(if task.request.verb.mutates() {
             task.request.cache_write_payload()
         } else {
@@ -225,7 +225,7 @@ impl Simulation {
             task.start_work(self.now, span, work_time);
             let request = task.request.request;
             let until = self.now + work_time;
-            let step = Stepped::Works { task: id, until };
+            let step = StepEvent::Works { task: id, until };
             self.recorder.step(self.now, request, step);
             self.schedule(until, Event::Worked(id));
         }

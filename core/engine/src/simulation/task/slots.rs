@@ -1,14 +1,14 @@
 //! Thread pool admission: starts, queues, rejects and releases tasks.
 
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_machines::resilience::Deadline;
-use netsplit_machines::traffic::{Admission, Next};
+use netsplit_machines::traffic::{Admission, Dequeued};
 
 use crate::driver::TaskId;
 use crate::packet::CONNECTION_RESET;
 use crate::packet::Request;
-use crate::recording::{Annotation, Stepped};
+use crate::recording::{Annotation, StepEvent};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{CrashCause, Outcome, RequestKind};
@@ -78,7 +78,7 @@ impl Simulation {
             self.tasks.track_cancellable(id, &request);
         }
         let trace_step =
-            Stepped::Entered { task: id, call: request.call, attempt: request.attempt };
+            StepEvent::Entered { task: id, call: request.call, attempt: request.attempt };
         if self.recorder.traces_in_detail(request.request) {
             self.recorder.step(self.now, request.request, trace_step);
             let annotation = Annotation::Received(id, request.verb, request.payload());
@@ -145,7 +145,7 @@ impl Simulation {
 
     /// Records that a task has responded, if its request is selected for detailed tracing.
     pub(super) fn record_response(&mut self, id: TaskId, task: &Task) {
-        let trace_step = Stepped::Left { task: id };
+        let trace_step = StepEvent::Left { task: id };
         self.recorder.step(self.now, task.request.request, trace_step);
     }
 
@@ -235,8 +235,8 @@ impl Simulation {
         let settings = self.settings.nodes[node as usize].pool;
         while let Some(next) = self.tasks.dequeue(process, self.now, &settings) {
             match next {
-                Next::Starts(next) => self.start_task(next),
-                Next::Shed(next) => self.shed(next),
+                Dequeued::Starts(next) => self.start_task(next),
+                Dequeued::Shed(next) => self.shed(next),
             }
         }
         self.record_load(process);

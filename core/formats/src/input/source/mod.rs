@@ -18,7 +18,7 @@ use netsplit_model::internal::standardized;
 use netsplit_model::scenario::{Document, read_json, strict_json};
 use serde_json::Value;
 
-use super::{Refusal, scenario_json};
+use super::{InputError, scenario_json};
 use align::approx_equal;
 pub use locate::locate_paths;
 use style::Style;
@@ -40,7 +40,7 @@ use syntax::Source;
 ///
 /// # Errors
 /// If `text` does not parse, or the edited text would not parse to `after`.
-pub fn update_source(text: &str, after: &Document) -> Result<String, Refusal> {
+pub fn update_source(text: &str, after: &Document) -> Result<String, InputError> {
     let source_value = parse_raw(text)?;
     let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
     let target = spelling::restore_spellings(&source_value, before.value(), after.value());
@@ -63,7 +63,7 @@ pub(crate) fn print_map(map: &Value) -> String {
 }
 
 /// Parses `text` without normalizing its keys.
-fn parse_raw(text: &str) -> Result<Value, Refusal> {
+fn parse_raw(text: &str) -> Result<Value, InputError> {
     let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
     read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
 }

@@ -1,6 +1,6 @@
 //! Envoy's clusters: load balancing, circuit breaker thresholds, health checks and outlier detection.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
@@ -197,7 +197,7 @@ fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complet
     if (has_ejection || has_health_check) && (panic_threshold.is_some() || is_complete) {
         let threshold = policy.value_or_noted_default(
             panic_threshold,
-            Share(0.5),
+            Ratio(0.5),
             "healthy_panic_threshold is 50",
         );
         policy.call.set("health_check.panic", has_health_check.then_some(threshold));
@@ -337,7 +337,7 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
     if policy.set_ejection_threshold(&outliers, error_threshold, (GATEWAY_KEY, gateway_threshold)) {
         policy.set_ejection_times(&mut outliers, max_time);
         let max_share =
-            policy.value_or_noted_default(max_share, Share(0.1), "max_ejection_percent is 10");
+            policy.value_or_noted_default(max_share, Ratio(0.1), "max_ejection_percent is 10");
         policy.call.set("eject.most", Some(max_share));
         policy.call.set("eject.always_one", ejects_one.or(Some(false)));
         if ejects_one.is_none() && max_share.0 < 0.5 {
@@ -388,7 +388,7 @@ fn read_failure_percentage(outliers: &mut Fields<'_>, policy: &mut Policy) {
     let failure_ratio = outliers.take_percent("failure_percentage_threshold");
     let failure_ratio = policy.value_or_noted_default(
         failure_ratio,
-        Share(0.85),
+        Ratio(0.85),
         "failure_percentage_threshold is 85",
     );
     let volume = outliers.take_uint("failure_percentage_request_volume");

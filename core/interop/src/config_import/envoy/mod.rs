@@ -17,7 +17,7 @@ use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
-use crate::input::Refusal;
+use crate::input::InputError;
 use cluster::Cluster;
 use rate_limit::RateLimit;
 use route::{InheritedSettings, Route};
@@ -76,7 +76,7 @@ pub(super) fn read(
     text: &str,
     _: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, CallJson>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, InputError> {
     let mut config = Config::default();
     for document in &parse_documents(text)? {
         if let Some(fields) = Fields::of_object(document, String::new(), notes) {

@@ -16,7 +16,7 @@ use super::directive::{
 };
 use super::fields::{CallJson, Notes};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
-use crate::input::Refusal;
+use crate::input::InputError;
 use proxy::ProxySettings;
 use server::ServerOptions;
 
@@ -68,7 +68,7 @@ pub(super) fn is_haproxy_config(text: &str) -> bool {
 }
 
 /// Reads the call policies, keyed by backend.
-pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
+pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, InputError> {
     let directives = syntax::parse(&unwrap_config_maps(text, is_haproxy_config))?;
     let report = NoteCollector { notes, time_unit: 1e-3, skipped_directives: RefCell::default() };
     let is_header = |directive: &Directive| {

@@ -4,7 +4,7 @@ use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
 
 use crate::config_import::directive::{Directive, LocatedDirective, Position};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Keywords whose first argument is part of the directive's name.
 const PREFIX_KEYWORDS: [&str; 8] = [
@@ -19,7 +19,7 @@ const PREFIX_KEYWORDS: [&str; 8] = [
 ];
 
 /// Parses the text into directives. Only the `.if` line and the first branch of each conditional block are kept.
-pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
+pub(super) fn parse(text: &str) -> Result<Vec<Directive>, InputError> {
     let mut directives = Vec::new();
     // `skip_depth` is the nesting depth of the conditional block whose later branches are being skipped.
     let mut open_blocks = Vec::new();
@@ -49,7 +49,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
     }
 }
 
-fn parse_directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal> {
+fn parse_directive(text: &str, line: usize) -> Result<Option<Directive>, InputError> {
     let mut words = split_words(text, line)?.into_iter();
     let Some(mut name) = words.next() else {
         return Ok(None);
@@ -66,7 +66,7 @@ fn parse_directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal
     Ok(Some(directive))
 }
 
-fn split_words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
+fn split_words(text: &str, line: usize) -> Result<Vec<String>, InputError> {
     let mut words = Vec::new();
     let mut word = None::<String>;
     // The open quote and its column.

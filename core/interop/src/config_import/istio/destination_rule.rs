@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{Share, shorten};
+use netsplit_base::params::{Ratio, shorten};
 
 use super::host::Host;
 use super::{ResourceId, workload_name};
@@ -282,9 +282,9 @@ fn read_outlier_detection(mut fields: Fields<'_>) -> Policy {
             10,
             default_note,
         );
-        policy.call.set("eject.most", Some(Share(f64::from(max_ejection_percent) / 100.0)));
+        policy.call.set("eject.most", Some(Ratio(f64::from(max_ejection_percent) / 100.0)));
         policy.call.set("eject.always_one", Some(false));
-        policy.set_panic_threshold(fields.take_percent("minHealthPercent").unwrap_or(Share(0.0)));
+        policy.set_panic_threshold(fields.take_percent("minHealthPercent").unwrap_or(Ratio(0.0)));
     }
     fields.report_unread(
         &["interval", "baseEjectionTime", "maxEjectionPercent", "minHealthPercent"],

@@ -17,7 +17,7 @@ use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, has_any_key, parse_documents};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
-use crate::input::Refusal;
+use crate::input::InputError;
 use destination_rule::DestinationRule;
 use host::{Host, ServiceNamespaces};
 use virtual_service::Route;
@@ -71,7 +71,7 @@ pub(super) fn read(
     text: &str,
     _: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, CallJson>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, InputError> {
     let mut routes = Vec::new();
     let mut rules = Vec::new();
     for document in &parse_documents(text)? {
@@ -193,7 +193,7 @@ impl Mesh {
     }
 
     /// Joins routes and rules.
-    fn policy_entries(&self) -> Result<Vec<PolicyEntry>, Refusal> {
+    fn policy_entries(&self) -> Result<Vec<PolicyEntry>, InputError> {
         let shared_route_callers = self.callers_of_shared_routes();
         let mut entries = Vec::new();
         let mut routed_subsets = BTreeMap::<_, BTreeSet<&str>>::new();

@@ -6,7 +6,7 @@ use netsplit_base::params::shorten;
 use super::syntax;
 use crate::config_import::directive::Directive;
 use crate::config_import::fields::Notes;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Maximum nesting of blocks and includes together.
 const MAX_DEPTH: usize = 48;
@@ -37,7 +37,7 @@ struct Dump<'a> {
 }
 
 /// Parses the text into directives. In a dump, each `include` is replaced by the directives of the included files.
-pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal> {
+pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, InputError> {
     let mut dump = Dump { files: split_into_files(text)?, ..Dump::default() };
     let mut directives = Vec::new();
     for index in 0..dump.files.len() {
@@ -59,7 +59,7 @@ pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal
 }
 
 /// Splits a dump into files. The first entry holds any text before the first file header.
-fn split_into_files(text: &str) -> Result<Vec<DumpedFile<'_>>, Refusal> {
+fn split_into_files(text: &str) -> Result<Vec<DumpedFile<'_>>, InputError> {
     let mut parts = vec![("", 1, String::new())];
     for (line, line_number) in text.lines().zip(1..) {
         let header = line.trim().strip_prefix("# configuration file ");
@@ -87,7 +87,7 @@ impl Dump<'_> {
         &mut self,
         block: Vec<Directive>,
         depth: usize,
-    ) -> Result<Vec<Directive>, Refusal> {
+    ) -> Result<Vec<Directive>, InputError> {
         let mut expanded = Vec::new();
         for mut directive in block {
             let position = directive.position;

@@ -23,7 +23,7 @@ use super::directive::{
 };
 use super::fields::{CallJson, Notes};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
-use crate::input::Refusal;
+use crate::input::InputError;
 use limits::Zones;
 use settings::{BlockSettings, split_module_prefix};
 use upstream::Upstream;
@@ -73,7 +73,7 @@ pub(super) fn is_nginx_config(text: &str) -> bool {
 }
 
 /// Reads the call policies, keyed by upstream and location.
-pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
+pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, InputError> {
     let directives = dump::parse(&unwrap_config_maps(text, is_nginx_config), notes)?;
     let report = NoteCollector { notes, time_unit: 1.0, skipped_directives: RefCell::default() };
     let workers_directive =
@@ -212,7 +212,7 @@ impl ConfigFile {
         mut settings: BlockSettings,
         context: &BlockContext,
         report: &NoteCollector<'_>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), InputError> {
         let mut pass_directives = Vec::new();
         let mut is_configured = false;
         for directive in block {
@@ -259,7 +259,7 @@ impl ConfigFile {
         settings: &BlockSettings,
         context: &BlockContext,
         report: &NoteCollector<'_>,
-    ) -> Result<(), Refusal> {
+    ) -> Result<(), InputError> {
         let blocks =
             block.iter().filter(|directive| matches_any_pattern(&directive.name, NESTED_BLOCKS));
         let (mut named_locations, other_blocks): (Vec<_>, Vec<_>) =

@@ -6,7 +6,7 @@ use std::str::Chars;
 use netsplit_base::params::shorten;
 
 use crate::config_import::directive::{Directive, Position};
-use crate::input::Refusal;
+use crate::input::InputError;
 
 /// Maximum nesting of blocks.
 const MAX_DEPTH: usize = 32;
@@ -14,7 +14,7 @@ const MAX_DEPTH: usize = 32;
 const END_OF_FILE: &str = "the end of the file";
 
 /// Parses the top-level directives of `text`, which starts at line number `line` of the input.
-pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, Refusal> {
+pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, InputError> {
     let mut parser =
         Parser { chars: text.chars().peekable(), position: Position { line, column: 1 } };
     parser.parse_block(None, 0)
@@ -57,7 +57,7 @@ impl Parser<'_> {
         &mut self,
         block_start: Option<Position>,
         depth: usize,
-    ) -> Result<Vec<Directive>, Refusal> {
+    ) -> Result<Vec<Directive>, InputError> {
         let mut directives = Vec::new();
         loop {
             match (self.peek_token(), block_start) {
@@ -75,7 +75,7 @@ impl Parser<'_> {
         }
     }
 
-    fn parse_directive(&mut self, depth: usize) -> Result<Directive, Refusal> {
+    fn parse_directive(&mut self, depth: usize) -> Result<Directive, InputError> {
         let position = self.position;
         let mut directive = Directive::new(self.read_word()?, position);
         let terminator = loop {
@@ -103,7 +103,7 @@ impl Parser<'_> {
         Ok(directive)
     }
 
-    fn read_word(&mut self) -> Result<String, Refusal> {
+    fn read_word(&mut self) -> Result<String, InputError> {
         let start = self.position;
         if let Some(quote @ ('"' | '\'')) = self.chars.peek().copied() {
             self.advance();
@@ -155,6 +155,6 @@ impl Parser<'_> {
     }
 }
 
-fn unclosed_block_error(block_start: Position) -> Refusal {
+fn unclosed_block_error(block_start: Position) -> InputError {
     block_start.syntax_error("\"}\" to close this block", END_OF_FILE)
 }

@@ -1,6 +1,6 @@
 //! nginx's `upstream` block: servers, load balancing and passive health checks.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
 use serde_json::Value;
 
@@ -145,7 +145,7 @@ fn set_ejection(limit: FailureLimit, policy: &mut Policy) {
     for key in ["eject.lasts", "eject.longest", "eject.window"] {
         policy.call.set(key, Some(fail_timeout));
     }
-    policy.call.set("eject.most", Some(Share(1.0)));
-    policy.call.set("eject.panic", Some(Share(0.0)));
+    policy.call.set("eject.most", Some(Ratio(1.0)));
+    policy.call.set("eject.panic", Some(Ratio(0.0)));
     policy.call.set("eject.half_open", Some(true));
 }

@@ -23,7 +23,7 @@ use netsplit_base::params::shorten;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Notes};
-use crate::input::Refusal;
+use crate::input::InputError;
 use interpreter::Interpreter;
 use netsplit_formats::internal::yaml;
 use options::Problems;
@@ -81,7 +81,7 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, CallJson>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, InputError> {
     let route = options.route.as_deref();
     if is_json(text) {
         let documents = yaml::read(text)?;

@@ -1,6 +1,6 @@
 //! Converts the strategies of a Polly pipeline into call policies.
 
-use netsplit_base::params::{Rate, Share, shorten};
+use netsplit_base::params::{Rate, Ratio, shorten};
 use netsplit_base::time::Span;
 
 use super::builders::{Pipeline, Strategy, StrategyKind};
@@ -178,7 +178,7 @@ fn convert_breaker(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
         return call.set("breaker.failures", options.read_count(FAILURE_COUNT_OPTION, None));
     }
     let ratio = options.read("FailureRatio", Some(0.1), "a number", Value::number);
-    call.set("breaker.rate.failures", ratio.map(Share));
+    call.set("breaker.rate.failures", ratio.map(Ratio));
     call.set("breaker.rate.minimum", options.read_count("MinimumThroughput", Some(100)));
     call.set("breaker.rate.window", options.read_duration("SamplingDuration", Some(30.0)));
 }
@@ -200,7 +200,7 @@ fn convert_hedging(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     let delay = Span::from_secs(seconds);
     // A delay of zero sends all attempts at once; a scenario's shortest delay is 10 µs.
     call.set("hedge.after", Some(delay.max(Span::from_nanos(10_000))));
-    call.set("hedge.budget", Some(Share(1.0)));
+    call.set("hedge.budget", Some(Ratio(1.0)));
 }
 
 /// Converts a `System.Threading.RateLimiting` limiter, whose type is inferred from its option names.

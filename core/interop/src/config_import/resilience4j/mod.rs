@@ -14,7 +14,7 @@ use netsplit_base::params::shorten;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Notes};
-use crate::input::Refusal;
+use crate::input::InputError;
 use modules::{MODULES, Module};
 use settings::{InstanceSettings, Section};
 use spring::{Document, Environment, normalize_name};
@@ -63,7 +63,7 @@ pub(super) fn read(
     text: &str,
     options: &ImportOptions,
     notes: &Notes,
-) -> Result<BTreeMap<String, CallJson>, Refusal> {
+) -> Result<BTreeMap<String, CallJson>, InputError> {
     let documents = spring::parse_documents(text)?;
     let documents = profiles::active_documents(&documents, options.profile.as_deref(), notes)?;
     let environment = Environment::of_documents(&documents);

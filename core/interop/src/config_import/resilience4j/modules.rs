@@ -1,6 +1,6 @@
 //! Converts the settings of each resilience4j module into call policies. Omitted settings take the module's defaults.
 
-use netsplit_base::params::{Rate, Share};
+use netsplit_base::params::{Rate, Ratio};
 use netsplit_base::time::Span;
 
 use super::exceptions;
@@ -89,7 +89,7 @@ const SECOND: Span = Span::from_millis(1000);
 const MULTIPLIER_KEY: &str = "exponentialBackoffMultiplier";
 
 fn read_breaker(settings: &InstanceSettings<'_>, call: &mut CallJson) {
-    let threshold = settings.read_percent("failureRateThreshold").unwrap_or(Share(0.5));
+    let threshold = settings.read_percent("failureRateThreshold").unwrap_or(Ratio(0.5));
     read_breaker_window(settings, threshold, call);
     let open_duration = settings.read_duration("waitDurationInOpenState");
     call.set("breaker.open", Some(open_duration.unwrap_or(SECOND * 60)));
@@ -128,7 +128,7 @@ fn read_breaker(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     }
 }
 
-fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Share, call: &mut CallJson) {
+fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Ratio, call: &mut CallJson) {
     let ring_buffer_size = settings.read_count("ringBufferSizeInClosedState");
     let size = settings.read_count("slidingWindowSize").or(ring_buffer_size).unwrap_or(100);
     let min_calls = settings.read_count("minimumNumberOfCalls").or(ring_buffer_size).unwrap_or(100);
@@ -141,7 +141,7 @@ fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Share, call: 
     let slow_rate = settings.read_percent("slowCallRateThreshold");
     if slow_duration.is_some() || slow_rate.is_some() {
         call.set("breaker.slow", slow_duration.or(Some(SECOND * 60)));
-        call.set("breaker.rate.slow", slow_rate.or(Some(Share(1.0))));
+        call.set("breaker.rate.slow", slow_rate.or(Some(Ratio(1.0))));
     } else if !is_time_based && min_calls >= size && threshold.0 == 1.0 {
         // A 100 % failure threshold over a full count-based window is equivalent to counting consecutive failures.
         return call.set("breaker.failures", Some(size));

@@ -7,7 +7,7 @@ use netsplit_formats::internal::ambiguous;
 
 use super::spring::{Document, Environment, normalize_name};
 use crate::config_import::fields::Notes;
-use crate::input::Refusal;
+use crate::input::InputError;
 
 const ON_PROFILE_KEY: &str = "spring.config.activate.on-profile";
 
@@ -16,7 +16,7 @@ pub(super) fn active_documents<'a>(
     documents: &'a [Document],
     chosen_profiles: Option<&str>,
     notes: &Notes,
-) -> Result<Vec<&'a Document>, Refusal> {
+) -> Result<Vec<&'a Document>, InputError> {
     let unconditional = documents.iter().filter(|document| profile_expression(document).is_none());
     let base_environment = Environment::of_documents(&unconditional.collect::<Vec<_>>());
     let defined_profiles: BTreeSet<_> =

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Share, shorten};
+use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
 
 use super::spring::{self, Environment, normalize_name};
@@ -69,8 +69,8 @@ impl InstanceSettings<'_> {
         self.parse(key, "a number", |text| text.parse().ok().filter(is_valid))
     }
 
-    pub(super) fn read_percent(&self, key: &str) -> Option<Share> {
-        self.read_number(key).map(|percent| Share(percent / 100.0))
+    pub(super) fn read_percent(&self, key: &str) -> Option<Ratio> {
+        self.read_number(key).map(|percent| Ratio(percent / 100.0))
     }
 
     pub(super) fn read_duration(&self, key: &str) -> Option<Span> {

@@ -3,7 +3,7 @@
 use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 
-use crate::input::Refusal;
+use crate::input::InputError;
 use crate::latency_import::names::{TokenizedName, unknown_unit};
 use crate::latency_import::request::{
     ImportRequest, ambiguous_unit_error, exactly_one, find_by_name_or_number, not_found_error,
@@ -25,7 +25,7 @@ impl Column {
     }
 
     /// Rejects unitless numbers under a title with an unknown unit, such as `Duration (ticks)`, unless `--unit` is given.
-    pub(super) fn check_unit(&self, request: &ImportRequest<'_>) -> Result<(), Refusal> {
+    pub(super) fn check_unit(&self, request: &ImportRequest<'_>) -> Result<(), InputError> {
         let needs_unit =
             request.unit.is_none() && self.preview_values.iter().any(|value| value.is_unitless());
         match unknown_unit(&self.title) {
@@ -64,7 +64,7 @@ pub(super) fn selectable_titles(columns: &[Column]) -> Vec<String> {
 pub(in crate::latency_import) fn choose_column(
     columns: &[Column],
     request: &ImportRequest<'_>,
-) -> Result<usize, Refusal> {
+) -> Result<usize, InputError> {
     choose_among(columns, |_| true, request)
 }
 
@@ -73,7 +73,7 @@ pub(super) fn choose_among(
     columns: &[Column],
     is_allowed: impl Fn(usize) -> bool,
     request: &ImportRequest<'_>,
-) -> Result<usize, Refusal> {
+) -> Result<usize, InputError> {
     let titles = selectable_titles(columns);
     let titles_at =
         |indices: &[usize]| indices.iter().map(|index| titles[*index].clone()).collect();

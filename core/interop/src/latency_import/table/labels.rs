@@ -4,7 +4,7 @@ use netsplit_base::params::shorten;
 use netsplit_formats::internal::ambiguous;
 
 use super::columns::{Column, selectable_titles};
-use crate::input::Refusal;
+use crate::input::InputError;
 use crate::latency_import::names::TokenizedName;
 use crate::latency_import::request::ImportRequest;
 use crate::latency_import::values::{MILLISECOND, Notation};
@@ -81,7 +81,7 @@ pub(in crate::latency_import) fn check_not_percentiles<'a>(
     label: usize,
     cells: impl Iterator<Item = &'a str>,
     request: &ImportRequest<'_>,
-) -> Result<(), Refusal> {
+) -> Result<(), InputError> {
     let percents = percents(cells);
     if request.column.is_some()
         || !may_hold_labels(columns, label)

@@ -15,7 +15,7 @@ use super::request::{ImportRequest, find_by_name_or_number, not_found_error};
 use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::Input;
 use super::values::Notation;
-use crate::input::Refusal;
+use crate::input::InputError;
 pub(super) use columns::{Column, choose_column};
 pub(super) use labels::check_not_percentiles;
 pub(super) use layout::Layout;
@@ -49,7 +49,7 @@ pub(super) fn read(
     layout: &Layout,
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     if let Some(schema) = tools::detect_schema(layout) {
         return read_samples(layout, Some(&schema), input, request);
     }
@@ -72,8 +72,8 @@ pub(super) fn read(
 fn for_each_data_row(
     layout: &Layout,
     input: Input<'_>,
-    mut visit: impl FnMut(u64, &[&str]) -> Result<(), Refusal>,
-) -> Result<(), Refusal> {
+    mut visit: impl FnMut(u64, &[&str]) -> Result<(), InputError>,
+) -> Result<(), InputError> {
     let mut rows = RowReader::new(input.into_reader(), layout.delimiter);
     while let Some((line, cells)) = rows.next_row()? {
         if line > layout.header_line {
@@ -108,7 +108,7 @@ fn read_single_line_samples(
     layout: &Layout,
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     const FORMAT: &str = "a list of samples";
     request.forbid_column(FORMAT)?;
     request.forbid_series(FORMAT)?;
@@ -135,7 +135,7 @@ fn series_selector<'a>(
     layout: &Layout,
     schema: Option<&Schema>,
     request: &ImportRequest<'a>,
-) -> Result<(Option<usize>, Option<&'a str>), Refusal> {
+) -> Result<(Option<usize>, Option<&'a str>), InputError> {
     let titles = columns::selectable_titles(&layout.columns);
     let column_and_value = request.series.and_then(|series| series.split_once('='));
     if let Some((title, value)) = column_and_value
@@ -153,7 +153,7 @@ fn series_selector<'a>(
 }
 
 /// Chooses the latency column of a table that matches no known tool's schema.
-fn generic_column(layout: &Layout, request: &ImportRequest<'_>) -> Result<usize, Refusal> {
+fn generic_column(layout: &Layout, request: &ImportRequest<'_>) -> Result<usize, InputError> {
     let column = choose_column(&layout.columns, request).map_err(|mut refusal| {
         if layout.header_line == 0 && layout.delimiter == b',' && layout.columns.len() == 2 {
             refusal.problem +=
@@ -179,7 +179,7 @@ fn read_samples(
     schema: Option<&Schema>,
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     let column = match schema.filter(|_| request.column.is_none()) {
         Some(schema) if schema.latency_column < layout.columns.len() => schema.latency_column,
         _ => generic_column(layout, request)?,

@@ -10,7 +10,7 @@ use super::columns::{choose_among, selectable_titles};
 use super::labels::{are_percentiles, may_hold_labels, parse_number};
 use super::layout::Layout;
 use super::{for_each_data_row, infer_notation, series_column};
-use crate::input::Refusal;
+use crate::input::InputError;
 use crate::latency_import::fit::{ExtractedLatencies, counted, quoted_label};
 use crate::latency_import::names::{
     DEFAULT_SUBJECT, PercentileColumn, TokenizedName, percentile_groups,
@@ -31,7 +31,7 @@ const FORMAT: &str = "a table of percentiles";
 pub(super) fn choose_columns(
     layout: &Layout,
     request: &ImportRequest<'_>,
-) -> Result<Option<Vec<PercentileColumn>>, Refusal> {
+) -> Result<Option<Vec<PercentileColumn>>, InputError> {
     let names: Vec<_> =
         layout.columns.iter().map(|column| TokenizedName::new(&column.title)).collect();
     let mut groups = percentile_groups(&names);
@@ -69,7 +69,7 @@ pub(super) fn read_columns(
     members: &[PercentileColumn],
     input: Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     let (format, is_locust, is_history) = detect_format(layout);
     let unit = common_unit(layout, members, request)?.or((format != FORMAT).then_some(MILLISECOND));
     let notation =
@@ -133,7 +133,7 @@ fn add_row_percentiles(
     members: &[PercentileColumn],
     notation: Notation,
     (line, cells): (u64, &[&str]),
-) -> Result<(), Refusal> {
+) -> Result<(), InputError> {
     for (index, quantile) in members {
         if let Some(value) = layout.parse_latency_cell(notation, (line, cells), *index)? {
             series.percentiles.push((*quantile, value));
@@ -181,7 +181,7 @@ fn common_unit(
     layout: &Layout,
     members: &[PercentileColumn],
     request: &ImportRequest<'_>,
-) -> Result<Option<Span>, Refusal> {
+) -> Result<Option<Span>, InputError> {
     for (index, _) in members {
         layout.columns[*index].check_unit(request)?;
     }
@@ -270,7 +270,7 @@ pub(super) fn read_rows(
     label: usize,
     input: &Input<'_>,
     request: &ImportRequest<'_>,
-) -> Result<ExtractedLatencies, Refusal> {
+) -> Result<ExtractedLatencies, InputError> {
     request.forbid_series(FORMAT)?;
     let column = choose_value_column(layout, label, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
@@ -326,7 +326,7 @@ fn choose_value_column(
     layout: &Layout,
     label: usize,
     request: &ImportRequest<'_>,
-) -> Result<usize, Refusal> {
+) -> Result<usize, InputError> {
     let is_value =
         |index: &usize| *index != label && !layout.columns[*index].preview_values.is_empty();
     Ok(match exactly_one((0..layout.columns.len()).filter(is_value)) {

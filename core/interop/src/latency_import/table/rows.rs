@@ -4,7 +4,7 @@ use std::io::{Chain, Read, Take};
 
 use csv::{ReaderBuilder, StringRecord, Terminator};
 
-use crate::input::Refusal;
+use crate::input::InputError;
 use crate::latency_import::stream::{MAX_BYTES, line_too_long_error};
 
 /// A pseudo-delimiter for single-column tables: a control character that does not occur in text.
@@ -46,7 +46,7 @@ impl<R: Read> RowReader<R> {
     }
 
     /// Returns the line number and trimmed cells of the next row. Skips blank rows and borders such as `---|---`.
-    pub(super) fn next_row(&mut self) -> Result<Option<(u64, Vec<&str>)>, Refusal> {
+    pub(super) fn next_row(&mut self) -> Result<Option<(u64, Vec<&str>)>, InputError> {
         let start_line = loop {
             let line_number = self.reader.position().line();
             self.reader.get_mut().set_limit(MAX_BYTES as u64 + 1);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{Issue, Issues, Rate};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::runner;
 use netsplit_model::scenario::Document;
 use serde_json::json;
@@ -149,7 +149,7 @@ fn simulate_latencies(
         ))
         .into());
     }
-    let facts = Facts::new(&run.plan, &run.recording);
+    let facts = EvaluationContext::new(&run.plan, &run.recording);
     let types = scenario.requests.keys();
     let types: Vec<_> = types.collect();
     let (from, to) = facts.window();

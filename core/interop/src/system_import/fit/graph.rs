@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::luck::Distribution;
+use netsplit_base::random::Distribution;
 
 use super::capacity::{Capacity, CapacityLimit};
 use super::failures::FailureHandling;

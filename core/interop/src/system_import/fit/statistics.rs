@@ -1,6 +1,6 @@
 //! Quantiles of samples, and distributions fitted to them. Times are nanoseconds.
 
-use netsplit_base::luck::Distribution;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 /// The probabilities at which a distribution may have a point.

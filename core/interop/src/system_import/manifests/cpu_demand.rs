@@ -3,7 +3,7 @@
 //! A handler's self time is split at a cap: the part below becomes `work` (CPU time) and the rest becomes `wait`. The cap is chosen so that the mean
 //! work equals the demand. Demand beyond the self time, such as garbage collection, becomes background work.
 
-use netsplit_base::luck::Distribution;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_model::runner;

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{counted, listed};
+use netsplit_base::params::{counted, join_names};
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
@@ -308,7 +308,7 @@ impl DeclaredSystem {
             self.notes.general.push(format!(
                 "{node} is assumed to be one {} cluster ({}) with {}. {}",
                 product.name(),
-                listed(labels.iter().map(String::as_str)),
+                join_names(labels.iter().map(String::as_str)),
                 counted(cluster.size, "member"),
                 cluster.assumptions
             ));

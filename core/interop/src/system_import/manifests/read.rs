@@ -2,7 +2,7 @@
 
 use std::io::Read;
 
-use netsplit_base::params::{counted, listed};
+use netsplit_base::params::{counted, join_names};
 use serde_json::{Value, json};
 
 use super::{DeclaredSystem, compose, kubernetes};
@@ -165,7 +165,7 @@ impl Manifests {
         let has_variant = stems.iter().skip(1).any(|stem| !stem.ends_with(".override"));
         has_variant.then(|| format!(
             "These Compose files were merged, each overriding the earlier ones: {}. To leave one out, name the files instead of their folder.",
-            listed(stems)
+            join_names(stems)
         ))
     }
 

@@ -3,8 +3,8 @@
 //! Self time includes the queueing and throttling that occurred. As `work` on a limited CPU, it would be delayed a second time. So each step
 //! keeps a constant amount of work that the CPU serves without delay at the recorded load, and waits for the rest.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_model::scenario::Provenance;
 use serde_json::{Value, json};
@@ -95,9 +95,9 @@ fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
     let throttling_bound = limit.unwrap_or(4.0) * CFS_PERIOD / peak_visits;
     // Keep the usage at one core or half the CPU limit, whichever is higher, so that visits rarely share a core.
     let sharing_bound = limit.map_or(1.0, |limit| (limit / 2.0).max(1.0)) / rate;
-    let target = autoscale["target"].as_str().and_then(|text| text.parse::<Share>().ok());
+    let target = autoscale["target"].as_str().and_then(|text| text.parse::<Ratio>().ok());
     let request = cpu["request"].as_f64().or(limit).unwrap_or(1.0);
-    let autoscaling_bound = target.map_or(f64::MAX, |Share(share)| 0.7 * share * request / rate);
+    let autoscaling_bound = target.map_or(f64::MAX, |Ratio(share)| 0.7 * share * request / rate);
     throttling_bound.min(sharing_bound).min(autoscaling_bound)
 }
 

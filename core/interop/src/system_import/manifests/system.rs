@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{join_names, shorten};
 use netsplit_model::runner;
 use netsplit_model::scenario::Provenance::Declared;
 use serde_json::{Value, json};
@@ -259,7 +259,7 @@ impl DeclaredSystem {
             report.edges = edges.map(|edge| (edge.clone(), 0)).collect();
         }
         let lists = self.notes.names_by_introduction.iter().map(|(introduction, names)| {
-            let names = listed(names.iter().map(String::as_str));
+            let names = join_names(names.iter().map(String::as_str));
             format!("{introduction}: {names}.")
         });
         report.notes.extend(lists.chain(self.notes.general));

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::params::{counted, listed, shorten};
+use netsplit_base::params::{counted, join_names, shorten};
 use netsplit_model::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
@@ -136,7 +136,7 @@ impl DeclaredSystem {
                 format!("{} {:.0} %", self.workload_label(*id), 100.0 * share(*id))
             };
             let parts: Vec<_> = route.workloads.iter().map(describe).collect();
-            listed(parts.iter().map(String::as_str))
+            join_names(parts.iter().map(String::as_str))
         };
         let traced_split = calls.map_or_else(
             || {

@@ -199,7 +199,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         }
         let match_indexes = self.leader_state.progress.iter().map(|progress| progress.match_index);
         let quorum_size = self.parameters.commit_quorum.into();
-        self.apply_up_to(quorum::reached_by(quorum_size, &match_indexes), out);
+        self.apply_up_to(quorum::quorum_index(quorum_size, &match_indexes), out);
         self.answer_reads(out);
     }
 
@@ -214,7 +214,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                     if replica == self.me { current_round } else { progress.acked_round }
                 },
             );
-        quorum::reached_by(self.parameters.commit_quorum.into(), &rounds)
+        quorum::quorum_index(self.parameters.commit_quorum.into(), &rounds)
     }
 
     /// Answers the reads whose heartbeat round is confirmed, then begins a new round for reads that arrived in the meantime.

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use netsplit_base::machine::Output;
 
 use super::super::StateMachine;
-use super::{Ballot, Effects, MAX_CATCH_UP, Number, Paxos, PaxosMessage, Proposal, Record};
+use super::{Ballot, DecreeNumber, Effects, MAX_CATCH_UP, Paxos, PaxosMessage, Proposal, Record};
 
 impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     /// Phase 1b. The promise is sent once it is durable.
     pub(super) fn handle_prepare(
         &mut self,
         from: u32,
-        decree: Number,
+        decree: DecreeNumber,
         ballot: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
@@ -40,7 +40,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn handle_accept(
         &mut self,
         from: u32,
-        decree: Number,
+        decree: DecreeNumber,
         ballot: Ballot,
         value: Proposal<C>,
         out: &mut Effects<C, S::Reply, R>,
@@ -62,7 +62,12 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     }
 
     /// Sends a lagging process the chosen values, starting at decree `first`.
-    pub(super) fn send_catch_up(&self, to: u32, first: Number, out: &mut Effects<C, S::Reply, R>) {
+    pub(super) fn send_catch_up(
+        &self,
+        to: u32,
+        first: DecreeNumber,
+        out: &mut Effects<C, S::Reply, R>,
+    ) {
         let chosen_values = self.chosen.get(first as usize - 1..).unwrap_or_default();
         let values: Arc<[_]> = chosen_values.iter().take(MAX_CATCH_UP).cloned().collect();
         if !values.is_empty() {
@@ -75,7 +80,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn learn(
         &mut self,
         from: u32,
-        first_decree: Number,
+        first_decree: DecreeNumber,
         values: &[Proposal<C>],
         out: &mut Effects<C, S::Reply, R>,
     ) {

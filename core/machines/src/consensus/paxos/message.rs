@@ -9,8 +9,7 @@ use super::super::{ClientCommand, ClientReply, Payload};
 use super::decree::{Accepted, Ballot};
 
 /// The log index of a decree (one Paxos instance, which chooses one value), starting at 1.
-#[doc(alias = "slot")]
-pub type Number = u64;
+pub type DecreeNumber = u64;
 
 /// A proposed value: a batch of client commands.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -29,14 +28,14 @@ pub enum PaxosMessage<C> {
     /// Phase 1a: requests a promise to reject lower ballots.
     Prepare {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The proposer's ballot (proposal number).
         ballot: Ballot,
     },
     /// Phase 1b: the sender has persisted its promise.
     Promise {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The promised ballot (proposal number).
         ballot: Ballot,
         /// The proposal that the sender had accepted before.
@@ -45,7 +44,7 @@ pub enum PaxosMessage<C> {
     /// Phase 2a: accept this value.
     Accept {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The proposer's ballot (proposal number).
         ballot: Ballot,
         /// The proposed value.
@@ -54,14 +53,14 @@ pub enum PaxosMessage<C> {
     /// Phase 2b: the sender has accepted and persisted the value.
     Accepted {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The ballot in which the value was accepted.
         ballot: Ballot,
     },
     /// A rejection: the sender has already promised an equal or higher ballot.
     Refused {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The rejected ballot.
         ballot: Ballot,
         /// The highest ballot that the sender has promised.
@@ -70,14 +69,14 @@ pub enum PaxosMessage<C> {
     /// Announces chosen values to the learners.
     Decided {
         /// Log index of the first value in `values`.
-        first: Number,
+        first: DecreeNumber,
         /// The chosen values, in log order.
         values: Arc<[Proposal<C>]>,
     },
     /// A catch-up request for the chosen values, starting at log index `first`.
     Ask {
         /// The first log index whose chosen value the sender has not learned.
-        first: Number,
+        first: DecreeNumber,
     },
 }
 
@@ -88,14 +87,14 @@ pub enum Record<C> {
     /// The process promised or started a ballot, and rejects lower ballots for this log index (decree).
     Promised {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The promised ballot (proposal number).
         ballot: Ballot,
     },
     /// The process accepted a value.
     Accepted {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The ballot in which the value was accepted.
         ballot: Ballot,
         /// The accepted value.
@@ -104,7 +103,7 @@ pub enum Record<C> {
     /// The process learned the chosen value.
     Chosen {
         /// Log index of the decree (Paxos instance).
-        decree: Number,
+        decree: DecreeNumber,
         /// The chosen value.
         value: Proposal<C>,
     },

@@ -34,13 +34,16 @@ mod tests;
 
 pub use decree::{Accepted, Ballot, Decree, highest};
 pub use message::{
-    Effect, Effects, Input, Number, Parameters, PaxosMessage, Proposal, Record, Timer,
+    DecreeNumber, Effect, Effects, Input, Parameters, PaxosMessage, Proposal, Record, Timer,
 };
 
 use netsplit_base::internal::SortedMap;
 
 use super::{Sessions, StateMachine, quorum};
 use proposer::Proposer;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::consensus_paxos::*;
 
 /// Maximum number of values per catch-up message.
 const MAX_CATCH_UP: usize = 64;
@@ -55,7 +58,7 @@ pub struct Paxos<C, S: StateMachine<C>, R> {
     /// Durable: the chosen values, in decree order.
     chosen: Vec<Proposal<C>>,
     /// Durable: the undecided decrees in which this process has taken part.
-    open_decrees: SortedMap<Number, Decree<Proposal<C>>>,
+    open_decrees: SortedMap<DecreeNumber, Decree<Proposal<C>>>,
     /// Volatile: the state after applying all chosen values.
     applied_state: Sessions<S, S::Reply>,
     /// Volatile: pending client requests and the current ballot.
@@ -142,8 +145,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
 /// Read-only accessors.
 impl<C, S: StateMachine<C>, R> Paxos<C, S, R> {
     /// The first log index (decree number) whose chosen value this process has not learned.
-    pub fn next(&self) -> Number {
-        self.chosen.len() as Number + 1
+    pub fn next(&self) -> DecreeNumber {
+        self.chosen.len() as DecreeNumber + 1
     }
 
     /// The chosen values that this process has learned, in log order.

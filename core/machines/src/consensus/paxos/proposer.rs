@@ -11,7 +11,9 @@ use netsplit_base::machine::Output;
 use netsplit_base::time::Span;
 
 use super::super::{ClientCommand, ClientReply, Payload, StateMachine};
-use super::{Accepted, Ballot, Effects, Number, Paxos, PaxosMessage, Proposal, Record, Timer};
+use super::{
+    Accepted, Ballot, DecreeNumber, Effects, Paxos, PaxosMessage, Proposal, Record, Timer,
+};
 
 /// Volatile state of a proposer.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -109,7 +111,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     /// Backs off if the local acceptor has promised another proposer's ballot.
     pub(super) fn yield_to_higher_ballot(
         &mut self,
-        decree: Number,
+        decree: DecreeNumber,
         higher_ballot: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
@@ -123,7 +125,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn count_promise(
         &mut self,
         from: u32,
-        decree: Number,
+        decree: DecreeNumber,
         ballot: Ballot,
         accepted: Option<Accepted<Proposal<C>>>,
         out: &mut Effects<C, S::Reply, R>,
@@ -152,7 +154,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn count_accept(
         &mut self,
         from: u32,
-        decree: Number,
+        decree: DecreeNumber,
         ballot: Ballot,
         out: &mut Effects<C, S::Reply, R>,
     ) {
@@ -176,7 +178,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
     pub(super) fn count_rejection(
         &mut self,
         from: u32,
-        decree: Number,
+        decree: DecreeNumber,
         ballot: Ballot,
         promised: Ballot,
         out: &mut Effects<C, S::Reply, R>,
@@ -210,7 +212,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             self.proposer.proposed_in.clear();
             self.proposer.highest_seen = Ballot::default();
         }
-        let first_decree = self.next() - values.len() as Number;
+        let first_decree = self.next() - values.len() as DecreeNumber;
         let records = (first_decree..).zip(values.iter().cloned());
         out.extend(
             records.map(|(decree, value)| Output::Persist(Record::Chosen { decree, value })),

@@ -109,7 +109,7 @@ impl Configuration {
     ///
     /// A joint configuration needs majorities of both the old and the new members.
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
-        let majority_mark = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
+        let majority_mark = |list: Members| quorum::majority_index(&list.iter().map(mark.clone()));
         let members_mark = majority_mark(self.members);
         if self.is_joint() { members_mark.min(majority_mark(self.outgoing)) } else { members_mark }
     }

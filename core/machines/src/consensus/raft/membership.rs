@@ -1,7 +1,7 @@
 //! Membership changes: the leader moves the group from its current members to the target members.
 
 use super::super::StateMachine;
-use super::{Configuration, Content, Effects, Members, Raft, Role, Transition};
+use super::{Configuration, Content, Effects, Members, Raft, Reconfiguration, Role};
 
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// The configuration in effect on this replica: the latest one in its log, committed or not.
@@ -42,7 +42,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ///                that entry is committed     a removed leader steps down
     /// ```
     ///
-    /// [`Transition::OneByOne`] adds or removes one replica at a time, without a joint configuration. If the leader crashes, a successor with
+    /// [`Reconfiguration::OneByOne`] adds or removes one replica at a time, without a joint configuration. If the leader crashes, a successor with
     /// the same target completes the change. Removed replicas receive no more heartbeats and may disrupt the group with elections; pre-vote
     /// prevents that (Ongaro's dissertation, section 4.2.3).
     ///
@@ -90,12 +90,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let leaving = members.without(target);
         let leaving_followers = leaving.without(Members::from_iter([self.me]));
         match self.parameters.transition {
-            Transition::Joint | Transition::Direct => target,
-            Transition::OneByOne if !joining.is_empty() => members.and(first_of(joining)),
-            Transition::OneByOne if !leaving_followers.is_empty() => {
+            Reconfiguration::Joint | Reconfiguration::Direct => target,
+            Reconfiguration::OneByOne if !joining.is_empty() => members.and(first_of(joining)),
+            Reconfiguration::OneByOne if !leaving_followers.is_empty() => {
                 members.without(first_of(leaving_followers))
             }
-            Transition::OneByOne => members.without(leaving),
+            Reconfiguration::OneByOne => members.without(leaving),
         }
     }
 
@@ -111,8 +111,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         self.leader_state.learners = Members::default();
         let outgoing = match self.parameters.transition {
-            Transition::Joint => members,
-            Transition::OneByOne | Transition::Direct => Members::default(),
+            Reconfiguration::Joint => members,
+            Reconfiguration::OneByOne | Reconfiguration::Direct => Members::default(),
         };
         let members = new_members;
         self.append_configuration(Configuration { members, outgoing }, out);

@@ -62,7 +62,7 @@ pub use members::{Configuration, Members};
 pub use message::{
     AppendEntries, Appended, Effect, Effects, Input, MessageKind, RaftMessage, Role, Timer,
 };
-pub use parameters::{Parameters, ReadMode, Transition};
+pub use parameters::{Parameters, ReadMode, Reconfiguration};
 pub use snapshots::Snapshot;
 
 use netsplit_base::machine::Output;
@@ -77,6 +77,9 @@ use lease::Lease;
 pub use super::Payload;
 #[doc(hidden)]
 pub use crate::deprecated::raft::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::consensus_raft::*;
 
 /// Volatile state on all servers (figure 2), and the state of the current election.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -33,9 +33,8 @@ pub enum ReadMode {
 }
 
 /// The membership change protocol.
-#[doc(alias = "reconfiguration")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub enum Transition {
+pub enum Reconfiguration {
     /// Joint consensus: during the change, decisions need majorities of both the old and the new members (Raft paper, section 6).
     #[default]
     Joint,
@@ -73,7 +72,7 @@ pub struct Parameters {
     /// The target membership; `None` keeps the current members. See [`Input::Members`](super::Input::Members). Default: `None`.
     pub members: Option<Members>,
     /// The membership change protocol. Default: `Joint`.
-    pub transition: Transition,
+    pub transition: Reconfiguration,
     /// Delays membership changes until the leader has committed an entry of its own term. Without this rule `OneByOne` is unsafe: two
     /// leaders can make different changes and commit with disjoint majorities (Ongaro 2015, "Bug in single-server membership changes",
     /// raft-dev). Default: yes.
@@ -99,7 +98,7 @@ impl Default for Parameters {
             in_flight: 256,
             read_mode: ReadMode::default(),
             members: None,
-            transition: Transition::default(),
+            transition: Reconfiguration::default(),
             own_entry_first: true,
             learners: true,
             snapshot_after: None,

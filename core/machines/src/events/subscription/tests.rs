@@ -1,11 +1,11 @@
 //! Scripted and randomised tests of event delivery.
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::*;
 
 const SETTINGS: SubscriptionSettings = SubscriptionSettings {
-    order: Order::ByKey,
+    order: DeliveryOrder::ByKey,
     parallel: 2,
     commits_first: false,
     deliveries: None,
@@ -46,7 +46,7 @@ fn a_log_keeps_the_order_of_a_key_and_a_queue_does_not() {
     let outputs = step(&mut log, first_delivery_ended(1, true));
     assert_eq!(outputs, [Output::Commit(1), Output::Done(1), deliver(2, 1)]);
     let (_, queue_outputs) =
-        publish_three_events(SubscriptionSettings { order: Order::Free, ..SETTINGS });
+        publish_three_events(SubscriptionSettings { order: DeliveryOrder::Free, ..SETTINGS });
     assert_eq!(queue_outputs, [vec![deliver(1, 1)], vec![deliver(2, 1)], vec![]]);
 }
 
@@ -57,7 +57,7 @@ fn an_unacknowledged_event_is_redelivered_and_blocks_only_a_log() {
     assert_eq!(step(&mut log, first_delivery_ended(1, false)), [pause]);
     assert_eq!(step(&mut log, Input::Waited(1)), [deliver(1, 2)]);
     let (mut queue, _) =
-        publish_three_events(SubscriptionSettings { order: Order::Free, ..SETTINGS });
+        publish_three_events(SubscriptionSettings { order: DeliveryOrder::Free, ..SETTINGS });
     assert_eq!(step(&mut queue, first_delivery_ended(1, false)), [pause]);
     let outputs = step(&mut queue, first_delivery_ended(2, true));
     assert_eq!(outputs, [Output::Commit(2), Output::Done(2), deliver(3, 1)]);
@@ -160,9 +160,9 @@ fn an_event_that_expires_awaiting_redelivery_frees_its_lane() {
 
 /// Deliveries succeed, fail or expire in random order. Checks that each event ends exactly once,
 /// that the concurrency limit holds, and that a log keeps the order of each key.
-fn check_random_run(seed: u64, order: Order) {
+fn check_random_run(seed: u64, order: DeliveryOrder) {
     const EVENTS: u32 = 200;
-    let rng = Luck::new(Seed(seed));
+    let rng = Rng::new(Seed(seed));
     let draw = |turn: u64, bound| {
         let key = DrawKey::ordinal(turn);
         rng.draw(Entity::named("test"), Purpose::Timer, key).below(bound)
@@ -218,7 +218,7 @@ fn check_random_run(seed: u64, order: Order) {
     }
     let events_of_key = |key| finished_events.iter().filter(move |event| **event % 7 == key);
     let in_order = (0..7).all(|key| events_of_key(key).is_sorted());
-    assert!(in_order || order == Order::Free);
+    assert!(in_order || order == DeliveryOrder::Free);
     assert!(!expired.is_empty() && !finished_events.is_empty());
     finished_events.extend(expired);
     finished_events.sort_unstable();
@@ -228,8 +228,8 @@ fn check_random_run(seed: u64, order: Order) {
 #[test]
 fn each_event_ends_exactly_once() {
     for seed in 0..50 {
-        check_random_run(seed, Order::ByKey);
-        check_random_run(seed, Order::Free);
+        check_random_run(seed, DeliveryOrder::ByKey);
+        check_random_run(seed, DeliveryOrder::Free);
     }
 }
 

@@ -2,15 +2,15 @@
 
 use netsplit_base::time::{Instant, Span};
 
-use super::{Election, InSyncSettings, Message, Output, Record, Timer};
-use crate::detection::{FixedTimeout, Silence};
+use super::{InSyncSettings, LeaderAndIsr, Message, Output, Record, Timer};
+use crate::detection::{FixedTimeout, TimeoutPolicy};
 
 /// The controller of a replicated log. It pings the replicas, stores the ISR, and elects a new leader when the current one times out.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Controller {
     settings: InSyncSettings,
     /// Durable: the current leader and ISR.
-    election: Election,
+    election: LeaderAndIsr,
     /// The failure detector of each replica.
     detectors: Vec<FixedTimeout>,
     /// The replicas in a controlled shutdown, as a bit mask.
@@ -44,7 +44,7 @@ impl Controller {
     }
 
     /// The current leader and in-sync replica set (ISR).
-    pub fn election(&self) -> Election {
+    pub fn election(&self) -> LeaderAndIsr {
         self.election
     }
 
@@ -72,7 +72,7 @@ impl Controller {
 
     /// Removes the replicas that are shutting down from the ISR, unless the ISR would be too small until another live replica catches up.
     fn remove_leaving_from_isr<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
-        let Election { leader, in_sync, .. } = self.election;
+        let LeaderAndIsr { leader, in_sync, .. } = self.election;
         let staying_mask = self.live_mask(now) & !self.leaving_mask;
         let min_isr_size = self.settings.minimum.min(staying_mask.count_ones()).max(1);
         let remaining_isr = in_sync & staying_mask;
@@ -121,7 +121,7 @@ impl Controller {
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
     fn start_term<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
-        self.election = Election { term: self.election.term + 1, version: 0, leader, in_sync };
+        self.election = LeaderAndIsr { term: self.election.term + 1, version: 0, leader, in_sync };
         out.push(Output::Persist(Record::Decided(self.election)));
     }
 
@@ -137,7 +137,7 @@ impl Controller {
         }
         if matches!(message, Message::Pong) {
             self.leaving_mask &= !(1 << from);
-        } else if matches!(message, Message::Alter(Election { term: 0, .. })) {
+        } else if matches!(message, Message::Alter(LeaderAndIsr { term: 0, .. })) {
             self.leaving_mask |= 1 << from;
         } else if let Message::Alter(proposed_isr) = message
             && (proposed_isr.term, proposed_isr.version)

@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use netsplit_base::time::{Instant, Span};
 
 use super::replica::{Replica, Role};
-use super::{Acknowledge, Election, Message, Output, Position, Reply, Timer};
+use super::{Acks, LeaderAndIsr, Message, Output, Position, Reply, Timer};
 
 /// Maximum number of entries per message.
 const MAX_BATCH: u64 = 256;
@@ -83,12 +83,11 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         (0..self.settings.replicas).filter(move |replica| *replica != me)
     }
 
-    /// True if `Acknowledge::All` is set and the ISR is smaller than its minimum.
+    /// True if `Acks::All` is set and the ISR is smaller than its minimum.
     #[doc(hidden)]
     pub fn lacks_copies(&self) -> bool {
         let minimum = self.settings.minimum;
-        self.settings.acknowledge == Acknowledge::All
-            && self.election.in_sync.count_ones() < minimum
+        self.settings.acknowledge == Acks::All && self.election.in_sync.count_ones() < minimum
     }
 
     /// Queues a request until the last entry is sufficiently replicated.
@@ -97,7 +96,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         let Some(request) = request else {
             return;
         };
-        if self.settings.acknowledge == Acknowledge::None {
+        if self.settings.acknowledge == Acks::None {
             let answer = Reply::Kept;
             out.push(Output::Reply { request, answer });
         } else if let Role::Leader(leader_state) = &mut self.role {
@@ -245,7 +244,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state.proposed_isr = Some(proposed_isr);
         }
-        let message = Message::Alter(Election { in_sync: proposed_isr, ..self.election });
+        let message = Message::Alter(LeaderAndIsr { in_sync: proposed_isr, ..self.election });
         let controller = self.settings.replicas;
         out.push(Output::Send { to: controller, message });
     }
@@ -273,9 +272,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         leader_state.high_watermark =
             leader_state.high_watermark.max(stored_indexes.fold(durable_index, u64::min));
         let (confirmed_index, answer) = match self.settings.acknowledge {
-            Acknowledge::None | Acknowledge::Leader => (durable_index, Reply::Kept),
-            Acknowledge::All if is_below_min_isr => (leader_state.high_watermark, Reply::TooFew),
-            Acknowledge::All => (leader_state.high_watermark, Reply::Kept),
+            Acks::None | Acks::Leader => (durable_index, Reply::Kept),
+            Acks::All if is_below_min_isr => (leader_state.high_watermark, Reply::TooFew),
+            Acks::All => (leader_state.high_watermark, Reply::Kept),
         };
         while let Some((index, _)) = leader_state.pending_requests.front()
             && *index <= confirmed_index
@@ -295,13 +294,13 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         }
     }
 
-    /// The highest log index that is replicated far enough to be acknowledged under the [`Acknowledge`] setting. `None` on a follower.
+    /// The highest log index that is replicated far enough to be acknowledged under the [`Acks`] setting. `None` on a follower.
     pub fn confirmed(&self) -> Option<u64> {
         match (&self.role, self.settings.acknowledge) {
             (Role::Follower(_), _) => None,
-            (Role::Leader(_), Acknowledge::None) => Some(self.log.last_position().index),
-            (Role::Leader(_), Acknowledge::Leader) => Some(self.log.durable_index()),
-            (Role::Leader(leader_state), Acknowledge::All) => Some(leader_state.high_watermark),
+            (Role::Leader(_), Acks::None) => Some(self.log.last_position().index),
+            (Role::Leader(_), Acks::Leader) => Some(self.log.durable_index()),
+            (Role::Leader(leader_state), Acks::All) => Some(leader_state.high_watermark),
         }
     }
 }

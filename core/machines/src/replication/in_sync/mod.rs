@@ -15,7 +15,7 @@
 //! a dead follower after `timeout`, and the leader removes a slow follower after `lag`. Only an
 //! in-sync replica may become leader, so no committed entry is lost. Two settings weaken that. An `unclean` election lets any replica lead
 //! when no in-sync replica is up, which restores availability and loses the entries that it lacks. A producer may also request an
-//! acknowledgement from fewer replicas than the whole ISR ([`Acknowledge`]).
+//! acknowledgement from fewer replicas than the whole ISR ([`Acks`]).
 //!
 //! The ISR can shrink to the leader alone, so `All` may mean one replica. `minimum` (min in-sync replicas) rejects entries while the ISR is too small.
 //!
@@ -40,10 +40,12 @@ use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 pub use replica::Replica;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::replication_in_sync::*;
+
 /// The replication that an entry needs before it is acknowledged, like Kafka's `acks`.
-#[doc(alias = "acks")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Acknowledge {
+pub enum Acks {
     /// Acknowledge on receipt (`acks=0`).
     None,
     /// Acknowledge once the entry is on the leader's disk (`acks=1`).
@@ -58,8 +60,8 @@ pub struct InSyncSettings {
     /// The replication factor: the number of replicas, including the leader.
     pub replicas: u32,
     /// How far an entry must be replicated before it is acknowledged (Kafka's `acks`).
-    pub acknowledge: Acknowledge,
-    /// Minimum number of in-sync replicas (Kafka's `min.insync.replicas`). With fewer, appends are rejected under [`Acknowledge::All`].
+    pub acknowledge: Acks,
+    /// Minimum number of in-sync replicas (Kafka's `min.insync.replicas`). With fewer, appends are rejected under [`Acks::All`].
     #[doc(alias = "min.insync.replicas")]
     pub minimum: u32,
     /// Allows unclean leader election: an out-of-sync replica may lead if no in-sync replica is up.
@@ -74,10 +76,9 @@ pub struct InSyncSettings {
 }
 
 /// The leader and the in-sync replica set (ISR), as decided by the controller.
-#[doc(alias = "LeaderAndIsr")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Election {
+pub struct LeaderAndIsr {
     /// The term (leader epoch), starting at 1.
     pub term: u64,
     /// Number of ISR changes in this term.
@@ -97,7 +98,7 @@ pub enum Record<R> {
     /// The log was truncated: all entries after this index were removed.
     Truncated(u64),
     /// The controller chose a new leader or in-sync replica set (ISR).
-    Decided(Election),
+    Decided(LeaderAndIsr),
 }
 
 /// A message between two replicas, or between a replica and the controller.
@@ -105,11 +106,11 @@ pub enum Record<R> {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Message<R> {
     /// The controller's liveness probe, which also announces the leader and ISR.
-    Ping(Election),
+    Ping(LeaderAndIsr),
     /// A replica's response to `Ping`.
     Pong,
     /// The leader's request to the controller to change the ISR. Any replica may send it with term 0 to leave the ISR before a shutdown.
-    Alter(Election),
+    Alter(LeaderAndIsr),
     /// Log entries from the leader, or a heartbeat if there are none.
     Entries {
         /// The leader's term.
@@ -184,7 +185,7 @@ pub enum Input<T, R> {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum Reply {
-    /// The append succeeded, and the entry is replicated as far as the [`Acknowledge`] setting requires.
+    /// The append succeeded, and the entry is replicated as far as the [`Acks`] setting requires.
     Kept,
     /// The ISR is below its minimum size. The entry may still be in the log if the ISR shrank after the append.
     #[doc(alias = "NotEnoughReplicas")]

@@ -4,7 +4,7 @@ use netsplit_base::time::Instant;
 
 use super::leader::Leader;
 use super::log::{Entry, Log, Position};
-use super::{Election, InSyncSettings, Input, Message, Output, Record, Reply, Timer};
+use super::{InSyncSettings, Input, LeaderAndIsr, Message, Output, Record, Reply, Timer};
 
 /// A replica of the log, in the leader or follower role.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -13,7 +13,7 @@ pub struct Replica<T, R> {
     pub(super) id: u32,
     pub(super) log: Log<R>,
     /// The latest known leader and ISR.
-    pub(super) election: Election,
+    pub(super) election: LeaderAndIsr,
     pub(super) role: Role<T>,
     /// True during a controlled shutdown.
     is_leaving: bool,
@@ -33,7 +33,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             settings,
             id: me,
             log: Log::recover(log),
-            election: Election::default(),
+            election: LeaderAndIsr::default(),
             role: Role::Follower(0),
             is_leaving: false,
         }
@@ -89,8 +89,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
                 self.handle_mismatch(now, from, last, out);
             }
             Message::Differs { term, .. } if term > self.election.term => {
-                let unknown_election = Election::default();
-                self.become_follower(Election { term, ..unknown_election }, out);
+                let unknown_election = LeaderAndIsr::default();
+                self.become_follower(LeaderAndIsr { term, ..unknown_election }, out);
             }
             Message::Stored { .. }
             | Message::Differs { .. }
@@ -111,7 +111,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     #[doc(hidden)]
     pub fn report_to_controller(&self, out: &mut Vec<Output<T, R>>) {
         let message =
-            if self.is_leaving { Message::Alter(Election::default()) } else { Message::Pong };
+            if self.is_leaving { Message::Alter(LeaderAndIsr::default()) } else { Message::Pong };
         let controller = self.settings.replicas;
         out.push(Output::Send { to: controller, message });
     }
@@ -123,7 +123,12 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Handles the leader and ISR announced in a controller ping.
-    fn handle_election(&mut self, now: Instant, election: Election, out: &mut Vec<Output<T, R>>) {
+    fn handle_election(
+        &mut self,
+        now: Instant,
+        election: LeaderAndIsr,
+        out: &mut Vec<Output<T, R>>,
+    ) {
         if election.term > self.election.term {
             self.become_follower(election, out);
         }
@@ -140,7 +145,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// Becomes a follower in a new term. A former leader fails its pending requests with `Deposed`.
-    fn become_follower(&mut self, election: Election, out: &mut Vec<Output<T, R>>) {
+    fn become_follower(&mut self, election: LeaderAndIsr, out: &mut Vec<Output<T, R>>) {
         if let Role::Leader(leader_state) = std::mem::replace(&mut self.role, Role::Follower(0)) {
             leader_state.depose(out);
             out.extend([Timer::Repeat, Timer::Check].map(Output::CancelTimer));
@@ -158,7 +163,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out: &mut Vec<Output<T, R>>,
     ) {
         if term > self.election.term {
-            let election = Election { term, leader: from, ..Election::default() };
+            let election = LeaderAndIsr { term, leader: from, ..LeaderAndIsr::default() };
             self.become_follower(election, out);
         }
         if term == self.election.term {
@@ -236,7 +241,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     }
 
     /// The latest leader and ISR known to this replica.
-    pub fn election(&self) -> Election {
+    pub fn election(&self) -> LeaderAndIsr {
         self.election
     }
 

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::*;
 
@@ -35,7 +35,7 @@ struct Group {
 
 const SETTINGS: InSyncSettings = InSyncSettings {
     replicas: 3,
-    acknowledge: Acknowledge::All,
+    acknowledge: Acks::All,
     minimum: 2,
     unclean: false,
     lag: Span::from_millis(1_000),
@@ -263,7 +263,7 @@ fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
 
 #[test]
 fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
-    for (acknowledge, reply) in [(Acknowledge::All, None), (Acknowledge::Leader, ACKNOWLEDGED)] {
+    for (acknowledge, reply) in [(Acks::All, None), (Acks::Leader, ACKNOWLEDGED)] {
         let mut group = Group::new(InSyncSettings { acknowledge, ..SETTINGS });
         group.partitioned_pairs = [(0, 1), (0, 2), (0, 3)].into();
         assert_eq!(group.append(0, 7), reply);
@@ -292,7 +292,7 @@ fn a_leader_that_restarts_within_the_timeout_keeps_leading() {
 /// Appends to the current leader under random crashes, restarts and partitions. Returns the number of acknowledged entries
 /// that are missing after every process has recovered.
 fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
-    let rng = Luck::new(Seed(seed));
+    let rng = Rng::new(Seed(seed));
     let draw = |turn: u64, bound| {
         let key = DrawKey::ordinal(turn);
         rng.draw(Entity::named("test"), Purpose::Timer, key).below(bound)
@@ -342,8 +342,8 @@ fn acks_all_loses_no_acknowledged_entry() {
 #[test]
 fn weaker_acks_and_unclean_elections_lose_acknowledged_entries() {
     for weak_settings in [
-        InSyncSettings { acknowledge: Acknowledge::None, ..SETTINGS },
-        InSyncSettings { acknowledge: Acknowledge::Leader, ..SETTINGS },
+        InSyncSettings { acknowledge: Acks::None, ..SETTINGS },
+        InSyncSettings { acknowledge: Acks::Leader, ..SETTINGS },
         InSyncSettings { minimum: 1, unclean: true, ..SETTINGS },
     ] {
         let lost_count: usize = (0..40).map(|seed| count_lost_entries(weak_settings, seed)).sum();

@@ -6,7 +6,9 @@ use netsplit_base::time::{Instant, Span};
 
 use super::follower::{Replica, Role};
 
-use super::{Acknowledge, Answer, Entry, Message, Output, Position, Reads, Reply, Request, Timer};
+use super::{
+    AckMode, Entry, Message, Output, Position, Reads, Reply, Request, SessionReply, Timer,
+};
 
 /// Maximum number of entries per message.
 const MAX_BATCH: usize = 64;
@@ -28,7 +30,7 @@ pub(super) struct Leader<T> {
     /// The commit index: the last index stored by enough replicas to be acknowledged.
     commit_index: u64,
     /// Replies that wait until an index is confirmed, in order.
-    pending_replies: VecDeque<(u64, T, Answer)>,
+    pending_replies: VecDeque<(u64, T, SessionReply)>,
 }
 
 /// Replication progress of a follower.
@@ -51,7 +53,7 @@ impl<T> Leader<T> {
     /// Fails all pending requests with `Deposed`, since their outcome is unknown.
     pub(super) fn depose(self, out: &mut Vec<Output<T>>) {
         let replies = self.pending_replies.into_iter().map(|(_, request, _)| {
-            let answer = Answer::new(Reply::Deposed);
+            let answer = SessionReply::new(Reply::Deposed);
             Output::Reply { request, answer }
         });
         out.extend(replies);
@@ -119,11 +121,11 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The reply that acknowledges the last entry.
-    fn last_write_ack(&self) -> Answer {
+    fn last_write_ack(&self) -> SessionReply {
         let has_session_token = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
         let session_token = if has_session_token { self.log.last_position().index } else { 0 };
         let reply = Reply::Written;
-        Answer { reply, seen: session_token }
+        SessionReply { reply, seen: session_token }
     }
 
     fn peers(&self) -> impl Iterator<Item = u32> + use<T> {
@@ -152,7 +154,7 @@ impl<T: Clone> Replica<T> {
             Request::CompareAndSet { key, expected, value } => (key, Some(expected), value),
         };
         if expected.is_some_and(|expected| self.log.newest_version(key).0 != expected) {
-            return self.reply_when_committed(request, Answer::new(Reply::Other), out);
+            return self.reply_when_committed(request, SessionReply::new(Reply::Other), out);
         }
         let term = self.term;
         let entry = Entry { term, key, value };
@@ -203,7 +205,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Replies to a read. Entries of earlier leaders become visible only once a failover cannot lose them.
-    fn reply_to_read(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
+    fn reply_to_read(&mut self, request: T, answer: SessionReply, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role
             && leader_state.commit_index < leader_state.term_start_index
         {
@@ -214,7 +216,7 @@ impl<T: Clone> Replica<T> {
     }
 
     /// Replies once every entry currently in the log is confirmed.
-    fn reply_when_committed(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
+    fn reply_when_committed(&mut self, request: T, answer: SessionReply, out: &mut Vec<Output<T>>) {
         let last_index = self.log.last_position().index;
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state.pending_replies.push_back((last_index, request, answer));
@@ -375,16 +377,16 @@ impl<T: Clone> Replica<T> {
             *replica != self.id as usize && self.reachable_mask & 1 << replica != 0
         });
         // A returning follower must catch up before writes wait for it again.
-        let is_sync = self.settings.acknowledge == Acknowledge::Sync;
+        let is_sync = self.settings.acknowledge == AckMode::Sync;
         let stored_indexes = live_followers.filter_map(|(_, follower)| {
             let stored = follower.match_index.unwrap_or(0);
             (stored >= leader_state.commit_index || is_sync && follower.is_streaming)
                 .then_some(stored)
         });
         let replicated_index = match self.settings.acknowledge {
-            Acknowledge::Async => None,
-            Acknowledge::SemiSync => stored_indexes.max(),
-            Acknowledge::Sync => stored_indexes.min(),
+            AckMode::Async => None,
+            AckMode::SemiSync => stored_indexes.max(),
+            AckMode::Sync => stored_indexes.min(),
         };
         let version_bound =
             self.settings.versions.and_then(|max_lag| leader_state.version_bound_index(max_lag));

@@ -48,9 +48,12 @@ pub use monitor::Monitor;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::replication_leader_follower::*;
+
 /// The replication mode: which replicas must persist a write before the client gets an acknowledgement.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Acknowledge {
+pub enum AckMode {
     /// Asynchronous replication: a write is acknowledged once the leader has persisted it.
     Async,
     /// Semi-synchronous replication: a write waits until the leader and one follower have persisted it. By default, the leader alone suffices
@@ -82,7 +85,7 @@ pub struct LeaderFollowerSettings {
     /// Number of replicas, including the leader. Default: 3.
     pub replicas: u32,
     /// Which replicas must persist a write before it is acknowledged. Default: only the leader (asynchronous replication).
-    pub acknowledge: Acknowledge,
+    pub acknowledge: AckMode,
     /// Added replication lag: how long the leader holds an entry before sending it to the followers. Default: zero.
     pub lag: Span,
     /// The consistency of follower reads. Default: only the leader serves reads.
@@ -106,7 +109,7 @@ impl Default for LeaderFollowerSettings {
     fn default() -> Self {
         Self {
             replicas: 3,
-            acknowledge: Acknowledge::Async,
+            acknowledge: AckMode::Async,
             lag: Span::ZERO,
             reads: Reads::Leader,
             wait: Span::ZERO,
@@ -121,9 +124,9 @@ impl Default for LeaderFollowerSettings {
 
 impl LeaderFollowerSettings {
     /// True if followers expose only confirmed writes, since a failover may drop the others.
-    /// With [`Acknowledge::Async`] a failover may drop confirmed writes too, so waiting would gain nothing.
+    /// With [`AckMode::Async`] a failover may drop confirmed writes too, so waiting would gain nothing.
     fn exposes_only_committed(&self) -> bool {
-        self.reads == Reads::Causal && self.acknowledge != Acknowledge::Async
+        self.reads == Reads::Causal && self.acknowledge != AckMode::Async
     }
 }
 
@@ -297,7 +300,7 @@ pub enum Input<T> {
 pub enum Reply {
     /// Value of the key, if it has one.
     Value(Option<u32>),
-    /// The write succeeded, and is replicated as far as the [`Acknowledge`] mode requires.
+    /// The write succeeded, and is replicated as far as the [`AckMode`] mode requires.
     Written,
     /// The compare-and-set failed, because the key's value differs from the expected one.
     Other,
@@ -313,14 +316,14 @@ pub enum Reply {
 /// A reply with a session token for the client's later reads.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Answer {
+pub struct SessionReply {
     /// The result of the client's operation.
     pub reply: Reply,
     /// The session token: the log index that a replica must have applied to serve this client's later reads; 0 imposes no requirement.
     pub seen: u64,
 }
 
-impl Answer {
+impl SessionReply {
     /// A reply without a session token.
     fn new(reply: Reply) -> Self {
         Self { reply, seen: 0 }
@@ -328,7 +331,7 @@ impl Answer {
 }
 
 /// An action for the caller to execute: send a message, persist a record, set or cancel a timer, or reply to request `T`.
-pub type Output<T> = machine::Output<Message, Record, Timer, T, Answer>;
+pub type Output<T> = machine::Output<Message, Record, Timer, T, SessionReply>;
 
 /// A process of a leader-follower store. Indices `0..replicas` are replicas, and the next index is the failover monitor.
 ///
@@ -367,7 +370,7 @@ impl<T: Clone> LeaderFollower<T> {
             (Self::Monitor(monitor), Input::Timer(Timer::Ask)) => monitor.ping_replicas(now, out),
             (Self::Monitor(_), Input::Request { request, .. }) => out.push(Output::Reply {
                 request,
-                answer: Answer::new(Reply::NotLeader { hint: None }),
+                answer: SessionReply::new(Reply::NotLeader { hint: None }),
             }),
             (
                 Self::Monitor(_),

@@ -8,8 +8,8 @@ use std::cmp::Reverse;
 
 use netsplit_base::time::{Instant, Span};
 
-use super::{Acknowledge, Entry, LeaderFollowerSettings, Message, Output, Position, Record, Timer};
-use crate::detection::{FixedTimeout, Silence};
+use super::{AckMode, Entry, LeaderFollowerSettings, Message, Output, Position, Record, Timer};
+use crate::detection::{FixedTimeout, TimeoutPolicy};
 
 /// The failover monitor. It pings the replicas, and promotes the most up-to-date one when the leader times out or steps down.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -130,7 +130,7 @@ impl Monitor {
         let leader_bit = 1 << self.leader;
         let in_sync = self.in_sync | leader_bit;
         let remaining = in_sync & live_mask;
-        if self.settings.acknowledge != Acknowledge::Sync {
+        if self.settings.acknowledge != AckMode::Sync {
             0
         } else if is_first_term {
             live_mask
@@ -215,7 +215,7 @@ impl Monitor {
     }
 
     fn may_lead(&self, replica: u32) -> bool {
-        self.settings.acknowledge != Acknowledge::Sync
+        self.settings.acknowledge != AckMode::Sync
             || replica == self.leader
             || self.in_sync & 1 << replica != 0
     }

@@ -15,7 +15,7 @@ use std::collections::VecDeque;
 use netsplit_base::time::{Instant, Span};
 
 use super::follower::{Replica, Role};
-use super::{Answer, Message, Output, Position, Reads, Reply, Request, Timer};
+use super::{Message, Output, Position, Reads, Reply, Request, SessionReply, Timer};
 use crate::replication::waiting::WaitingReads;
 
 /// A follower's state for serving reads.
@@ -84,27 +84,27 @@ impl<T: Clone> Replica<T> {
     }
 
     /// The value of a key as of the last applied entry.
-    pub(super) fn applied_value_reply(&self, key: u32) -> Answer {
+    pub(super) fn applied_value_reply(&self, key: u32) -> SessionReply {
         self.version_reply(self.log.applied_version(key))
     }
 
     /// The value of a key including unapplied entries.
-    pub(super) fn newest_value_reply(&self, key: u32) -> Answer {
+    pub(super) fn newest_value_reply(&self, key: u32) -> SessionReply {
         match self.log.newest_version(key) {
             (_, 0) => self.applied_value_reply(key),
             unapplied_version => self.version_reply(unapplied_version),
         }
     }
 
-    fn version_reply(&self, (value, index): (Option<u32>, u64)) -> Answer {
+    fn version_reply(&self, (value, index): (Option<u32>, u64)) -> SessionReply {
         let session_token = if self.settings.reads == Reads::Causal { index } else { 0 };
         let reply = Reply::Value(value);
-        Answer { reply, seen: session_token }
+        SessionReply { reply, seen: session_token }
     }
 
     /// A redirect to the leader.
-    pub(super) fn redirect_reply(&self) -> Answer {
-        Answer::new(Reply::NotLeader { hint: self.leader })
+    pub(super) fn redirect_reply(&self) -> SessionReply {
+        SessionReply::new(Reply::NotLeader { hint: self.leader })
     }
 
     fn wait_for_log(

@@ -28,13 +28,13 @@ struct Group {
     event_count: u32,
     /// Pairs of processes that a network partition separates.
     partitioned_pairs: BTreeSet<(u32, u32)>,
-    replies: BTreeMap<u32, Answer>,
+    replies: BTreeMap<u32, SessionReply>,
     /// The ID of the last request sent.
     last_request_id: u32,
 }
 
 impl Group {
-    fn new(acknowledge: Acknowledge, fencing: bool) -> Self {
+    fn new(acknowledge: AckMode, fencing: bool) -> Self {
         let settings =
             LeaderFollowerSettings { acknowledge, fencing, ..LeaderFollowerSettings::default() };
         let mut group = Self {
@@ -174,7 +174,7 @@ impl Group {
     }
 
     /// The reply to the last request, if it has arrived.
-    fn last_reply(&self) -> Option<Answer> {
+    fn last_reply(&self) -> Option<SessionReply> {
         self.replies.get(&self.last_request_id).copied()
     }
 
@@ -221,7 +221,7 @@ const WRITTEN: Option<Reply> = Some(Reply::Written);
 
 #[test]
 fn the_first_replica_leads_and_the_others_copy_it() {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     assert_eq!(group.leaders(), [0]);
     assert_eq!(group.write(0, 7), WRITTEN);
     assert_eq!(group.write(0, 8), WRITTEN);
@@ -236,7 +236,7 @@ fn the_first_replica_leads_and_the_others_copy_it() {
 
 #[test]
 fn followers_serve_reads_if_enabled() {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     let reads = Reads::Any;
     group.configure(LeaderFollowerSettings { reads, ..group.settings });
     group.partitioned_pairs.insert((0, 2));
@@ -247,7 +247,7 @@ fn followers_serve_reads_if_enabled() {
 
 /// Creates a group with the given follower read mode. A read waits up to `wait_ms` for its session's position.
 fn with_read_mode(reads: Reads, wait_ms: u64) -> Group {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     group.configure(LeaderFollowerSettings {
         reads,
         wait: Span::from_millis(wait_ms),
@@ -362,7 +362,7 @@ fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
 
 #[test]
 fn compare_and_set_sees_unapplied_writes() {
-    let mut group = Group::new(Acknowledge::Sync, false);
+    let mut group = Group::new(AckMode::Sync, false);
     let cas = |expected, value| Request::CompareAndSet { key: 1, expected, value };
     assert_eq!(group.send_request(0, cas(None, 7)), WRITTEN);
     assert_eq!(group.send_request(0, cas(Some(6), 8)), Some(Reply::Other));
@@ -376,7 +376,7 @@ fn compare_and_set_sees_unapplied_writes() {
 }
 
 /// Crashes a leader that has not replicated its last write. Returns the reply to the write and the result after failover.
-fn crash_unreplicated_leader(acknowledge: Acknowledge) -> (Option<Reply>, Vec<u32>, Group) {
+fn crash_unreplicated_leader(acknowledge: AckMode) -> (Option<Reply>, Vec<u32>, Group) {
     let mut group = Group::new(acknowledge, false);
     assert_eq!(group.write(0, 7), WRITTEN);
     group.partitioned_pairs.extend([(0, 1), (0, 2)]);
@@ -392,7 +392,7 @@ fn crash_unreplicated_leader(acknowledge: Acknowledge) -> (Option<Reply>, Vec<u3
 
 #[test]
 fn a_failover_loses_unreplicated_writes() {
-    let (reply, values, mut group) = crash_unreplicated_leader(Acknowledge::Async);
+    let (reply, values, mut group) = crash_unreplicated_leader(AckMode::Async);
     assert_eq!((reply, values), (WRITTEN, vec![7, 9]));
     group.start(0);
     assert_eq!(group.log_values(0), [7, 8]);
@@ -404,7 +404,7 @@ fn a_failover_loses_unreplicated_writes() {
 
 #[test]
 fn a_failover_keeps_replicated_writes() {
-    for acknowledge in [Acknowledge::SemiSync, Acknowledge::Sync] {
+    for acknowledge in [AckMode::SemiSync, AckMode::Sync] {
         let (reply, values, _) = crash_unreplicated_leader(acknowledge);
         assert_eq!((reply, values), (None, vec![7, 9]), "{acknowledge:?}");
     }
@@ -412,7 +412,7 @@ fn a_failover_keeps_replicated_writes() {
 
 #[test]
 fn the_acknowledgement_mode_decides_how_many_followers_a_write_needs() {
-    for (acknowledge, expected) in [(Acknowledge::SemiSync, WRITTEN), (Acknowledge::Sync, None)] {
+    for (acknowledge, expected) in [(AckMode::SemiSync, WRITTEN), (AckMode::Sync, None)] {
         let mut group = Group::new(acknowledge, false);
         group.partitioned_pairs.insert((0, 2));
         assert_eq!(group.write(0, 7), expected, "{acknowledge:?}");
@@ -429,7 +429,7 @@ fn the_acknowledgement_mode_decides_how_many_followers_a_write_needs() {
 
 #[test]
 fn the_follower_with_the_longest_log_is_appointed() {
-    let mut group = Group::new(Acknowledge::SemiSync, false);
+    let mut group = Group::new(AckMode::SemiSync, false);
     group.partitioned_pairs.insert((0, 1));
     assert_eq!(group.write(0, 7), WRITTEN);
     group.run_for_millis(300);
@@ -443,7 +443,7 @@ fn the_follower_with_the_longest_log_is_appointed() {
 
 #[test]
 fn a_restarted_leader_needs_a_new_promotion() {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     assert_eq!(group.write(0, 7), WRITTEN);
     group.crash(0);
     group.start(0);
@@ -457,7 +457,7 @@ fn a_restarted_leader_needs_a_new_promotion() {
 
 #[test]
 fn an_empty_leader_wipes_its_followers_and_an_empty_follower_is_refilled() {
-    for acknowledge in [Acknowledge::Async, Acknowledge::SemiSync, Acknowledge::Sync] {
+    for acknowledge in [AckMode::Async, AckMode::SemiSync, AckMode::Sync] {
         for (wiped, kept) in [(0, vec![]), (1, vec![7])] {
             let mut group = Group::new(acknowledge, false);
             assert_eq!(group.write(0, 7), WRITTEN);
@@ -476,7 +476,7 @@ fn an_empty_leader_wipes_its_followers_and_an_empty_follower_is_refilled() {
 
 /// Partitions the leader from the other replicas and the monitor, but not from its clients.
 fn isolate_leader(fencing: bool) -> Group {
-    let mut group = Group::new(Acknowledge::Async, fencing);
+    let mut group = Group::new(AckMode::Async, fencing);
     assert_eq!(group.write(0, 7), WRITTEN);
     group.partitioned_pairs.extend([(0, 1), (0, 2), (0, MONITOR)]);
     group.run_for_millis(2_500);
@@ -496,7 +496,7 @@ fn a_failover_without_fencing_causes_split_brain() {
 
 #[test]
 fn a_fenced_leader_stops_before_another_begins() {
-    let mut group = Group::new(Acknowledge::Async, true);
+    let mut group = Group::new(AckMode::Async, true);
     group.partitioned_pairs.extend([(0, 1), (0, 2), (0, MONITOR)]);
     for _ in 0..250 {
         assert!(group.leaders().len() <= 1);
@@ -509,7 +509,7 @@ fn a_fenced_leader_stops_before_another_begins() {
 
 #[test]
 fn the_monitor_keeps_its_term_across_a_restart() {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     group.crash(0);
     group.run_for_millis(2_500);
     assert_eq!(group.leaders(), [1]);
@@ -522,7 +522,7 @@ fn the_monitor_keeps_its_term_across_a_restart() {
 
 #[test]
 fn a_lagging_follower_gets_the_log_in_batches() {
-    let mut group = Group::new(Acknowledge::Async, false);
+    let mut group = Group::new(AckMode::Async, false);
     group.crash(2);
     for value in 0..300 {
         assert_eq!(group.write(0, value + 1), WRITTEN);
@@ -554,7 +554,7 @@ fn logs_that_diverged_twice_converge() {
 
 #[test]
 fn a_causal_read_shows_nothing_that_a_failover_may_drop() {
-    let mut group = Group::new(Acknowledge::Sync, true);
+    let mut group = Group::new(AckMode::Sync, true);
     group.settings.reads = Reads::Causal;
     group.configure(group.settings);
     assert_eq!(group.write(0, 7), WRITTEN);

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 
-use super::{Vector, Write};
+use super::{VersionVector, Write};
 
 /// Number of distinct items that a set-valued key ([`Data::Set`]) can hold. The set is stored as a bit mask.
 pub const ITEMS: u8 = 8;
@@ -85,9 +85,9 @@ pub(super) struct Crdt {
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Item {
     /// The last addition by each replica.
-    last_additions: Vector,
+    last_additions: VersionVector,
     /// The writes observed by any removal.
-    observed_by_removals: Vector,
+    observed_by_removals: VersionVector,
 }
 
 impl Crdt {

@@ -53,8 +53,11 @@ use netsplit_base::time::{Instant, Span};
 use crate::replication::waiting::WaitingReads;
 pub use content::{Data, ITEMS, Update};
 pub use settings::{Conflicts, MultiLeaderSettings};
-pub use vector::{Dot, Vector};
+pub use vector::{Dot, VersionVector};
 use versions::Versions;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::replication_multi_leader::*;
 
 /// Maximum number of writes per message.
 const MAX_BATCH: usize = 64;
@@ -76,9 +79,9 @@ pub struct Write {
     /// The write's timestamp in nanoseconds, from the origin replica's wall clock or hybrid logical clock.
     pub timestamp: u64,
     /// The causal dependencies: all writes that were visible at the origin replica.
-    pub after: Vector,
+    pub after: VersionVector,
     /// Version vector of the earlier writes to the same key that this write supersedes.
-    pub replaces: Vector,
+    pub replaces: VersionVector,
 }
 
 /// Message between replicas.
@@ -88,7 +91,7 @@ pub enum Message {
     /// Replicated writes, in sequence order for each origin replica.
     Writes(Arc<[Write]>),
     /// Anti-entropy: the sender's version vector. The receiver responds with the missing writes.
-    Digest(Vector),
+    Digest(VersionVector),
 }
 
 /// Timer of a replica.
@@ -184,9 +187,9 @@ pub struct MultiLeader<T> {
     /// All known writes, by origin replica.
     logs: Vec<Vec<Write>>,
     /// The durable writes.
-    durable_writes: Vector,
+    durable_writes: VersionVector,
     /// The writes visible to reads. All of them are durable.
-    visible_writes: Vector,
+    visible_writes: VersionVector,
     /// Writes received out of order, buffered until their predecessors arrive.
     out_of_order: SortedMap<Dot, Write>,
     /// The IDs of the writes whose records are not durable yet, oldest first.
@@ -221,8 +224,8 @@ impl<T> MultiLeader<T> {
             settings,
             replica_id: me,
             logs: vec![Vec::new(); settings.replicas as usize],
-            durable_writes: Vector::default(),
-            visible_writes: Vector::default(),
+            durable_writes: VersionVector::default(),
+            visible_writes: VersionVector::default(),
             out_of_order: SortedMap::new(),
             unsynced_dots: VecDeque::new(),
             synced_records: 0,
@@ -382,12 +385,14 @@ impl<T> MultiLeader<T> {
     }
 
     /// The versions that the next write of a key supersedes: all visible ones, and local writes up to `last`.
-    fn superseded_versions(&self, key: u32, last: Dot) -> Vector {
+    fn superseded_versions(&self, key: u32, last: Dot) -> VersionVector {
         if self.settings.conflicts == Conflicts::Union {
-            return Vector::default();
+            return VersionVector::default();
         }
-        let mut history =
-            self.versions_by_key.get(&key).map_or_else(Vector::default, Versions::causal_history);
+        let mut history = self
+            .versions_by_key
+            .get(&key)
+            .map_or_else(VersionVector::default, Versions::causal_history);
         history.add(last);
         history
     }
@@ -427,7 +432,7 @@ impl<T> MultiLeader<T> {
     }
 
     /// Sends a peer the durable writes that it is missing, except local ones still delayed by `lag`.
-    fn send_missing(&self, to: u32, digest: &Vector, out: &mut Vec<Output<T>>) {
+    fn send_missing(&self, to: u32, digest: &VersionVector, out: &mut Vec<Output<T>>) {
         let missing = (0..self.settings.replicas).flat_map(|replica| {
             let end = if replica == self.replica_id {
                 self.sendable_count.min(self.durable_writes.of(replica))
@@ -446,7 +451,7 @@ impl<T> MultiLeader<T> {
 
     /// Broadcasts the version vector, and schedules the next anti-entropy round.
     fn run_anti_entropy(&self, out: &mut Vec<Output<T>>) {
-        let mut digest = Vector::default();
+        let mut digest = VersionVector::default();
         (0..self.settings.replicas).for_each(|replica| digest.add(self.last_dot(replica)));
         self.broadcast(&Message::Digest(digest), out);
         out.push(Output::timer(Timer::Exchange, self.settings.exchange));

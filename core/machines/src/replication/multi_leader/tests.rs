@@ -1,6 +1,6 @@
 //! Replica groups with instant disk syncs, in which each test controls message delivery.
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::*;
 
@@ -189,7 +189,7 @@ fn an_unsynced_write_is_neither_visible_nor_replicated() {
     assert!(matches!(out[..], [Output::Persist(_), Output::Reply { .. }]));
     out.clear();
     replica.step(Instant(1), Input::Timer(Timer::Release(1)), &mut out);
-    let message = Message::Digest(Vector::default());
+    let message = Message::Digest(VersionVector::default());
     replica.step(Instant(1), Input::Received { from: 1, message }, &mut out);
     assert_eq!((out.len(), replica.value(7)), (0, None));
     replica.step(Instant(1), Input::Synced { records: 1 }, &mut out);
@@ -241,7 +241,7 @@ fn a_restarted_replica_recovers_from_disk_and_catches_up() {
 #[test]
 fn replicas_converge_despite_clock_skew_loss_and_reordering() {
     for (index, conflicts) in STRATEGIES.into_iter().cycle().take(300).enumerate() {
-        let rng = Luck::new(Seed(index as u64));
+        let rng = Rng::new(Seed(index as u64));
         let mut draws = 0;
         let mut random_below = |bound: u32| {
             draws += 1;
@@ -369,7 +369,7 @@ fn reference_or_set(writes: &[Write]) -> u32 {
 #[test]
 fn a_set_matches_the_reference_in_any_delivery_order() {
     for seed in 0..100 {
-        let rng = Luck::new(Seed(seed));
+        let rng = Rng::new(Seed(seed));
         let mut group = group_with_data(Data::Set, Conflicts::Crdt);
         for turn in 0..150 {
             let draw = |purpose| rng.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));

@@ -20,13 +20,11 @@ pub struct Dot {
 /// one vector     [3, 1, 0]    includes [2, 1, 0]: it is at least as high for every replica
 /// another        [2, 2, 0]    neither includes the other: they are concurrent
 /// ```
-#[doc(alias = "VersionVector")]
-#[doc(alias = "VectorClock")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Vector([u32; MAX_REPLICAS]);
+pub struct VersionVector([u32; MAX_REPLICAS]);
 
-impl Vector {
+impl VersionVector {
     /// The vector's component for `replica`: the number of known writes that originated there.
     pub fn of(&self, replica: u32) -> u32 {
         self.0[replica as usize]

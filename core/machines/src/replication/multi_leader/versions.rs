@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 
 use super::content::Crdt;
-use super::{Conflicts, Data, Dot, Vector, Write};
+use super::{Conflicts, Data, Dot, VersionVector, Write};
 
 /// The versions of one key at one replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -35,8 +35,8 @@ impl Versions {
     }
 
     /// A version vector that covers the surviving writes and every write that they superseded.
-    pub(super) fn causal_history(&self) -> Vector {
-        let mut history = Vector::default();
+    pub(super) fn causal_history(&self) -> VersionVector {
+        let mut history = VersionVector::default();
         for write in self.writes.values() {
             history.join(&write.replaces);
             history.add(write.dot);

@@ -11,7 +11,7 @@
 //! on a conventional encryption function".
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 
 use super::Version;
 
@@ -25,7 +25,7 @@ const FIRST_LEAF: u32 = 1 + FAN_OUT + FAN_OUT * FAN_OUT;
 const LEAF_COUNT: u32 = FAN_OUT * FAN_OUT * FAN_OUT;
 
 /// The hashes of a Merkle tree node's children.
-pub type Sums = [u64; FAN_OUT as usize];
+pub type ChildHashes = [u64; FAN_OUT as usize];
 
 /// The tree of a replica.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -51,7 +51,7 @@ impl MerkleTree {
         old_version: Option<Version>,
         new_version: Version,
     ) {
-        let leaf = FIRST_LEAF + (mixed(u64::from(key)) % u64::from(LEAF_COUNT)) as u32;
+        let leaf = FIRST_LEAF + (mix64(u64::from(key)) % u64::from(LEAF_COUNT)) as u32;
         self.keys.insert((leaf, key));
         let hash_delta =
             old_version.map_or(0, |version| hash(key, version)) ^ hash(key, new_version);
@@ -63,7 +63,7 @@ impl MerkleTree {
     }
 
     /// The hashes of an inner node's children.
-    pub(super) fn child_hashes(&self, node: u32) -> Sums {
+    pub(super) fn child_hashes(&self, node: u32) -> ChildHashes {
         let first_child = node * FAN_OUT + 1;
         std::array::from_fn(|child| {
             let child_hash = self.hashes.get(&(first_child + child as u32));
@@ -75,7 +75,7 @@ impl MerkleTree {
     pub(super) fn differing_children(
         &self,
         node: u32,
-        sums: Sums,
+        sums: ChildHashes,
     ) -> impl Iterator<Item = u32> + use<> {
         let local_sums = self.child_hashes(node);
         let first_child = node * FAN_OUT + 1;
@@ -94,7 +94,7 @@ fn hash(key: u32, version: Version) -> u64 {
     let Version { timestamp, coordinator, round } = version;
     let words = [key, coordinator, round.incarnation, round.number].map(u64::from);
     let all_words = words.into_iter().chain([timestamp]);
-    all_words.fold(0, |hash, word| mixed(hash ^ word))
+    all_words.fold(0, |hash, word| mix64(hash ^ word))
 }
 
 #[cfg(test)]

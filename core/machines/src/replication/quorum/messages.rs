@@ -2,7 +2,7 @@
 
 use netsplit_base::machine;
 
-use super::{Round, Sums, Version, Versioned};
+use super::{ChildHashes, Round, Version, Versioned};
 
 /// A record that a process appends to its write-ahead log (WAL) and replays after a crash.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -69,7 +69,7 @@ pub enum QuorumMessage {
         /// Breadth-first index of the Merkle tree node; the root is 0.
         node: u32,
         /// The sender's hashes of the node's children.
-        sums: Sums,
+        sums: ChildHashes,
     },
     /// The response to `Read`.
     Value {

@@ -77,16 +77,19 @@ use netsplit_base::time::{Instant, Span};
 
 use coordinator::Coordinator;
 use hints::Hints;
-pub use merkle::Sums;
+pub use merkle::ChildHashes;
 pub use messages::{Input, Output, QuorumMessage, QuorumReply, Record, Timer};
 pub use regions::Regions;
 use replica::Replica;
 pub use ring::Ring;
 pub use variants::{QuorumVariants, ReadRouting};
-pub use wars::{Trip, fresh_after};
+pub use wars::{WarsLatencies, fresh_after};
 
 #[doc(hidden)]
 pub use crate::deprecated::quorum::*;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::replication_quorum::*;
 
 /// Settings of a store with quorums.
 #[expect(clippy::struct_excessive_bools, reason = "independent choices, each asked by its name")]

@@ -1,7 +1,7 @@
 //! Replica: stores the newest version of each key, and reports only durable versions.
 
 use super::copies::VersionStore;
-use super::merkle::{MerkleTree, Sums};
+use super::merkle::{ChildHashes, MerkleTree};
 use super::{Output, QuorumMessage, QuorumSettings, Record, Ring, Round, Versioned};
 
 /// State of a replica.
@@ -102,7 +102,7 @@ impl Replica {
         &self,
         from: u32,
         node: u32,
-        sums: Sums,
+        sums: ChildHashes,
         out: &mut Vec<Output<T>>,
     ) {
         let Some(tree) = self.tree_for(from) else {

@@ -1,6 +1,6 @@
 //! Optional behaviour in which Cassandra and its relatives differ from the Dynamo paper.
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 
@@ -56,11 +56,11 @@ impl ReadRouting {
         round: Round,
         quorum_regions: &Regions,
     ) {
-        let salt = mixed(u64::from(me) << 32 | u64::from(round.number));
+        let salt = mix64(u64::from(me) << 32 | u64::from(round.number));
         sort::by_key(replicas, |&replica| {
             let is_near =
                 self.regions.share_region(replica, me) && quorum_regions.share_region(replica, me);
-            (replica != me, !is_near, mixed(salt ^ u64::from(replica)))
+            (replica != me, !is_near, mix64(salt ^ u64::from(replica)))
         });
     }
 }

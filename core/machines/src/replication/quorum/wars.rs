@@ -4,9 +4,8 @@ use netsplit_base::time::Span;
 
 /// The four one-way latencies between a coordinator and one replica: write, acknowledgement, read and response (the WARS
 /// model). See [`fresh_after`].
-#[doc(alias = "WARS")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Trip {
+pub struct WarsLatencies {
     /// One-way latency of the write request (the W in WARS).
     pub write: Span,
     /// One-way latency of the write acknowledgement (the A in WARS).
@@ -25,11 +24,11 @@ pub struct Trip {
 /// read     R --> replica --> S      answered once the fastest `read` replicas have responded
 /// ```
 ///
-/// W, A, R and S are the four latencies of a [`Trip`]. A read is fresh if one of the first `read` replicas to respond had the write when the
+/// W, A, R and S are the four latencies of a [`WarsLatencies`]. A read is fresh if one of the first `read` replicas to respond had the write when the
 /// read reached it.
 ///
 /// Source: Bailis et al. 2012, "Probabilistically bounded staleness for practical partial quorums", section 4.1.
-pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {
+pub fn fresh_after(trips: &mut [WarsLatencies], write: u32, read: u32) -> Span {
     sort_trips(trips, |trip| trip.write + trip.acknowledgement);
     let last_ack_trip = trips.get((write as usize).saturating_sub(1));
     let ack_time = last_ack_trip.map_or(Span::ZERO, |trip| trip.write + trip.acknowledgement);
@@ -41,7 +40,7 @@ pub fn fresh_after(trips: &mut [Trip], write: u32, read: u32) -> Span {
 }
 
 /// Sorts without allocating. The function pointer lets all callers share one compiled sort.
-fn sort_trips(trips: &mut [Trip], latency: fn(&Trip) -> Span) {
+fn sort_trips(trips: &mut [WarsLatencies], latency: fn(&WarsLatencies) -> Span) {
     trips.sort_unstable_by_key(latency);
 }
 
@@ -49,9 +48,9 @@ fn sort_trips(trips: &mut [Trip], latency: fn(&Trip) -> Span) {
 mod tests {
     use super::*;
 
-    fn trip(times: [u64; 4]) -> Trip {
+    fn trip(times: [u64; 4]) -> WarsLatencies {
         let [write, acknowledgement, read, answer] = times.map(Span);
-        Trip { write, acknowledgement, read, answer }
+        WarsLatencies { write, acknowledgement, read, answer }
     }
 
     #[test]

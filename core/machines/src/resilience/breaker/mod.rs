@@ -4,7 +4,7 @@ mod settings;
 #[cfg(test)]
 mod tests;
 
-pub use settings::{BreakerSettings, Slow, Tally, Trial, Trip, Window};
+pub use settings::{BreakerSettings, HalfOpenPolicy, SlowCallPolicy, Tally, TripCondition, Window};
 
 use netsplit_base::time::{Instant, Span};
 

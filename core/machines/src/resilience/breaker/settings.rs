@@ -8,9 +8,9 @@ use std::ops::{AddAssign, SubAssign};
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BreakerSettings {
     /// The condition that opens the breaker. Default: 5 consecutive failures.
-    pub trip: Trip,
+    pub trip: TripCondition,
     /// The slow-call threshold. Default: `None`, so no call counts as slow.
-    pub slow: Option<Slow>,
+    pub slow: Option<SlowCallPolicy>,
     /// How long the breaker stays open. Default: 30 s.
     pub open_for: Span,
     /// Multiplier of the open duration after each failed half-open trial, in thousandths. Default: 1000, no growth.
@@ -18,12 +18,12 @@ pub struct BreakerSettings {
     /// Maximum open duration. Default: 1 hour.
     pub longest: Span,
     /// How many probe calls the half-open state admits, and how many close or reopen the breaker. Default: the result of one probe decides.
-    pub trial: Trial,
+    pub trial: HalfOpenPolicy,
 }
 
 /// Condition that opens a closed breaker.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Trip {
+pub enum TripCondition {
     /// Opens the breaker when the window contains at least `count` failures.
     Failures {
         /// Number of failures that opens the breaker, at least 1.
@@ -57,7 +57,7 @@ pub enum Window {
 
 /// A circuit breaker's slow-call threshold, and whether slow calls count as failures.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Slow {
+pub struct SlowCallPolicy {
     /// The latency above which a call counts as slow.
     pub longer_than: Span,
     /// True if a slow but successful call counts as a failure while the breaker is closed. While it is half-open, a slow call always counts as
@@ -67,9 +67,8 @@ pub struct Slow {
 
 /// The half-open policy: how many probe calls close or reopen a breaker. Each half-open period admits at most `successes + failures - 1`
 /// probes.
-#[doc(alias = "half-open")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Trial {
+pub struct HalfOpenPolicy {
     /// Maximum number of concurrent probe calls while half-open.
     pub probes: u32,
     /// Number of successful probes that close the breaker.
@@ -78,7 +77,7 @@ pub struct Trial {
     pub failures: u32,
 }
 
-impl Trip {
+impl TripCondition {
     /// Opens the breaker after `count` consecutive failures.
     pub const fn consecutive(count: u32) -> Self {
         let window = Window::Calls(count);
@@ -128,7 +127,7 @@ impl BreakerSettings {
     }
 }
 
-impl Trial {
+impl HalfOpenPolicy {
     /// The maximum number of probes needed to close or reopen a half-open breaker.
     pub(super) fn max_deciding_probes(self) -> u32 {
         self.successes.saturating_add(self.failures).saturating_sub(1).max(1)
@@ -138,12 +137,12 @@ impl Trial {
 impl Default for BreakerSettings {
     fn default() -> Self {
         Self {
-            trip: Trip::consecutive(5),
+            trip: TripCondition::consecutive(5),
             slow: None,
             open_for: Span::from_millis(30_000),
             growth: 1000,
             longest: Span::from_millis(3_600_000),
-            trial: Trial { probes: 1, successes: 1, failures: 1 },
+            trial: HalfOpenPolicy { probes: 1, successes: 1, failures: 1 },
         }
     }
 }

@@ -3,9 +3,8 @@
 use netsplit_base::time::Span;
 
 /// The algorithm that adjusts an adaptive concurrency limit.
-#[doc(alias = "Algorithm")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Search {
+pub enum LimitAlgorithm {
     /// Additive increase, multiplicative decrease: the limit drops by 10% after a failed or slow call, and grows by one after a success while
     /// at least half of it is in use.
     Aimd,
@@ -17,7 +16,7 @@ pub enum Search {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct AdaptiveSettings {
     /// The algorithm that adjusts the limit. Default: additive increase, multiplicative decrease (AIMD).
-    pub search: Search,
+    pub search: LimitAlgorithm,
     /// The initial limit on concurrent calls. Default: 20.
     pub initial: u32,
     /// The lower bound of the concurrency limit. Default: 1.
@@ -30,7 +29,13 @@ pub struct AdaptiveSettings {
 
 impl Default for AdaptiveSettings {
     fn default() -> Self {
-        Self { search: Search::Aimd, initial: 20, min: 1, max: 200, slow: Span::from_millis(5_000) }
+        Self {
+            search: LimitAlgorithm::Aimd,
+            initial: 20,
+            min: 1,
+            max: 200,
+            slow: Span::from_millis(5_000),
+        }
     }
 }
 
@@ -104,9 +109,9 @@ impl AdaptiveLimit {
             _ if !is_fast_success => {
                 self.set_clamped(self.limit_thousandths * DECREASE_FACTOR / 1000);
             }
-            Search::Aimd if is_half_used => self.set_clamped(self.limit_thousandths + 1000),
-            Search::Gradient if is_half_used => self.apply_gradient(latency),
-            Search::Aimd | Search::Gradient => {}
+            LimitAlgorithm::Aimd if is_half_used => self.set_clamped(self.limit_thousandths + 1000),
+            LimitAlgorithm::Gradient if is_half_used => self.apply_gradient(latency),
+            LimitAlgorithm::Aimd | LimitAlgorithm::Gradient => {}
         }
     }
 
@@ -152,7 +157,7 @@ impl AdaptiveLimit {
 mod tests {
     use super::*;
 
-    fn adaptive_limiter(search: Search) -> AdaptiveLimit {
+    fn adaptive_limiter(search: LimitAlgorithm) -> AdaptiveLimit {
         AdaptiveLimit::new(AdaptiveSettings { search, ..AdaptiveSettings::default() })
     }
 
@@ -173,14 +178,14 @@ mod tests {
 
     #[test]
     fn a_new_initial_limit_resets_the_limiter() {
-        let mut limiter = adaptive_limiter(Search::Aimd);
+        let mut limiter = adaptive_limiter(LimitAlgorithm::Aimd);
         limiter.configure(AdaptiveSettings { initial: 30, ..AdaptiveSettings::default() });
         assert_eq!(limiter.limit(), 30);
     }
 
     #[test]
     fn aimd_adds_one_on_success_and_removes_a_tenth_on_failure() {
-        let mut limiter = adaptive_limiter(Search::Aimd);
+        let mut limiter = adaptive_limiter(LimitAlgorithm::Aimd);
         while limiter.enter() {}
         assert_eq!((limiter.limit(), limiter.under_way()), (20, 20));
         limiter.leave(Span::from_millis(10), true);
@@ -193,7 +198,7 @@ mod tests {
 
     #[test]
     fn an_underused_limit_does_not_change() {
-        for search in [Search::Aimd, Search::Gradient] {
+        for search in [LimitAlgorithm::Aimd, LimitAlgorithm::Gradient] {
             let mut limiter = adaptive_limiter(search);
             for _ in 0..100 {
                 assert!(limiter.enter());
@@ -205,7 +210,7 @@ mod tests {
 
     #[test]
     fn the_gradient_converges_to_the_callee_capacity() {
-        let mut limiter = adaptive_limiter(Search::Gradient);
+        let mut limiter = adaptive_limiter(LimitAlgorithm::Gradient);
         let high_limit = run_saturated_rounds(&mut limiter, 100, 200);
         assert!((90..=200).contains(&high_limit), "{high_limit} for 100 at once");
         let low_limit = run_saturated_rounds(&mut limiter, 10, 50);
@@ -214,7 +219,7 @@ mod tests {
 
     #[test]
     fn the_limit_stays_within_its_bounds() {
-        let mut limiter = adaptive_limiter(Search::Aimd);
+        let mut limiter = adaptive_limiter(LimitAlgorithm::Aimd);
         for _ in 0..1000 {
             limiter.enter();
             limiter.leave(Span::ZERO, false);

@@ -5,10 +5,10 @@ mod throttle;
 mod token_bucket;
 mod window;
 
-pub use adaptive::{AdaptiveLimit, AdaptiveSettings, Search};
+pub use adaptive::{AdaptiveLimit, AdaptiveSettings, LimitAlgorithm};
 pub use throttle::{AdaptiveThrottle, ThrottleSettings};
 pub use token_bucket::{TokenBucket, TokenBucketSettings};
-pub use window::{Counting, WindowLimiter, WindowSettings};
+pub use window::{WindowAlgorithm, WindowLimiter, WindowSettings};
 
 use netsplit_base::time::{Instant, Span};
 

@@ -1,6 +1,6 @@
 //! Client-side adaptive throttling.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 use netsplit_base::time::{Instant, Span};
 
 use crate::resilience::recent::TimeWindowSum;
@@ -84,7 +84,7 @@ impl AdaptiveThrottle {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::*;
 
@@ -94,7 +94,7 @@ mod tests {
 
     /// The steady-state rate of sent requests, when 1000 requests per second are offered and the callee accepts `capacity` per second.
     fn send_rate(multiplier: u32, capacity: u64) -> f64 {
-        let rng = Luck::new(Seed(1));
+        let rng = Rng::new(Seed(1));
         let mut throttle = AdaptiveThrottle::new(ThrottleSettings {
             multiplier,
             window: Span::from_millis(10_000),
@@ -133,7 +133,7 @@ mod tests {
     #[test]
     fn the_rejection_probability_matches_the_published_formula() {
         let mut throttle = AdaptiveThrottle::new(ThrottleSettings::default());
-        let rng = Luck::new(Seed(1));
+        let rng = Rng::new(Seed(1));
         for key in 0..100 {
             let draw = rng.draw(Entity::named("caller"), Purpose::Error, DrawKey::ordinal(key));
             throttle.ask(at(0), draw);

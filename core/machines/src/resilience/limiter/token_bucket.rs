@@ -68,7 +68,7 @@ impl TokenBucket {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_base::luck::{self, DrawKey, Entity, Luck, Purpose, Seed};
+    use netsplit_base::random::{self, DrawKey, Entity, Purpose, Rng, Seed};
 
     use super::super::{RateLimiter, RateSettings};
     use super::*;
@@ -127,14 +127,14 @@ mod tests {
         for (arrival_rate, burst, expected) in
             [(1.0, 1, 0.5), (1.0, 5, 0.8970), (1.0, 10, 0.9492), (0.9, 10, 0.9830), (2.0, 10, 0.5)]
         {
-            let rng = Luck::new(Seed(u64::from(burst)));
+            let rng = Rng::new(Seed(u64::from(burst)));
             let mut limiter = bucket(1, burst, 0);
             let mut now = 0.0;
             let mut admitted = 0;
             for key in 0..200_000 {
                 let draw =
                     rng.draw(Entity::named("calls"), Purpose::Arrival, DrawKey::ordinal(key));
-                now -= luck::ln(draw.uniform()) / arrival_rate;
+                now -= random::ln(draw.uniform()) / arrival_rate;
                 admitted +=
                     u32::from(limiter.take(Instant::from_secs(now), UNLIMITED_WAIT) == Grant::Now);
             }

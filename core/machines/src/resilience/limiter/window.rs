@@ -8,7 +8,7 @@ use super::Grant;
 
 /// The algorithm of a window limiter.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Counting {
+pub enum WindowAlgorithm {
     /// Fixed window: the counter resets at each boundary.
     Fixed,
     /// Sliding log: stores the time of every call in the window.
@@ -21,7 +21,7 @@ pub enum Counting {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct WindowSettings {
     /// The algorithm: fixed window, sliding log or sliding window counter.
-    pub counting: Counting,
+    pub counting: WindowAlgorithm,
     /// Maximum number of calls admitted per window.
     pub limit: u32,
     /// Length of a window.
@@ -80,8 +80,8 @@ impl WindowLimiter {
     /// Admits or rejects a call.
     pub fn take(&mut self, now: Instant) -> Grant {
         match self.settings.counting {
-            Counting::Log => self.take_by_log(now),
-            Counting::Fixed | Counting::Sliding => self.take_by_count(now),
+            WindowAlgorithm::Log => self.take_by_log(now),
+            WindowAlgorithm::Fixed | WindowAlgorithm::Sliding => self.take_by_count(now),
         }
     }
 
@@ -115,8 +115,8 @@ impl WindowLimiter {
     /// The previous window's weighted count, in call-nanoseconds. `left` is the time remaining in the current window.
     fn previous_window_weight(&self, left: Span) -> u128 {
         match self.settings.counting {
-            Counting::Sliding => u128::from(self.admitted_counts.1) * u128::from(left.0),
-            Counting::Fixed | Counting::Log => 0,
+            WindowAlgorithm::Sliding => u128::from(self.admitted_counts.1) * u128::from(left.0),
+            WindowAlgorithm::Fixed | WindowAlgorithm::Log => 0,
         }
     }
 
@@ -140,7 +140,7 @@ mod tests {
         Instant(millis * 1_000_000)
     }
 
-    fn limiter(counting: Counting) -> WindowLimiter {
+    fn limiter(counting: WindowAlgorithm) -> WindowLimiter {
         WindowLimiter::new(WindowSettings { counting, limit: 10, window: Span::from_millis(1000) })
     }
 
@@ -157,10 +157,10 @@ mod tests {
     fn only_fixed_windows_admit_twice_the_limit_at_a_boundary() {
         let times_ms = [990, 1010, 1500, 1995];
         for (counting, expected) in [
-            (Counting::Fixed, [10, 10, 0, 0]),
-            (Counting::Log, [10, 0, 0, 10]),
+            (WindowAlgorithm::Fixed, [10, 10, 0, 0]),
+            (WindowAlgorithm::Log, [10, 0, 0, 10]),
             // The previous window has a weight of 99 % at first, 50 % at 1.5 s, and almost 0 at the end.
-            (Counting::Sliding, [10, 0, 5, 4]),
+            (WindowAlgorithm::Sliding, [10, 0, 5, 4]),
         ] {
             let mut limiter = limiter(counting);
             assert_eq!(count_admitted(&mut limiter, 20, &times_ms), expected, "{counting:?}");
@@ -169,9 +169,11 @@ mod tests {
 
     #[test]
     fn a_rejection_gives_the_retry_after_delay() {
-        for (counting, wait) in
-            [(Counting::Fixed, 700), (Counting::Log, 900), (Counting::Sliding, 700)]
-        {
+        for (counting, wait) in [
+            (WindowAlgorithm::Fixed, 700),
+            (WindowAlgorithm::Log, 900),
+            (WindowAlgorithm::Sliding, 700),
+        ] {
             let mut limiter = limiter(counting);
             assert_eq!(count_admitted(&mut limiter, 10, &[200]), [10]);
             let denial = Grant::Denied(Span::from_millis(wait));
@@ -181,7 +183,7 @@ mod tests {
 
     #[test]
     fn a_new_window_length_resets_the_count_and_a_clock_set_back_does_not() {
-        let mut limiter = limiter(Counting::Fixed);
+        let mut limiter = limiter(WindowAlgorithm::Fixed);
         assert_eq!(count_admitted(&mut limiter, 20, &[5000, 4000, 6000]), [10, 0, 10]);
         let settings = WindowSettings { window: Span::from_millis(100), ..limiter.settings };
         limiter.configure(settings);

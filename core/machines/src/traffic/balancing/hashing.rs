@@ -1,6 +1,6 @@
 //! Consistent hashing: every caller sends a key to the same process, so that each process caches only its own keys.
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 
 use super::LoadBalancer;
 
@@ -43,7 +43,7 @@ impl LoadBalancer {
             trailing.take_while(|(avoided, last)| **avoided == self.first_backend + last);
         let count = total_count - trailing_avoided.count() as u32;
         let chosen = (0..HASHES_PER_PROCESS * u64::from(count))
-            .map(|round| jump_hash(mixed(round << 32 | u64::from(key)), count))
+            .map(|round| jump_hash(mix64(round << 32 | u64::from(key)), count))
             .filter(|process| u64::from(self.outstanding[*process as usize]) < bound)
             .find(|process| !avoid.contains(&(self.first_backend + process)))
             .unwrap_or_else(|| self.nth_allowed(avoid, 0));

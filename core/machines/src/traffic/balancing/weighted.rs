@@ -1,6 +1,6 @@
 //! Smooth weighted round robin, as in NGINX: each process gets requests in proportion to its weight, without bursts.
 
-use netsplit_base::luck::Draw;
+use netsplit_base::random::Draw;
 
 use super::LoadBalancer;
 

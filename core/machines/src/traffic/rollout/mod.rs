@@ -128,7 +128,7 @@ impl Analysis {
 /// A deployment's current replica counts. New replicas run the [target version](Deployment::target), and old ones any other.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 #[non_exhaustive]
-pub struct Census {
+pub struct ReplicaCounts {
     /// Number of target-version replicas, excluding terminating ones.
     pub new: u32,
     /// Number of target-version replicas that are ready, excluding terminating ones.
@@ -288,7 +288,7 @@ impl Deployment {
     }
 
     /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
-    pub fn reconcile(&mut self, census: Census) -> Adjustment {
+    pub fn reconcile(&mut self, census: ReplicaCounts) -> Adjustment {
         let desired = self.desired_replicas;
         let Some(progress) = &mut self.rollout else {
             return Adjustment {
@@ -323,7 +323,7 @@ impl Deployment {
 
 impl ActiveRollout {
     /// The changes in the numbers of new and old replicas, if `target_new` of the `desired` replicas should be new.
-    fn replica_deltas(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
+    fn replica_deltas(&self, census: ReplicaCounts, desired: u32, target_new: u32) -> (i64, i64) {
         let new = i64::from(census.new);
         let old = i64::from(census.old);
         let existing = new + old + i64::from(census.terminating);

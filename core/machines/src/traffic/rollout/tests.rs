@@ -1,7 +1,7 @@
 use super::*;
 
-fn census(new: u32, new_ready: u32, old: u32) -> Census {
-    Census { new, new_ready, old, terminating: 0 }
+fn census(new: u32, new_ready: u32, old: u32) -> ReplicaCounts {
+    ReplicaCounts { new, new_ready, old, terminating: 0 }
 }
 
 fn start_rollout(desired: u32, settings: RolloutSettings) -> Deployment {
@@ -17,7 +17,7 @@ fn with_analysis(strategy: Strategy) -> RolloutSettings {
     }
 }
 
-fn reconcile_deltas(deployment: &mut Deployment, census: Census) -> (i64, i64) {
+fn reconcile_deltas(deployment: &mut Deployment, census: ReplicaCounts) -> (i64, i64) {
     let adjustment = deployment.reconcile(census);
     (adjustment.new, adjustment.old)
 }
@@ -47,7 +47,7 @@ fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
 fn recreate_waits_until_the_old_replicas_have_exited() {
     let mut deployment = start_rollout(3, RolloutSettings::new(Strategy::Recreate));
     assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 3)), (0, -3));
-    let draining = Census { terminating: 1, ..Census::default() };
+    let draining = ReplicaCounts { terminating: 1, ..ReplicaCounts::default() };
     assert_eq!(reconcile_deltas(&mut deployment, draining), (0, 0));
     assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 0)), (3, 0));
 }

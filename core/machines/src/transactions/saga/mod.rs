@@ -44,10 +44,13 @@ pub use undo::UndoPolicy;
 #[doc(hidden)]
 pub use crate::deprecated::saga::*;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::transactions_saga::*;
+
 /// The idempotency key of a saga command, by which participants detect duplicates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Key {
+pub struct IdempotencyKey {
     /// The saga ID. The client chooses it, and reuses it when retrying.
     pub saga: u64,
     /// Zero-based index of the step within the saga.
@@ -70,51 +73,49 @@ pub struct Step<C> {
 }
 
 /// A saga command, sent from the orchestrator to a participant.
-#[doc(alias = "Command")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Order<C> {
+pub enum SagaCommand<C> {
     /// Asks the participant to execute a step's action, at most once per idempotency key.
     Act {
         /// The idempotency key.
-        key: Key,
+        key: IdempotencyKey,
         /// The command that performs the step.
         command: C,
     },
     /// Asks the participant to undo a step's action. If the action has not arrived yet, the participant rejects it on arrival.
     Compensate {
         /// The idempotency key of the action to undo.
-        key: Key,
+        key: IdempotencyKey,
         /// The compensating command, which undoes the step.
         command: C,
     },
 }
 
 /// A participant's reply to a saga command.
-#[doc(alias = "Reply")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Report {
+pub enum CommandReply {
     /// The action succeeded.
-    Acted(Key),
+    Acted(IdempotencyKey),
     /// The action was rejected, and will never be executed.
-    Refused(Key),
+    Refused(IdempotencyKey),
     /// The step is compensated: its action was undone, or was never executed.
-    Compensated(Key),
+    Compensated(IdempotencyKey),
 }
 
-impl<C> Order<C> {
+impl<C> SagaCommand<C> {
     /// The command's idempotency key.
-    pub fn key(&self) -> Key {
+    pub fn key(&self) -> IdempotencyKey {
         match self {
             Self::Act { key, .. } | Self::Compensate { key, .. } => *key,
         }
     }
 }
 
-impl Report {
+impl CommandReply {
     /// The idempotency key of the command that this reply belongs to.
-    pub fn key(self) -> Key {
+    pub fn key(self) -> IdempotencyKey {
         match self {
             Self::Acted(key) | Self::Refused(key) | Self::Compensated(key) => key,
         }

@@ -4,7 +4,9 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
 use super::undo::{StepState, UndoPolicy};
-use super::{Key, Order, Report, SagaOutcome, SagaReply, SagaSettings, Step};
+use super::{
+    CommandReply, IdempotencyKey, SagaCommand, SagaOutcome, SagaReply, SagaSettings, Step,
+};
 use std::ops::Range;
 use std::sync::Arc;
 
@@ -69,7 +71,7 @@ pub enum Input<C, T> {
         steps: Arc<[Step<C>]>,
     },
     /// A participant's reply arrives.
-    Received(Report),
+    Received(CommandReply),
     /// The retry timer of the saga with this ID expires.
     TimedOut(u64),
     /// The overall deadline of the saga with this ID expires. The saga is aborted unless it is already compensating or has ended.
@@ -78,7 +80,7 @@ pub enum Input<C, T> {
 
 /// An action that a saga [`Orchestrator`] asks its caller to execute. `C` is the command type, `T` identifies a request,
 /// and timers are keyed by saga ID.
-pub type Output<C, T> = machine::Output<Order<C>, Record<C>, u64, T, SagaReply>;
+pub type Output<C, T> = machine::Output<SagaCommand<C>, Record<C>, u64, T, SagaReply>;
 
 /// A saga's progress: executing actions, compensating, or ended.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -145,20 +147,20 @@ struct Saga<C, T> {
 /// A rejected payment cancels the reservation before it. `examples/saga.rs` resumes a saga after a crash.
 ///
 /// ```
-/// use netsplit_machines::transactions::saga::{Input, Key, Orchestrator, Order, Output, Report, SagaSettings, Step};
+/// use netsplit_machines::transactions::saga::{Input, IdempotencyKey, Orchestrator, SagaCommand, Output, CommandReply, SagaSettings, Step};
 ///
 /// let steps = [
 ///     Step { participant: 0, action: "reserve", compensation: "cancel", joined: false },
 ///     Step { participant: 1, action: "charge", compensation: "refund", joined: false },
 /// ];
-/// let key = |step| Key { saga: 7, step };
+/// let key = |step| IdempotencyKey { saga: 7, step };
 /// let mut out = Vec::new();
 /// let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &[], &mut out);
 /// orchestrator.step(Input::Begin { request: (), saga: 7, steps: steps.into() }, &mut out);
-/// orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
-/// orchestrator.step(Input::Received(Report::Refused(key(1))), &mut out);
+/// orchestrator.step(Input::Received(CommandReply::Acted(key(0))), &mut out);
+/// orchestrator.step(Input::Received(CommandReply::Refused(key(1))), &mut out);
 ///
-/// let message = Order::Compensate { key: key(0), command: "cancel" };
+/// let message = SagaCommand::Compensate { key: key(0), command: "cancel" };
 /// assert!(out.contains(&Output::Send { to: 0, message }));
 /// ```
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -203,9 +205,9 @@ impl<C: Clone, T> Orchestrator<C, T> {
     }
 
     /// Reports that a step's action has failed without a rejection, so that its outcome is unknown. The saga aborts.
-    pub fn fail_step(&mut self, key: Key, out: &mut Vec<Output<C, T>>) {
+    pub fn fail_step(&mut self, key: IdempotencyKey, out: &mut Vec<Output<C, T>>) {
         if let Some(saga) = self.sagas.get_mut(&key.saga)
-            && saga.awaits(Report::Acted(key))
+            && saga.awaits(CommandReply::Acted(key))
         {
             saga.set_state(key.step, StepState::Unknown);
             saga.end_actions(key.saga, (self.settings, self.undo), out);
@@ -232,7 +234,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
     }
 
     /// True if `report` replies to an outstanding command.
-    pub fn awaits(&self, report: Report) -> bool {
+    pub fn awaits(&self, report: CommandReply) -> bool {
         let saga = self.sagas.get(&report.key().saga);
         saga.is_some_and(|saga| saga.awaits(report))
     }
@@ -281,24 +283,24 @@ impl<C: Clone, T> Orchestrator<C, T> {
         self.sagas.insert(id, saga);
     }
 
-    fn handle_report(&mut self, report: Report, out: &mut Vec<Output<C, T>>) {
-        let Key { saga: id, step } = report.key();
+    fn handle_report(&mut self, report: CommandReply, out: &mut Vec<Output<C, T>>) {
+        let IdempotencyKey { saga: id, step } = report.key();
         // Ignore late and duplicate replies, and those for unknown sagas.
         let Some(saga) = self.sagas.get_mut(&id).filter(|saga| saga.awaits(report)) else {
             return;
         };
         let was_acting = matches!(saga.phase, Phase::Acting { .. });
         match report {
-            Report::Acted(_) => saga.set_state(step, StepState::Done),
-            Report::Refused(_) => saga.set_state(step, StepState::Rejected),
-            Report::Compensated(_) => {
+            CommandReply::Acted(_) => saga.set_state(step, StepState::Done),
+            CommandReply::Refused(_) => saga.set_state(step, StepState::Rejected),
+            CommandReply::Compensated(_) => {
                 saga.undone_steps.insert(step);
             }
         }
         if was_acting {
             saga.end_actions(id, (self.settings, self.undo), out);
             // A rejection must survive a crash while the saga waits for the other steps.
-            if matches!((report, saga.phase), (Report::Refused(_), Phase::Acting { .. })) {
+            if matches!((report, saga.phase), (CommandReply::Refused(_), Phase::Acting { .. })) {
                 out.push(Output::Persist(Record::Compensated { saga: id, step }));
             }
         } else if saga.outstanding_steps().next().is_none() {
@@ -386,16 +388,16 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// True if `report` replies to an outstanding command. A late rejection makes a running step's compensation unnecessary.
-    fn awaits(&self, report: Report) -> bool {
+    fn awaits(&self, report: CommandReply) -> bool {
         let step = report.key().step;
         let matches_phase = match (self.phase, report) {
-            (Phase::Acting { .. }, Report::Acted(_) | Report::Refused(_))
-            | (Phase::Compensating { .. }, Report::Compensated(_)) => true,
-            (Phase::Compensating { .. }, Report::Refused(_)) => {
+            (Phase::Acting { .. }, CommandReply::Acted(_) | CommandReply::Refused(_))
+            | (Phase::Compensating { .. }, CommandReply::Compensated(_)) => true,
+            (Phase::Compensating { .. }, CommandReply::Refused(_)) => {
                 self.step_states.get(&step) == Some(&StepState::Running)
             }
-            (Phase::Acting { .. }, Report::Compensated(_))
-            | (Phase::Compensating { .. }, Report::Acted(_))
+            (Phase::Acting { .. }, CommandReply::Compensated(_))
+            | (Phase::Compensating { .. }, CommandReply::Acted(_))
             | (Phase::Ended(_), _) => false,
         };
         matches_phase && self.outstanding_steps().any(|outstanding| outstanding == step)
@@ -485,7 +487,7 @@ impl<C: Clone, T> Saga<C, T> {
         match self.phase {
             Phase::Acting { .. } | Phase::Compensating { .. } => {
                 let steps = self.outstanding_steps();
-                out.extend(steps.map(|step| self.command_for(Key { saga: id, step })));
+                out.extend(steps.map(|step| self.command_for(IdempotencyKey { saga: id, step })));
                 out.push(self.retry_timer(id, settings));
             }
             Phase::Ended(outcome) => {
@@ -496,14 +498,14 @@ impl<C: Clone, T> Saga<C, T> {
     }
 
     /// The command for a step in progress.
-    fn command_for(&self, key: Key) -> Output<C, T> {
+    fn command_for(&self, key: IdempotencyKey) -> Output<C, T> {
         let step = &self.steps[key.step as usize];
         let message = if let Phase::Acting { .. } = self.phase {
             let command = step.action.clone();
-            Order::Act { key, command }
+            SagaCommand::Act { key, command }
         } else {
             let command = step.compensation.clone();
-            Order::Compensate { key, command }
+            SagaCommand::Compensate { key, command }
         };
         let to = step.participant;
         Output::Send { to, message }

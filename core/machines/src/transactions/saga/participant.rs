@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 
-use super::{Key, Order, Report, Step};
+use super::{CommandReply, IdempotencyKey, SagaCommand, Step};
 use std::sync::Arc;
 
 /// A command for the built-in participant, which models a bank: a debit or a credit on one account.
@@ -74,7 +74,7 @@ pub enum Effect {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Entry {
     /// The command's idempotency key.
-    pub key: Key,
+    pub key: IdempotencyKey,
     /// The outcome of the step.
     pub effect: Effect,
     /// ID of the account that the command targets.
@@ -84,7 +84,7 @@ pub struct Entry {
 }
 
 /// An action that a saga [`Participant`] asks its caller to execute: persist a record, or reply to the orchestrator.
-pub type ParticipantOutput = machine::Output<Report, Entry, (), (), ()>;
+pub type ParticipantOutput = machine::Output<CommandReply, Entry, (), (), ()>;
 
 /// A saga participant that holds account balances. It executes each command at most once, despite duplicates and reordering.
 ///
@@ -100,7 +100,7 @@ pub struct Participant {
     /// Durable: balance of each account.
     balances: SortedMap<u32, i64>,
     /// Durable: the outcome of each step.
-    effects: SortedMap<Key, Effect>,
+    effects: SortedMap<IdempotencyKey, Effect>,
 }
 
 impl Participant {
@@ -121,13 +121,15 @@ impl Participant {
     pub fn step(
         &mut self,
         from: u32,
-        order: Order<Command>,
+        order: SagaCommand<Command>,
         willing: bool,
         out: &mut Vec<ParticipantOutput>,
     ) {
         let (key, entry) = match order {
-            Order::Act { key, command } => (key, self.action_entry(key, command, willing)),
-            Order::Compensate { key, command } => (key, self.compensation_entry(key, command)),
+            SagaCommand::Act { key, command } => (key, self.action_entry(key, command, willing)),
+            SagaCommand::Compensate { key, command } => {
+                (key, self.compensation_entry(key, command))
+            }
         };
         debug_assert!(
             self.effect(key).is_none_or(
@@ -137,9 +139,9 @@ impl Participant {
         );
         self.apply(entry);
         let message = match order {
-            Order::Act { .. } if entry.effect == Effect::Acted => Report::Acted(key),
-            Order::Act { .. } => Report::Refused(key),
-            Order::Compensate { .. } => Report::Compensated(key),
+            SagaCommand::Act { .. } if entry.effect == Effect::Acted => CommandReply::Acted(key),
+            SagaCommand::Act { .. } => CommandReply::Refused(key),
+            SagaCommand::Compensate { .. } => CommandReply::Compensated(key),
         };
         // A repeated reply also waits for the disk, because the first record may not be durable yet.
         let send = ParticipantOutput::Send { to: from, message };
@@ -157,11 +159,11 @@ impl Participant {
     }
 
     /// The recorded outcome of a step, or `None` if no command for it has arrived.
-    pub fn effect(&self, key: Key) -> Option<Effect> {
+    pub fn effect(&self, key: IdempotencyKey) -> Option<Effect> {
         self.effects.get(&key).copied()
     }
 
-    fn action_entry(&self, key: Key, command: Command, accepts_action: bool) -> Entry {
+    fn action_entry(&self, key: IdempotencyKey, command: Command, accepts_action: bool) -> Entry {
         let (account, change) = command.change();
         let entry = |effect, change| Entry { key, effect, account, change };
         match self.effect(key) {
@@ -174,7 +176,7 @@ impl Participant {
         }
     }
 
-    fn compensation_entry(&self, key: Key, command: Command) -> Entry {
+    fn compensation_entry(&self, key: IdempotencyKey, command: Command) -> Entry {
         let (account, change) = command.change();
         let change = match self.effect(key) {
             Some(Effect::Acted) => change,

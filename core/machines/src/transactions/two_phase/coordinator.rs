@@ -4,7 +4,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::machine;
 
 use super::transaction::{Phase, Transaction};
-use super::{Answer, Decision, Order, Patience, Phases};
+use super::{CommitProtocol, CoordinatorRequest, Decision, ParticipantReply, Timeouts};
 use std::sync::Arc;
 
 /// Record of the coordinator's log.
@@ -48,14 +48,14 @@ pub enum CoordinatorInput<C, T> {
         /// The transaction's branches, as `(participant, command)` pairs. Must not be empty.
         parts: Arc<[(u32, C)]>,
         /// The commit protocol.
-        phases: Phases,
+        phases: CommitProtocol,
     },
     /// A participant's message arrives.
     Received {
         /// ID of the sending participant.
         from: u32,
         /// The participant's vote, acknowledgement or inquiry.
-        answer: Answer,
+        answer: ParticipantReply,
     },
     /// The timer of the transaction with this ID expires.
     TimedOut(u64),
@@ -64,7 +64,7 @@ pub enum CoordinatorInput<C, T> {
 /// An action that a [`Coordinator`] asks its caller to execute. `C` is the command type, `T` identifies a request, and
 /// timers are keyed by transaction ID.
 pub type CoordinatorOutput<C, T> =
-    machine::Output<Order<C>, CoordinatorRecord<C>, u64, T, Decision>;
+    machine::Output<CoordinatorRequest<C>, CoordinatorRecord<C>, u64, T, Decision>;
 
 /// A transaction coordinator. It collects votes, decides, and resends a commit until every participant has acknowledged it.
 ///
@@ -79,7 +79,7 @@ pub type CoordinatorOutput<C, T> =
 /// restarted coordinator cannot presume abort. It queries them instead (ASKING).
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Coordinator<C, T> {
-    timeouts: Patience,
+    timeouts: Timeouts,
     incarnation: u32,
     /// The known transactions by ID. Committed and 3PC transactions are durable; all others are volatile.
     transactions: SortedMap<u64, Transaction<C, T>>,
@@ -89,7 +89,7 @@ impl<C: Clone, T> Coordinator<C, T> {
     /// Starts the coordinator from its log, resends unacknowledged commits, and queries undecided 3PC transactions. `life` is the
     /// incarnation number, which must increase with each start.
     pub fn recover(
-        patience: Patience,
+        patience: Timeouts,
         life: u32,
         log: &[CoordinatorRecord<C>],
         out: &mut Vec<CoordinatorOutput<C, T>>,
@@ -99,13 +99,15 @@ impl<C: Clone, T> Coordinator<C, T> {
             match record {
                 CoordinatorRecord::Begun { transaction, life, parts } => {
                     let parts = Arc::clone(parts);
-                    let state = Transaction::new(*life, parts, Phases::Three, Phase::Asking);
+                    let state =
+                        Transaction::new(*life, parts, CommitProtocol::Three, Phase::Asking);
                     transactions.insert(*transaction, state);
                 }
                 CoordinatorRecord::Committed { transaction, life, parts } => {
                     let parts = Arc::clone(parts);
                     // After the decision, all protocols behave alike.
-                    let state = Transaction::new(*life, parts, Phases::Two, Phase::Committing);
+                    let state =
+                        Transaction::new(*life, parts, CommitProtocol::Two, Phase::Committing);
                     transactions.insert(*transaction, state);
                 }
                 CoordinatorRecord::Ended { transaction } => {
@@ -151,7 +153,7 @@ impl<C: Clone, T> Coordinator<C, T> {
     }
 
     /// Sets the timeouts; running timers are unaffected.
-    pub fn configure(&mut self, patience: Patience) {
+    pub fn configure(&mut self, patience: Timeouts) {
         self.timeouts = patience;
     }
 
@@ -159,7 +161,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         &mut self,
         request: T,
         id: u64,
-        (parts, phases): (Arc<[(u32, C)]>, Phases),
+        (parts, phases): (Arc<[(u32, C)]>, CommitProtocol),
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if let Some(transaction) = self.transactions.get_mut(&id) {
@@ -170,7 +172,7 @@ impl<C: Clone, T> Coordinator<C, T> {
         let mut transaction = Transaction::new(self.incarnation, parts, phases, Phase::Voting);
         transaction.waiting_requests.push(request);
         // 3PC participants can commit without the coordinator, so recovery must know not to presume abort.
-        if phases == Phases::Three {
+        if phases == CommitProtocol::Three {
             out.push(machine::Output::Persist(transaction.begin_record(id)));
         }
         transaction.send_phase_requests(id, self.timeouts, out);
@@ -180,7 +182,7 @@ impl<C: Clone, T> Coordinator<C, T> {
     fn handle_response(
         &mut self,
         from: u32,
-        answer: Answer,
+        answer: ParticipantReply,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         let key = answer.key();
@@ -197,33 +199,49 @@ impl<C: Clone, T> Coordinator<C, T> {
         };
         match transaction.phase {
             Phase::Voting => match answer {
-                Answer::Yes(_) => transaction.count_vote(key, self.timeouts, out),
-                Answer::No(_) => transaction.abort(key.transaction, out),
+                ParticipantReply::Yes(_) => transaction.count_vote(key, self.timeouts, out),
+                ParticipantReply::No(_) => transaction.abort(key.transaction, out),
                 // The participant receives the decision once it is made.
-                Answer::Ask(_) | Answer::Done(_) | Answer::Ready(_) => {}
+                ParticipantReply::Ask(_)
+                | ParticipantReply::Done(_)
+                | ParticipantReply::Ready(_) => {}
             },
             Phase::PreCommitting => match answer {
-                Answer::Ready(_) => transaction.count_pre_commit_ack(key, self.timeouts, out),
+                ParticipantReply::Ready(_) => {
+                    transaction.count_pre_commit_ack(key, self.timeouts, out)
+                }
                 // The participants timed out and decided without the coordinator.
-                Answer::Done(_) => transaction.commit(key.transaction, self.timeouts, out),
-                Answer::No(_) => transaction.abort(key.transaction, out),
-                Answer::Ask(_) | Answer::Yes(_) => {}
+                ParticipantReply::Done(_) => {
+                    transaction.commit(key.transaction, self.timeouts, out)
+                }
+                ParticipantReply::No(_) => transaction.abort(key.transaction, out),
+                ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {}
             },
             Phase::Asking => match answer {
-                Answer::Done(_) => transaction.commit(key.transaction, self.timeouts, out),
-                Answer::No(_) => transaction.abort(key.transaction, out),
-                Answer::Ask(_) => transaction.count_in_doubt(key, out),
-                Answer::Yes(_) | Answer::Ready(_) => {}
+                ParticipantReply::Done(_) => {
+                    transaction.commit(key.transaction, self.timeouts, out)
+                }
+                ParticipantReply::No(_) => transaction.abort(key.transaction, out),
+                ParticipantReply::Ask(_) => transaction.count_in_doubt(key, out),
+                ParticipantReply::Yes(_) | ParticipantReply::Ready(_) => {}
             },
             Phase::Committing => match answer {
                 // A partitioned 3PC participant may have aborted, and resending cannot change that.
-                Answer::Done(_) | Answer::No(_) => transaction.count_commit_ack(key, out),
-                Answer::Ask(_) | Answer::Yes(_) => transaction.repeat_commit(from, key, out),
-                Answer::Ready(_) => {}
+                ParticipantReply::Done(_) | ParticipantReply::No(_) => {
+                    transaction.count_commit_ack(key, out)
+                }
+                ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {
+                    transaction.repeat_commit(from, key, out)
+                }
+                ParticipantReply::Ready(_) => {}
             },
             Phase::Ended(Decision::Committed) => match answer {
-                Answer::Ask(_) | Answer::Yes(_) => transaction.repeat_commit(from, key, out),
-                Answer::No(_) | Answer::Done(_) | Answer::Ready(_) => {}
+                ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {
+                    transaction.repeat_commit(from, key, out)
+                }
+                ParticipantReply::No(_)
+                | ParticipantReply::Done(_)
+                | ParticipantReply::Ready(_) => {}
             },
             Phase::Ended(Decision::Aborted) => presume_abort(from, answer, out),
         }
@@ -253,11 +271,15 @@ impl<C: Clone, T> Coordinator<C, T> {
 }
 
 /// Tells a prepared participant to abort a transaction that did not commit.
-fn presume_abort<C, T>(from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
+fn presume_abort<C, T>(
+    from: u32,
+    answer: ParticipantReply,
+    out: &mut Vec<CoordinatorOutput<C, T>>,
+) {
     match answer {
-        Answer::Yes(key) | Answer::Ask(key) | Answer::Ready(key) => {
-            out.push(machine::Output::Send { to: from, message: Order::Abort(key) });
+        ParticipantReply::Yes(key) | ParticipantReply::Ask(key) | ParticipantReply::Ready(key) => {
+            out.push(machine::Output::Send { to: from, message: CoordinatorRequest::Abort(key) });
         }
-        Answer::No(_) | Answer::Done(_) => {}
+        ParticipantReply::No(_) | ParticipantReply::Done(_) => {}
     }
 }

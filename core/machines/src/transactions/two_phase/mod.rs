@@ -49,17 +49,19 @@ mod transaction;
 
 pub use coordinator::{Coordinator, CoordinatorInput, CoordinatorOutput, CoordinatorRecord};
 pub use participant::{
-    Branch, BranchRecord, Participant, ParticipantInput, ParticipantMessage, ParticipantOutput,
-    PeerMessage, PeerWord, Turn,
+    Branch, BranchRecord, BranchState, Participant, ParticipantInput, ParticipantMessage,
+    ParticipantOutput, PeerMessage, TerminationMessage,
 };
 pub use transaction::Phase;
 
 use netsplit_base::time::Span;
 
+#[doc(hidden)]
+pub use crate::deprecated::renamed::transactions_two_phase::*;
+
 /// Timeouts and the retry limit of coordinators and participants.
-#[doc(alias = "Timeouts")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Patience {
+pub struct Timeouts {
     /// Timeout of the first attempt. It doubles with each retry, and up to 50% jitter is added. Default: 1 s.
     pub timeout: Span,
     /// Maximum timeout, before jitter. Default: 30 s.
@@ -68,13 +70,13 @@ pub struct Patience {
     pub attempts: u32,
 }
 
-impl Default for Patience {
+impl Default for Timeouts {
     fn default() -> Self {
         Self { timeout: Span::from_millis(1_000), longest: Span::from_millis(30_000), attempts: 1 }
     }
 }
 
-impl Patience {
+impl Timeouts {
     /// The timeout range of an attempt: exponential backoff with up to 50% jitter.
     #[doc(hidden)]
     pub fn wait(self, attempt: u32) -> (Span, Span) {
@@ -93,11 +95,8 @@ impl Patience {
 }
 
 /// The atomic commit protocol.
-#[doc(alias = "CommitProtocol")]
-#[doc(alias = "2PC")]
-#[doc(alias = "3PC")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum Phases {
+pub enum CommitProtocol {
     /// Two-phase commit (2PC): a prepared participant blocks until the coordinator responds.
     Two,
     /// 2PC with cooperative termination: an in-doubt participant also queries the other participants.
@@ -117,10 +116,9 @@ pub struct Peers {
 }
 
 /// The ID of a transaction branch: one participant's part of a transaction.
-#[doc(alias = "BranchId")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub struct Key {
+pub struct BranchId {
     /// The transaction ID. The client chooses it, and reuses it when retrying.
     pub transaction: u64,
     /// The coordinator's incarnation number, which increases with each restart. It distinguishes a retry from an attempt left undecided by a
@@ -132,49 +130,47 @@ pub struct Key {
 }
 
 /// A request from the coordinator to a participant. `C` is the participant's command type.
-#[doc(alias = "Request")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Order<C> {
+pub enum CoordinatorRequest<C> {
     /// Asks the participant to prepare a command, and to vote on it.
     Prepare {
         /// ID of the transaction branch (this participant's part of the transaction).
-        key: Key,
+        key: BranchId,
         /// The command that the participant applies if the transaction commits.
         command: C,
         /// The information needed to resolve the transaction with other participants if the coordinator fails; `None` in plain 2PC.
         peers: Option<Peers>,
     },
     /// Commits a prepared branch.
-    Commit(Key),
+    Commit(BranchId),
     /// Rolls a branch back.
-    Abort(Key),
+    Abort(BranchId),
     /// Announces that all participants voted yes (3PC only).
-    PreCommit(Key),
+    PreCommit(BranchId),
     /// A restarted coordinator's query for the outcome of a branch (3PC only).
-    Inquire(Key),
+    Inquire(BranchId),
 }
 
 /// A participant's vote, acknowledgement or inquiry to the coordinator.
-#[doc(alias = "Vote")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Answer {
+pub enum ParticipantReply {
     /// A yes vote: the branch is durably prepared.
-    Yes(Key),
+    Yes(BranchId),
     /// A no vote, or a report that the branch aborted.
-    No(Key),
+    No(BranchId),
     /// Acknowledges that the branch committed.
-    Done(Key),
+    Done(BranchId),
     /// An in-doubt participant's request for the decision.
-    Ask(Key),
+    Ask(BranchId),
     /// Acknowledges `PreCommit` (3PC only).
-    Ready(Key),
+    Ready(BranchId),
 }
 
-impl<C> Order<C> {
+impl<C> CoordinatorRequest<C> {
     /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
-    pub fn key(&self) -> Key {
+    pub fn key(&self) -> BranchId {
         match self {
             Self::Prepare { key, .. }
             | Self::Commit(key)
@@ -185,9 +181,9 @@ impl<C> Order<C> {
     }
 }
 
-impl Answer {
+impl ParticipantReply {
     /// ID of the transaction branch (one participant's part of the transaction) that this message concerns.
-    pub fn key(self) -> Key {
+    pub fn key(self) -> BranchId {
         match self {
             Self::Yes(key)
             | Self::No(key)

@@ -4,7 +4,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::machine;
 
 use super::coordinator::{CoordinatorOutput, CoordinatorRecord};
-use super::{Decision, Key, Order, Patience, Peers, Phases};
+use super::{BranchId, CommitProtocol, CoordinatorRequest, Decision, Peers, Timeouts};
 use std::sync::Arc;
 
 /// The coordinator's progress through the commit protocol for one transaction.
@@ -27,7 +27,7 @@ pub enum Phase {
 pub(super) struct Transaction<C, T> {
     pub(super) incarnation: u32,
     branches: Arc<[(u32, C)]>,
-    protocol: Phases,
+    protocol: CommitProtocol,
     pub(super) phase: Phase,
     /// The branches that have not responded in this phase.
     pending_branches: SortedSet<u32>,
@@ -38,7 +38,12 @@ pub(super) struct Transaction<C, T> {
 }
 
 impl<C: Clone, T> Transaction<C, T> {
-    pub(super) fn new(life: u32, parts: Arc<[(u32, C)]>, phases: Phases, phase: Phase) -> Self {
+    pub(super) fn new(
+        life: u32,
+        parts: Arc<[(u32, C)]>,
+        phases: CommitProtocol,
+        phase: Phase,
+    ) -> Self {
         Self {
             incarnation: life,
             pending_branches: (0..parts.len() as u32).collect(),
@@ -54,15 +59,15 @@ impl<C: Clone, T> Transaction<C, T> {
         matches!(self.phase, Phase::Committing | Phase::Ended(_))
     }
 
-    fn branch_key(&self, transaction: u64, part: u32) -> Key {
-        Key { transaction, life: self.incarnation, part }
+    fn branch_key(&self, transaction: u64, part: u32) -> BranchId {
+        BranchId { transaction, life: self.incarnation, part }
     }
 
     /// Sends the current phase's message to every branch that has not responded.
     pub(super) fn send_phase_requests(
         &mut self,
         id: u64,
-        timeouts: Patience,
+        timeouts: Timeouts,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.attempt += 1;
@@ -70,18 +75,20 @@ impl<C: Clone, T> Transaction<C, T> {
             let key = self.branch_key(id, *part);
             let (to, command) = self.branches[*part as usize].clone();
             let message = match self.phase {
-                Phase::Voting => Order::Prepare {
+                Phase::Voting => CoordinatorRequest::Prepare {
                     key,
                     command,
-                    peers: (self.protocol != Phases::Two).then_some(Peers {
+                    peers: (self.protocol != CommitProtocol::Two).then_some(Peers {
                         parts: self.branches.len() as u32,
-                        decide: self.protocol == Phases::Three,
+                        decide: self.protocol == CommitProtocol::Three,
                     }),
                 },
-                Phase::PreCommitting => Order::PreCommit(key),
-                Phase::Asking => Order::Inquire(key),
-                Phase::Committing | Phase::Ended(Decision::Committed) => Order::Commit(key),
-                Phase::Ended(Decision::Aborted) => Order::Abort(key),
+                Phase::PreCommitting => CoordinatorRequest::PreCommit(key),
+                Phase::Asking => CoordinatorRequest::Inquire(key),
+                Phase::Committing | Phase::Ended(Decision::Committed) => {
+                    CoordinatorRequest::Commit(key)
+                }
+                Phase::Ended(Decision::Aborted) => CoordinatorRequest::Abort(key),
             };
             out.push(machine::Output::Send { to, message });
         }
@@ -94,7 +101,7 @@ impl<C: Clone, T> Transaction<C, T> {
         &mut self,
         phase: Phase,
         id: u64,
-        timeouts: Patience,
+        timeouts: Timeouts,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         self.phase = phase;
@@ -104,7 +111,7 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Counts a branch's response. Returns true if it is the last in this phase.
-    fn record_response(&mut self, key: Key) -> bool {
+    fn record_response(&mut self, key: BranchId) -> bool {
         self.pending_branches.remove(&key.part);
         self.pending_branches.is_empty()
     }
@@ -112,23 +119,27 @@ impl<C: Clone, T> Transaction<C, T> {
     /// Counts a yes vote. The last one starts the commit or pre-commit phase.
     pub(super) fn count_vote(
         &mut self,
-        key: Key,
-        timeouts: Patience,
+        key: BranchId,
+        timeouts: Timeouts,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if !self.record_response(key) {
             return;
         }
         match self.protocol {
-            Phases::Two | Phases::Cooperative => self.commit(key.transaction, timeouts, out),
-            Phases::Three => self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out),
+            CommitProtocol::Two | CommitProtocol::Cooperative => {
+                self.commit(key.transaction, timeouts, out)
+            }
+            CommitProtocol::Three => {
+                self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out)
+            }
         }
     }
 
     pub(super) fn count_pre_commit_ack(
         &mut self,
-        key: Key,
-        timeouts: Patience,
+        key: BranchId,
+        timeouts: Timeouts,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         if self.record_response(key) {
@@ -137,7 +148,7 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Counts a participant that restarted and is in doubt. If every participant is in doubt, none has committed, so the transaction aborts.
-    pub(super) fn count_in_doubt(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    pub(super) fn count_in_doubt(&mut self, key: BranchId, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.record_response(key) {
             self.abort(key.transaction, out);
         }
@@ -146,7 +157,7 @@ impl<C: Clone, T> Transaction<C, T> {
     pub(super) fn commit(
         &mut self,
         id: u64,
-        timeouts: Patience,
+        timeouts: Timeouts,
         out: &mut Vec<CoordinatorOutput<C, T>>,
     ) {
         debug_assert!(!self.is_decided(), "a decision is final");
@@ -163,11 +174,11 @@ impl<C: Clone, T> Transaction<C, T> {
         self.phase = Phase::Ended(Decision::Aborted);
         out.push(machine::Output::CancelTimer(id));
         for (part, (to, _)) in (0..).zip(self.branches.iter()) {
-            let message = Order::Abort(self.branch_key(id, part));
+            let message = CoordinatorRequest::Abort(self.branch_key(id, part));
             out.push(machine::Output::Send { to: *to, message });
         }
         self.reply_to_clients(Decision::Aborted, out);
-        if self.protocol == Phases::Three {
+        if self.protocol == CommitProtocol::Three {
             let record = CoordinatorRecord::Ended { transaction: id };
             out.push(machine::Output::Persist(record));
         }
@@ -184,7 +195,11 @@ impl<C: Clone, T> Transaction<C, T> {
         self.phase = Phase::Ended(decision);
     }
 
-    pub(super) fn count_commit_ack(&mut self, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    pub(super) fn count_commit_ack(
+        &mut self,
+        key: BranchId,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
         if self.record_response(key) {
             debug_assert_eq!(self.phase, Phase::Committing);
             let transaction = key.transaction;
@@ -196,11 +211,16 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     /// Resends `Commit` to one branch, once the commit record is durable.
-    pub(super) fn repeat_commit(&self, to: u32, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
+    pub(super) fn repeat_commit(
+        &self,
+        to: u32,
+        key: BranchId,
+        out: &mut Vec<CoordinatorOutput<C, T>>,
+    ) {
         if self.phase == Phase::Committing {
             out.push(machine::Output::Persist(self.commit_record(key.transaction)));
         }
-        let message = Order::Commit(key);
+        let message = CoordinatorRequest::Commit(key);
         out.push(machine::Output::Send { to, message });
     }
 

@@ -1,6 +1,6 @@
 //! Histories that the real breaker generates from random calls. Each is legal, and any mutation makes it illegal.
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_machines::resilience::{CircuitBreaker, State};
 
 use super::*;
@@ -29,7 +29,7 @@ fn breaker_plans() -> Vec<Plan> {
 
 fn draw(seed: u64, key: u64) -> Draw {
     let key = DrawKey::ordinal(key);
-    Luck::new(Seed(seed)).draw(Entity::named("calls"), Purpose::Error, key)
+    Rng::new(Seed(seed)).draw(Entity::named("calls"), Purpose::Error, key)
 }
 
 impl History {
@@ -91,7 +91,7 @@ fn every_history() -> impl Iterator<Item = (Plan, History)> {
     breaker_plans().into_iter().flat_map(histories_for)
 }
 
-fn verdict_status(plan: &Plan, history: &History) -> Holds {
+fn verdict_status(plan: &Plan, history: &History) -> CheckOutcome {
     check_recording(plan, &history.recording).holds
 }
 
@@ -100,7 +100,7 @@ fn generated_histories_are_legal() {
     let mut transition_count = 0;
     for (plan, history) in every_history() {
         let verdict = check_recording(&plan, &history.recording);
-        assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{}", verdict.says);
         transition_count += history.recording.observations.len();
     }
     assert!(transition_count > 500, "only {transition_count} changes of state");
@@ -115,7 +115,7 @@ fn a_flipped_admission_is_detected() {
                 admission.passed = !admission.passed;
             };
             flip_admission(&mut history);
-            assert_eq!(verdict_status(&plan, &history), Holds::No, "call {call}");
+            assert_eq!(verdict_status(&plan, &history), CheckOutcome::No, "call {call}");
             flip_admission(&mut history);
         }
     }
@@ -132,11 +132,15 @@ fn a_missing_or_duplicate_transition_is_detected() {
             };
             // A missing transition to half-open cannot be detected after the last call.
             if turn < last_call_sequence {
-                assert_eq!(verdict_status(&plan, &history), Holds::No, "without change {index}");
+                assert_eq!(
+                    verdict_status(&plan, &history),
+                    CheckOutcome::No,
+                    "without change {index}"
+                );
             }
             history.recording.observations.insert(index, transition);
             history.recording.observations.insert(index, transition);
-            assert_eq!(verdict_status(&plan, &history), Holds::No, "change {index} twice");
+            assert_eq!(verdict_status(&plan, &history), CheckOutcome::No, "change {index} twice");
             history.recording.observations.remove(index);
         }
     }

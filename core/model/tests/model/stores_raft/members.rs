@@ -1,6 +1,6 @@
 //! End-to-end membership change tests: all members end with the same configuration, despite faults.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use serde_json::json;
 
 use netsplit_model::presets;
@@ -24,7 +24,7 @@ fn final_membership(summary: &Summary, server: usize) -> &str {
 
 fn verdict_passed(summary: &Summary, id: &str) -> bool {
     let mut verdicts = summary.verdicts.iter();
-    verdicts.any(|verdict| verdict.id == id && verdict.holds == Holds::Yes)
+    verdicts.any(|verdict| verdict.id == id && verdict.holds == CheckOutcome::Yes)
 }
 
 /// Runs the lab with these controls, and checks that the live members agree on the membership and never formed two majorities.

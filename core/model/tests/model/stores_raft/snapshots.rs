@@ -14,7 +14,7 @@ fn compacting_store(faults: &Value) -> Document {
 fn assert_safe(summary: &Summary) {
     for id in INVARIANTS.into_iter().chain(["linearizable"]) {
         let verdict = summary.verdicts.iter().find(|verdict| verdict.id == id).unwrap();
-        assert_eq!(verdict.holds, Holds::Yes, "{id}: {}", verdict.says);
+        assert_eq!(verdict.holds, CheckOutcome::Yes, "{id}: {}", verdict.says);
     }
 }
 

@@ -1,6 +1,6 @@
 //! The architecture diagram: the cards and wires of a whole topology, with the state that a [`Frame`] holds.
 
-use netsplit_base::frame::{Flight, Frame, Impairment, Kind, ProcessFrame, RouteFrame};
+use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
@@ -143,7 +143,7 @@ impl Architecture {
         card
     }
 
-    fn token(&self, topology: &Topology, flight: &Flight) -> Option<Token> {
+    fn token(&self, topology: &Topology, flight: &InFlightMessage) -> Option<Token> {
         let link = topology.links.get(flight.link as usize)?;
         let opposite = || self.0.edge_of.get(flight.link as usize ^ 1)?.as_ref();
         let (edge, _) = self.0.edge_of.get(flight.link as usize)?.as_ref().or_else(opposite)?;

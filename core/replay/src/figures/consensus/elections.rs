@@ -7,7 +7,7 @@ use std::ops::Range;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Recording, TraceEvent};
 use netsplit_engine::vocabulary::{GroupMembers, MessageKind, Observed, ReplicaRole};
 
 use super::{link_endpoints, time_fraction};
@@ -160,9 +160,9 @@ impl Elections {
         let pair_index =
             |voter: u32, candidate: u32| voter as usize * processes.len() + candidate as usize;
         for entry in &recording.entries {
-            let (What::Sent { link, kind, .. }
-            | What::Lost { link, kind, .. }
-            | What::Received { link, kind, .. }) = entry.what
+            let (TraceEvent::Sent { link, kind, .. }
+            | TraceEvent::Lost { link, kind, .. }
+            | TraceEvent::Received { link, kind, .. }) = entry.what
             else {
                 continue;
             };
@@ -170,7 +170,7 @@ impl Elections {
                 continue;
             };
             let at = entry.at;
-            let arrived = matches!(entry.what, What::Received { .. });
+            let arrived = matches!(entry.what, TraceEvent::Received { .. });
             match (kind, arrived) {
                 (Kind::Heartbeat | Kind::Entries | Kind::Accept | Kind::Snapshot, true)
                     if self.state_at(from, at).last_led_term
@@ -178,7 +178,7 @@ impl Elections {
                 {
                     self.timer_resets[to as usize].push((at, false));
                 }
-                (Kind::PreVote, false) if matches!(entry.what, What::Sent { .. }) => {
+                (Kind::PreVote, false) if matches!(entry.what, TraceEvent::Sent { .. }) => {
                     self.timer_resets[from as usize].push((at, true));
                 }
                 (Kind::PreVote, true) => pending_requests[pair_index(to, from)] = None,

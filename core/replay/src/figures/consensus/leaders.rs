@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::observer::{EvaluationContext, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
@@ -81,7 +81,8 @@ impl LeadershipHistory {
             }
             _ => None,
         });
-        let vacancies_by_store = recording.seed().map(|_| vacancies(&Facts::new(plan, recording)));
+        let vacancies_by_store =
+            recording.seed().map(|_| vacancies(&EvaluationContext::new(plan, recording)));
         let store_vacancies =
             vacancies_by_store.into_iter().flatten().find(|(first, _)| *first == processes.start);
         Self {
@@ -163,7 +164,7 @@ impl Source for LeadershipHistory {
 }
 
 impl LeadershipHistory {
-    fn add_logs(&self, moment: &Moment<'_>, figure: &mut Consensus) {
+    fn add_logs(&self, moment: &RunSnapshot<'_>, figure: &mut Consensus) {
         let logs = self.logs.visible(moment);
         (figure.first_index, figure.focus_index) = (logs.first, logs.focus);
         for (member, log) in figure.members.iter_mut().zip(logs.replicas) {
@@ -174,7 +175,7 @@ impl LeadershipHistory {
 }
 
 impl<'a> StoreView<'a> {
-    fn new(store: &'a LeadershipHistory, moment: &Moment<'a>) -> Self {
+    fn new(store: &'a LeadershipHistory, moment: &RunSnapshot<'a>) -> Self {
         let mut view = Self { store, plan: moment.plan, at: moment.at, reachable: Vec::new() };
         let live_mask = view.mask_of(|replica| {
             outage_label(moment.status(store.processes.start + replica)).is_none()

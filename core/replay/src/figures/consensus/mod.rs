@@ -15,7 +15,7 @@ use std::ops::Range;
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, Status};
@@ -153,7 +153,7 @@ impl Caption {
 
 impl Consensus {
     /// Adds the state of the network and the processes, and describes the figure.
-    fn finish_figure(mut self, moment: &Moment<'_>, processes: &Range<u32>) -> (Body, String) {
+    fn finish_figure(mut self, moment: &RunSnapshot<'_>, processes: &Range<u32>) -> (Body, String) {
         for flight in &moment.state.flights {
             let ends = link_endpoints(moment.plan, processes, flight.link);
             let is_shown = flight.arrives > moment.at && self.messages.len() < MAX_MESSAGES;
@@ -211,7 +211,10 @@ fn link_endpoints(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32
 }
 
 /// The pairs of a store's processes that a network partition separates, counted from its first process, the lower first.
-pub(super) fn partitioned_pairs(moment: &Moment<'_>, processes: &Range<u32>) -> Vec<(u32, u32)> {
+pub(super) fn partitioned_pairs(
+    moment: &RunSnapshot<'_>,
+    processes: &Range<u32>,
+) -> Vec<(u32, u32)> {
     let mut pairs = Vec::new();
     for (link, _) in (0..).zip(&moment.conditions.links).filter(|(_, condition)| condition.cut) {
         let pair = link_endpoints(moment.plan, processes, link)

@@ -5,7 +5,7 @@ use std::ops::Range;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Recording, TraceEvent};
 
 use super::leaders::LeadershipHistory;
 use super::link_endpoints;
@@ -33,7 +33,7 @@ pub(super) fn message_schedule(
     let horizon = from + playback_second(plan) * 4;
     let flights =
         entries_between(recording, from, horizon).iter().filter_map(|entry| match entry.what {
-            What::Sent { link, arrives, .. } if entry.at < arrives && arrives < horizon => {
+            TraceEvent::Sent { link, arrives, .. } if entry.at < arrives && arrives < horizon => {
                 link_endpoints(plan, processes, link).map(|_| (entry.at, arrives - entry.at))
             }
             _ => None,

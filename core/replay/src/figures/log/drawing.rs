@@ -1,8 +1,8 @@
 //! Adds the partitions of a log, and the lag of its readers, to the cards of the system figure.
 
 use netsplit_base::panel::Tone;
-use netsplit_base::params::{capital, counted};
-use netsplit_engine::observer::Moment;
+use netsplit_base::params::{capitalize, counted};
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
 
 use super::{LogSource, Partition, Subscription, describe_subscription};
@@ -78,7 +78,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
         (card.rows, card.notes) = (rows, notes);
     }
     if let (2.., Label { style, text }) = worst_status {
-        let text = capital(&text);
+        let text = capitalize(&text);
         (drawing.callout, drawing.subject) = (Label { style, text }, None);
     }
     drawing
@@ -134,7 +134,7 @@ fn event_row(offset: u32, end: u32) -> Row {
 /// The row of a partition. It is named after its topic, or after its subscriber if the topic has several.
 fn backlog_row(
     index: &LogSource,
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     history: &SubscriptionHistory,
     partition: &Partition,
 ) -> Row {

@@ -6,7 +6,7 @@ mod status;
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
@@ -158,7 +158,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 }
 
 fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
-    let facts = Facts::new(plan, recording);
+    let facts = EvaluationContext::new(plan, recording);
     let node = subject.index as usize;
     let mut log = LogHistory::new(&plan.shape.topology.nodes[node]);
     index_broker(&facts, node, &mut log);

@@ -3,7 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
 use netsplit_base::time::Span;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
 use crate::figures::causes::effect_with_cause;
@@ -26,7 +26,7 @@ pub(super) enum Health {
 
 impl Health {
     /// The health of `process`, which reads from the process `log` over `route`.
-    pub(super) fn of(moment: &Moment<'_>, log: u32, route: Option<u16>, process: u32) -> Self {
+    pub(super) fn of(moment: &RunSnapshot<'_>, log: u32, route: Option<u16>, process: u32) -> Self {
         let shape = &moment.plan.shape;
         let is_partitioned = |route: u16| {
             let route = &shape.routes[route as usize];
@@ -207,7 +207,7 @@ fn capacity_status(
 }
 
 /// True if a fault has ended so recently that it still lowers the averaged rates.
-fn has_just_recovered(moment: &Moment<'_>) -> bool {
+fn has_just_recovered(moment: &RunSnapshot<'_>) -> bool {
     let mut faults = moment.plan.faults.iter();
     faults.any(|fault| {
         fault.from < fault.to && fault.to <= moment.at && moment.at - fault.to < super::RATE_WINDOW
@@ -235,7 +235,7 @@ pub(super) fn consumer_states(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     health: &[Health],
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
 ) -> Vec<Consumer> {
     let topology = &moment.plan.shape.topology;
     let node = topology.processes[history.processes.start as usize].node;

@@ -8,9 +8,9 @@ use netsplit_base::time::{Instant, Span};
 pub(in crate::figures) use netsplit_engine::internal::settings_at;
 use netsplit_engine::internal::{FailureSource, traced_failures};
 use netsplit_engine::plan::{Plan, Settings};
-use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, Status};
-use netsplit_machines::traffic::{Order, STANDING};
+use netsplit_machines::traffic::{QueueDiscipline, STANDING};
 
 use super::latest::{Key, Latest};
 
@@ -109,8 +109,7 @@ const NEVER: Instant = Instant::NEVER;
 impl Attempts {
     pub(in crate::figures) fn of(plan: &Plan, recording: &Recording) -> Self {
         let process_count = plan.shape.processes.len();
-        let is_sent_request =
-            |entry: &&Entry| matches!(entry.what, What::Sent { kind, .. } if is_request(kind));
+        let is_sent_request = |entry: &&Entry| matches!(entry.what, TraceEvent::Sent { kind, .. } if is_request(kind));
         let request_count = recording.entries.iter().filter(is_sent_request).count();
         let mut reader = TraceReader {
             plan,
@@ -187,23 +186,23 @@ fn is_request(kind: MessageKind) -> bool {
 }
 
 impl TraceReader<'_> {
-    fn apply(&mut self, now: Instant, what: What) {
+    fn apply(&mut self, now: Instant, what: TraceEvent) {
         match what {
-            What::Sent { link, request, kind, attempt, .. } => {
+            TraceEvent::Sent { link, request, kind, attempt, .. } => {
                 self.record_send(now, (link, request, attempt), kind);
             }
-            What::Received { link, request, kind, attempt } => {
+            TraceEvent::Received { link, request, kind, attempt } => {
                 self.record_receive(now, (link, request, attempt), kind);
             }
-            What::Lost { link, request, kind, attempt } => {
+            TraceEvent::Lost { link, request, kind, attempt } => {
                 self.mark_lost(now, (link, request, attempt), kind);
             }
-            What::Load { process, queued, .. } => self.dequeue(now, process, queued),
-            What::Status {
+            TraceEvent::Load { process, queued, .. } => self.dequeue(now, process, queued),
+            TraceEvent::Status {
                 process,
                 status: Status::Crashed | Status::HostDown | Status::Absent,
             } => self.record_crash(now, process),
-            What::Fault { .. } if self.plan.settings.len() > 1 => {
+            TraceEvent::Fault { .. } if self.plan.settings.len() > 1 => {
                 self.settings = settings_at(self.plan, now);
             }
             _ => {}
@@ -309,7 +308,7 @@ impl TraceReader<'_> {
             self.attempts.received[process as usize].push(index);
             self.latest_received.insert((process, key.1, 0), index);
             let priority_class = match self.queue_discipline(process) {
-                Order::Priority => self.priority(key.1),
+                QueueDiscipline::Priority => self.priority(key.1),
                 _ => 0,
             };
             let queue = &mut self.queues[process as usize];
@@ -324,7 +323,7 @@ impl TraceReader<'_> {
         }
     }
 
-    fn queue_discipline(&self, process: u32) -> Order {
+    fn queue_discipline(&self, process: u32) -> QueueDiscipline {
         let node = self.plan.shape.processes[process as usize].node;
         self.settings.nodes[usize::from(node)].pool.order
     }
@@ -350,7 +349,8 @@ impl TraceReader<'_> {
         let order = self.queue_discipline(process);
         let queue = &mut self.queues[process as usize];
         let has_standing_queue = now - queue.non_empty_since >= STANDING;
-        let is_lifo = order == Order::Lifo || order == Order::Adaptive && has_standing_queue;
+        let is_lifo = order == QueueDiscipline::Lifo
+            || order == QueueDiscipline::Adaptive && has_standing_queue;
         while queue.length > length {
             let next = queue
                 .by_priority

@@ -3,9 +3,9 @@
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::vocabulary::{BreakerState, Feedback};
-use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
+use netsplit_machines::resilience::{BreakerSettings, TripCondition, Window};
 
 use super::GateState;
 use super::gate::GateHistory;
@@ -28,7 +28,7 @@ pub(in crate::figures) struct BreakerSnapshot {
 }
 
 /// The first calling process whose breaker has tripped. Falls back to the caller's first process.
-pub(super) fn shown_caller(moment: &Moment<'_>, route: u16) -> u32 {
+pub(super) fn shown_caller(moment: &RunSnapshot<'_>, route: u16) -> u32 {
     let shape = &moment.plan.shape;
     let caller = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)];
     let is_tripped = |process: &u32| moment.breaker(*process, route) != BreakerState::Closed;
@@ -50,7 +50,7 @@ impl GateHistory {
 
     pub(in crate::figures) fn breaker_at(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         settings: &BreakerSettings,
         route: u16,
     ) -> BreakerSnapshot {
@@ -100,7 +100,7 @@ struct CallResult {
 
 /// The results of the calls through a breaker that began and ended within a time range, newest first.
 fn call_results(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     settings: &BreakerSettings,
     breaker: (u32, u16),
     (from, to): (Instant, Instant),
@@ -128,10 +128,10 @@ fn call_results(
 }
 
 /// How many of the most recent results fall within a closed breaker's window.
-fn count_in_window(results: &[CallResult], trip: Trip) -> usize {
+fn count_in_window(results: &[CallResult], trip: TripCondition) -> usize {
     let is_counted = |(index, result): &(usize, &CallResult)| match trip {
-        Trip::Failures { .. } => result.has_failed,
-        Trip::Rate { window, .. } => match window {
+        TripCondition::Failures { .. } => result.has_failed,
+        TripCondition::Rate { window, .. } => match window {
             Window::Calls(size) => *index < size as usize,
             Window::Time(length) | Window::Interval(length) => {
                 let bucket_nanos = (length.0 / WINDOW_BUCKETS).max(1);
@@ -152,11 +152,11 @@ impl BreakerSnapshot {
             }
             (BreakerState::Open, _) => (0.0, "open, the next call is a probe".to_owned()),
             (BreakerState::HalfOpen, _) => (0.0, "half-open, probing".to_owned()),
-            (BreakerState::Closed, Trip::Failures { count, .. }) => (
+            (BreakerState::Closed, TripCondition::Failures { count, .. }) => (
                 f64::from(failed) / f64::from(count),
                 format!("closed, {failed} of {count} failures in a row"),
             ),
-            (BreakerState::Closed, Trip::Rate { failures, .. }) => {
+            (BreakerState::Closed, TripCondition::Rate { failures, .. }) => {
                 (0.0, format!("closed, opens at {} % failures", f64::from(failures) / 10.0))
             }
         };

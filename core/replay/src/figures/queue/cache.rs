@@ -4,10 +4,10 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::driver::Deed;
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::driver::CacheOperation;
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::{Op, Plan, Program, Settings};
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Recording, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, Observed, ReportName};
 
 use super::attempts::Attempts;
@@ -51,7 +51,7 @@ fn operations(
     process: u32,
 ) -> Vec<(Instant, u32, Change)> {
     let mut ops = plan.settings[0].nodes[node].handlers.all().flat_map(Program::ops);
-    let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
+    let writes_around = ops.any(|op| matches!(op, Op::Consult(CacheOperation::Drop)));
     let served_accesses = attempts.received_by(process, Instant::NEVER).map(|(_, attempt)| {
         let change = match attempt.kind {
             MessageKind::Read => return (attempt, attempt.arrived, Change::Read),
@@ -74,7 +74,7 @@ fn operations(
             accesses.push((at, request.key, change));
         }
     }
-    let empty_report = What::Report { process, name: ReportName::Keys, value: 0 };
+    let empty_report = TraceEvent::Report { process, name: ReportName::Keys, value: 0 };
     let clear_entries = recording.entries.iter().filter(|entry| entry.what == empty_report);
     accesses.extend(clear_entries.map(|entry| (entry.at, 0, Change::Cleared)));
     // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
@@ -187,7 +187,7 @@ impl CacheIndex {
 
     pub(in crate::figures) fn gate_at(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         settings: &Settings,
     ) -> Option<Gate> {
         let at = moment.at;
@@ -236,8 +236,8 @@ impl CacheIndex {
     }
 
     /// The hit ratio of recent lookups; `None` if the cache is down or has served none.
-    pub(in crate::figures) fn recent_hit_ratio(&self, moment: &Moment<'_>) -> Option<f64> {
-        self.hit_ratio(moment.at, Course::of(moment.recording).window().scaled(0.25))
+    pub(in crate::figures) fn recent_hit_ratio(&self, moment: &RunSnapshot<'_>) -> Option<f64> {
+        self.hit_ratio(moment.at, TimeAxis::of(moment.recording).window().scaled(0.25))
             .filter(|_| moment.condition(self.process).is_running())
     }
 }

@@ -3,11 +3,11 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::internal::{FailureSource, traced_failures};
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::{RouteSettings, Settings};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome, ReportName, Status};
-use netsplit_machines::resilience::{BreakerSettings, Counting, RateSettings};
+use netsplit_machines::resilience::{BreakerSettings, RateSettings, WindowAlgorithm};
 
 use super::attempts::Attempts;
 use super::source::recent_rate;
@@ -58,13 +58,14 @@ impl AdmissionPolicy {
     /// The policy that a route's figure shows, with its rejections per second. It is the policy that recently rejected most often; ties go to the
     /// first in `ALL`.
     pub(in crate::figures) fn shown_for_route(
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         settings: &RouteSettings,
         route: u16,
     ) -> Option<(Self, f64)> {
         let recording = moment.recording;
-        let since =
-            Instant(moment.at.0.saturating_sub((Course::of(recording).window() + recording.bin).0));
+        let since = Instant(
+            moment.at.0.saturating_sub((TimeAxis::of(recording).window() + recording.bin).0),
+        );
         let recent_rejections = traced_failures(recording, since, moment.at)
             .iter()
             .filter(|failure| failure.source == FailureSource::Policy(route));
@@ -93,7 +94,7 @@ fn limit_name(limit: &RateSettings) -> &'static str {
             "Leaky bucket"
         }
         RateSettings::Bucket(_) => "Token bucket",
-        RateSettings::Window(window) if window.counting == Counting::Fixed => "Fixed window",
+        RateSettings::Window(window) if window.counting == WindowAlgorithm::Fixed => "Fixed window",
         RateSettings::Window(_) => "Sliding window",
     }
 }
@@ -128,7 +129,7 @@ impl GateHistory {
     /// the first process.
     pub(in crate::figures) fn gate_at(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         settings: &Settings,
         attempts: &Attempts,
         route: u16,
@@ -188,7 +189,13 @@ impl GateHistory {
 }
 
 /// Describes the connections of all pools to a callee. The capacity is their total size, or the callee's connection limit if that is lower.
-fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size: u32) -> Gate {
+fn pool_gate(
+    moment: &RunSnapshot<'_>,
+    settings: &Settings,
+    route: usize,
+    used: u32,
+    size: u32,
+) -> Gate {
     let node = usize::from(moment.plan.shape.routes[route].to);
     let callee = &moment.plan.shape.topology.nodes[node];
     let processes = callee.processes();
@@ -211,7 +218,7 @@ fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, 
 
 /// The state of a rate limiter node. With per-key limits, the state is that of key 0, the hottest key.
 pub(in crate::figures) fn limiter_gate(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     settings: &Settings,
     attempts: &Attempts,
     node: usize,
@@ -265,8 +272,8 @@ pub(in crate::figures) fn remaining_capacity(
             let elapsed = at.0 % settings.window.0.max(1);
             let weight = |admitted_at: Instant| match ((at - admitted_at).0, settings.counting) {
                 (age, _) if age <= elapsed => 1.0,
-                (age, Counting::Log) if age < window => 1.0,
-                (age, Counting::Sliding) if age <= elapsed + window => {
+                (age, WindowAlgorithm::Log) if age < window => 1.0,
+                (age, WindowAlgorithm::Sliding) if age <= elapsed + window => {
                     1.0 - elapsed as f64 / window as f64
                 }
                 _ => 0.0,

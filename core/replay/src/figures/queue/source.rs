@@ -7,11 +7,11 @@ use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::{Op, Plan, Settings};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::vocabulary::Status;
-use netsplit_machines::traffic::Order;
+use netsplit_machines::traffic::QueueDiscipline;
 
 use super::super::{Body, Source, Subject};
 use super::attempts::{Attempts, settings_at};
@@ -79,8 +79,8 @@ fn protected_route(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u1
 }
 
 /// The rate of a route's events just before an instant, per second.
-pub(in crate::figures) fn recent_rate(moment: &Moment<'_>, counts: &[u32]) -> f64 {
-    let time_bins = Course::of(moment.recording);
+pub(in crate::figures) fn recent_rate(moment: &RunSnapshot<'_>, counts: &[u32]) -> f64 {
+    let time_bins = TimeAxis::of(moment.recording);
     let position = time_bins.before(moment.at);
     let sum = time_bins.sum(position, |bin| counts.get(bin).map_or(0, |n| u64::from(*n)));
     sum * 1e9 / time_bins.time_before(position).max(1.0)
@@ -128,7 +128,7 @@ impl QueueSource {
     /// Builds the state of one node. Its blocked threads are counted separately for each route in `calls`.
     fn node_stage(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         settings: &Settings,
         node: usize,
         calls: &[u16],
@@ -167,7 +167,7 @@ impl QueueSource {
         }
     }
 
-    fn visible_messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
+    fn visible_messages(&self, moment: &RunSnapshot<'_>, process: u32) -> Vec<(Message, f64)> {
         let at = moment.at;
         let transit_time = moment.plan.duration.scaled(TRANSIT_FRACTION);
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
@@ -196,7 +196,7 @@ impl QueueSource {
 
 /// Fills in `replica` from the requests that a process holds at an instant. Returns the IDs of the running requests and of the queued requests.
 pub(in crate::figures) fn fill_replica_requests(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     attempts: &Attempts,
     (at, process): (Instant, u32),
     calls: &[u16],
@@ -204,7 +204,7 @@ pub(in crate::figures) fn fill_replica_requests(
 ) -> (Vec<u32>, Vec<u32>) {
     let node = usize::from(moment.plan.shape.processes[process as usize].node);
     let can_reconstruct = moment.plan.tracing.share >= 1.0
-        && settings_at(moment.plan, at).nodes[node].pool.order != Order::Shares;
+        && settings_at(moment.plan, at).nodes[node].pool.order != QueueDiscipline::Shares;
     if !can_reconstruct || replica.busy + replica.queued == 0 {
         return Default::default();
     }
@@ -243,7 +243,7 @@ pub(in crate::figures) fn fill_replica_requests(
     (busy, queued)
 }
 
-pub(in crate::figures) fn replica_state(moment: &Moment<'_>, process: u32) -> Replica {
+pub(in crate::figures) fn replica_state(moment: &RunSnapshot<'_>, process: u32) -> Replica {
     let state = &moment.state.processes[process as usize];
     let condition = moment.condition(process);
     let links = moment.conditions.links.iter();

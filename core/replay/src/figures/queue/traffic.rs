@@ -2,7 +2,7 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
@@ -32,7 +32,7 @@ impl RouteTraffic {
         if traffic.repeat_kind.is_none() || plan.tracing.share < 1.0 {
             return traffic;
         }
-        let course = Course::of(recording);
+        let course = TimeAxis::of(recording);
         traffic.repeats_per_bin = vec![0; course.bins()];
         let indexed = attempts.all.iter().enumerate();
         let route_attempts =
@@ -53,7 +53,7 @@ impl RouteTraffic {
     }
 
     /// Adds the traffic up to an instant to the figure.
-    pub(super) fn add_to_figure(&self, moment: &Moment<'_>, queue: &mut Queue) {
+    pub(super) fn add_to_figure(&self, moment: &RunSnapshot<'_>, queue: &mut Queue) {
         let series = &moment.recording.routes[self.route];
         let bins = (moment.at.0 / moment.recording.bin.0.max(1)) as usize;
         let counts = series.ended.iter().zip(&series.failures).take(bins);
@@ -71,9 +71,9 @@ impl RouteTraffic {
         self.add_traffic_labels(moment, queue);
     }
 
-    fn add_traffic_labels(&self, moment: &Moment<'_>, queue: &mut Queue) {
+    fn add_traffic_labels(&self, moment: &RunSnapshot<'_>, queue: &mut Queue) {
         let series = &moment.recording.routes[self.route];
-        let time_bins = Course::of(moment.recording);
+        let time_bins = TimeAxis::of(moment.recording);
         let (from, to) = time_bins.range_before(time_bins.before(moment.at));
         if to <= from {
             return;

@@ -3,11 +3,11 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
-use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
+use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 
 use super::operations::{Read, VersionNumbers};
 use super::{
@@ -227,7 +227,7 @@ impl LeaderFollowerSource {
 
     fn caption(
         &self,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         leaders: &[(Instant, u32)],
         logs: &[Log],
     ) -> (String, Tone) {
@@ -257,8 +257,7 @@ impl LeaderFollowerSource {
             // Only asynchronous replication acknowledges entries that no follower has.
             let settings =
                 settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, since);
-            let is_async =
-                settings.is_some_and(|settings| settings.acknowledge == Acknowledge::Async);
+            let is_async = settings.is_some_and(|settings| settings.acknowledge == AckMode::Async);
             let loss_tone = if is_async { Tone::Bad } else { Tone::Busy };
             let (text, tone) = match logs[0].log_length - self.common_prefix_length(logs) {
                 0 => ("with all entries".to_owned(), Tone::Good),
@@ -323,8 +322,8 @@ impl Source for LeaderFollowerSource {
         let settings =
             settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, moment.at);
         let heading = match settings.map(|settings| settings.acknowledge) {
-            Some(Acknowledge::Sync) => "Synchronous: writes wait for all live followers",
-            Some(Acknowledge::SemiSync) => "Semi-synchronous: writes wait for one follower",
+            Some(AckMode::Sync) => "Synchronous: writes wait for all live followers",
+            Some(AckMode::SemiSync) => "Semi-synchronous: writes wait for one follower",
             _ => "Asynchronous: writes wait for no follower",
         };
         let leaders =

@@ -11,7 +11,7 @@ mod sequence;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{MessageKind, Status};
@@ -262,7 +262,7 @@ impl StoreReplicas {
     }
 
     /// Adds the parts that all modes share: names, failures, partitions and messages.
-    fn finish_figure(self, moment: &Moment<'_>, mut figure: Replicas) -> (Body, String) {
+    fn finish_figure(self, moment: &RunSnapshot<'_>, mut figure: Replicas) -> (Body, String) {
         let topology = &moment.plan.shape.topology;
         let processes =
             &topology.processes[self.first_process as usize..][..self.replica_count as usize];

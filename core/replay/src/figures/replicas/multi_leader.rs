@@ -6,7 +6,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::multi_leader::{
-    Conflicts, Data, Dot, ITEMS, MultiLeaderSettings, Update, Vector,
+    Conflicts, Data, Dot, ITEMS, MultiLeaderSettings, Update, VersionVector,
 };
 
 use super::operations::VersionNumbers;
@@ -31,7 +31,7 @@ pub(super) struct Write {
     pub value: u32,
     pub replica: u32,
     /// The write's vector clock for its key, including the write itself.
-    pub clock: Vector,
+    pub clock: VersionVector,
     pub update: Option<Update>,
 }
 
@@ -47,7 +47,7 @@ impl Write {
 #[derive(Clone, Default, Debug)]
 pub(super) struct KeyState {
     pub at: Instant,
-    pub clock: Vector,
+    pub clock: VersionVector,
     /// The latest writes that are concurrent values of the key.
     pub siblings: Vec<u32>,
     pub count: usize,
@@ -215,7 +215,7 @@ impl MultiLeaderSource {
         replicas.map(|replica| state(replica).unwrap_or_default()).collect()
     }
 
-    pub(super) fn format_vector_clock(&self, clock: &Vector) -> String {
+    pub(super) fn format_vector_clock(&self, clock: &VersionVector) -> String {
         let counts = (0..self.store.replica_count).map(|replica| clock.of(replica).to_string());
         format!("[{}]", counts.collect::<Vec<_>>().join(","))
     }

@@ -2,9 +2,9 @@
 
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, StoreCall, What};
+use netsplit_engine::recording::{Recording, StoreCall, TraceEvent};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, Verb};
 use netsplit_scenario::internal::cause::stale_reads;
 
@@ -91,8 +91,8 @@ pub(super) fn replied_attempts(
                 });
             }
         }
-        let (What::Received { link, request, kind, .. } | What::Sent { link, request, kind, .. }) =
-            entry.what
+        let (TraceEvent::Received { link, request, kind, .. }
+        | TraceEvent::Sent { link, request, kind, .. }) = entry.what
         else {
             continue;
         };
@@ -100,7 +100,7 @@ pub(super) fn replied_attempts(
             continue;
         };
         let link = &topology.links[link as usize];
-        if matches!(entry.what, What::Received { .. }) {
+        if matches!(entry.what, TraceEvent::Received { .. }) {
             if is_store_process(link.to) && matches!(kind, MessageKind::Read | MessageKind::Write) {
                 (attempt.process, attempt.received) = (link.to, entry.at);
             }
@@ -121,7 +121,7 @@ pub(super) fn traced_reads(
     (plan, recording): (&Plan, &Recording),
     store: StoreReplicas,
 ) -> Vec<Read> {
-    let stale = stale_reads(&Facts::new(plan, recording), store.node as usize);
+    let stale = stale_reads(&EvaluationContext::new(plan, recording), store.node as usize);
     // By key and time of acknowledgement: the write that began last among those acknowledged so far.
     let mut writes: Vec<(u32, Instant, u32)> = (0..)
         .zip(attempts)

@@ -9,7 +9,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
@@ -330,7 +330,7 @@ impl QuorumSource {
             .then_some(writers)
     }
 
-    fn replica_states(&self, key: u32, members: u32, moment: &Moment<'_>) -> Vec<Replica> {
+    fn replica_states(&self, key: u32, members: u32, moment: &RunSnapshot<'_>) -> Vec<Replica> {
         let at = moment.at;
         let replica = |replica| {
             if self.is_non_replica(replica, key) {

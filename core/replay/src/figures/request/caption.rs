@@ -5,14 +5,14 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
 
+use super::call_tree::{Attempt, Call, Task};
 use super::examples::{Example, Finding, Selection};
-use super::journey::{Attempt, Call, Task};
 use super::lanes::join_non_empty;
+use super::latency_category::Place;
 use super::notes::NoteKind;
 use super::row::RowEnding;
-use super::spent::Place;
 use super::traced::TracedRequest;
-use super::{RequestTrace, Spent, format_duration, format_occurrences};
+use super::{LatencyCategory, RequestTrace, format_duration, format_occurrences};
 use crate::figures::consensus::Caption;
 use crate::figures::queue::attempts::settings_at;
 use netsplit_scenario::internal::RaceKind;
@@ -334,9 +334,9 @@ impl OrdinaryRequest<'_> {
         Some(self.latency_caption(&format!("{calls} calls in"), reason, Tone::Plain))
     }
 
-    fn describe_step(&self, spent: Spent, place: Place) -> String {
+    fn describe_step(&self, spent: LatencyCategory, place: Place) -> String {
         let plan = self.traced.plan;
-        if let (Spent::Gate, Place::Call(route)) = (spent, place)
+        if let (LatencyCategory::Gate, Place::Call(route)) = (spent, place)
             && let delay @ Delay::Connection =
                 Delay::before_attempt(plan, route, self.traced.operation.arrived)
         {
@@ -347,7 +347,7 @@ impl OrdinaryRequest<'_> {
 
     fn longest_phase_caption(&self) -> (Caption, CaptionTopic) {
         let traced = self.traced;
-        let mut longest = (Span::ZERO, Spent::Rest, Place::Call(0), Instant::ZERO);
+        let mut longest = (Span::ZERO, LatencyCategory::Rest, Place::Call(0), Instant::ZERO);
         let mut consider = |from: Instant, to: Instant, spent, place| {
             let time = to.min(traced.operation.arrived + self.latency) - from;
             if time > longest.0 {
@@ -363,12 +363,12 @@ impl OrdinaryRequest<'_> {
             let (start, end) = traced.service_range(attempt);
             let callee = Place::Process(process);
             if let Some(outage) = traced.first_outage(process, (start, end)) {
-                consider(outage.from, outage.to, Spent::Standstill, callee);
+                consider(outage.from, outage.to, LatencyCategory::Standstill, callee);
             } else if attempt.task.is_none() {
-                consider(start, end, Spent::InVain, callee);
+                consider(start, end, LatencyCategory::InVain, callee);
             }
             for (from, to, spent) in traced.phases(attempt) {
-                let place = if spent == Spent::Travel { route } else { callee };
+                let place = if spent == LatencyCategory::Travel { route } else { callee };
                 consider(from, to.min(attempt.over), spent, place);
             }
         }
@@ -384,16 +384,18 @@ impl OrdinaryRequest<'_> {
         }
         if let Some(throttling) = self.throttling_caption() {
             reason = throttling.reason;
-        } else if let (Place::Process(process), Spent::Work) = (place, spent)
+        } else if let (Place::Process(process), LatencyCategory::Work) = (place, spent)
             && let Some(quota) = self.describe_cpu_quota(process)
         {
             reason = format!("{reason} {} stayed within {quota}.", self.process_label(process));
         }
-        let has_lost_packet = matches!(spent, Spent::Travel | Spent::InVain | Spent::Gate)
-            && traced.notes.iter().any(|note| {
-                matches!(note.kind, NoteKind::Packet(_, RowEnding::PacketLost, _))
-                    && (from..from + time).contains(&note.at)
-            });
+        let has_lost_packet = matches!(
+            spent,
+            LatencyCategory::Travel | LatencyCategory::InVain | LatencyCategory::Gate
+        ) && traced.notes.iter().any(|note| {
+            matches!(note.kind, NoteKind::Packet(_, RowEnding::PacketLost, _))
+                && (from..from + time).contains(&note.at)
+        });
         let topic = if has_lost_packet {
             CaptionTopic::Delayed(Cause {
                 mechanism: Mechanism::Spent(Delay::Retransmission),

@@ -8,7 +8,7 @@ use netsplit_scenario::internal::RaceKind;
 use super::caption::CaptionTopic;
 use super::examples::Finding;
 use super::row::{Row, RowEnding, RowKind};
-use super::{RequestTrace, Spent};
+use super::{LatencyCategory, RequestTrace};
 use crate::figures::axis::{Axis, linear_ticks};
 use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 
@@ -179,10 +179,11 @@ impl Painter<'_> {
         let is_redelivery = is_single_request
             && lane.from > self.trace.lanes[0].to
             && self.interrupted_lanes.contains(&index);
-        let bar = |&(from, to, spent): &(f64, f64, Spent)| {
+        let bar = |&(from, to, spent): &(f64, f64, LatencyCategory)| {
             activity_label(row, spent, is_redelivery).bar_over(self.x_at(from), self.x_at(to))
         };
-        let width = |segment: &(f64, f64, Spent)| self.x_at(segment.1) - self.x_at(segment.0);
+        let width =
+            |segment: &(f64, f64, LatencyCategory)| self.x_at(segment.1) - self.x_at(segment.0);
         let mut bars = Vec::new();
         let end = self.x_at(lane.to);
         if lane.calls.is_empty() {
@@ -204,7 +205,7 @@ impl Painter<'_> {
         let read_segment = lane
             .segments
             .iter()
-            .find(|segment| segment.2 == Spent::Work && row.ending == RowEnding::Read);
+            .find(|segment| segment.2 == LatencyCategory::Work && row.ending == RowEnding::Read);
         self.mark_row_end(index, row, read_segment.map_or(end, |work| self.x_at(work.0)));
     }
 
@@ -260,24 +261,24 @@ fn needs_lane(row: &Row) -> bool {
 fn is_interrupted(row: &Row) -> bool {
     row.ending == RowEnding::Outcome(Outcome::Refused)
         && row.is_down
-        && row.lane.segments.iter().any(|segment| segment.2 == Spent::Work)
+        && row.lane.segments.iter().any(|segment| segment.2 == LatencyCategory::Work)
 }
 
-fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
+fn activity_label(row: &Row, spent: LatencyCategory, is_redelivery: bool) -> Label {
     match spent {
-        Spent::Work if row.kind == RowKind::Retry => Style::Repeat.label("retry"),
-        Spent::Work if row.kind == RowKind::Hedge => Style::Repeat.label("hedge"),
-        Spent::Work if is_redelivery => Style::Repeat.label("redelivered"),
-        Spent::Work => Style::Active.label("work"),
-        Spent::Inside if row.grants_locks => Style::Waiting.label("waits for the lock"),
-        Spent::Inside => Style::Active.label(""),
-        Spent::Travel => Style::Network.label("network"),
-        Spent::Standstill if row.is_down => Style::Bad.label("down"),
-        Spent::Standstill => Style::Waiting.label("paused"),
-        Spent::Rest => Style::Good.label("lock held"),
-        Spent::Queue => Style::Waiting.label("queued"),
-        Spent::Gate => Style::Waiting.label("waits"),
-        Spent::Backoff | Spent::InVain => Style::Plain.label(""),
+        LatencyCategory::Work if row.kind == RowKind::Retry => Style::Repeat.label("retry"),
+        LatencyCategory::Work if row.kind == RowKind::Hedge => Style::Repeat.label("hedge"),
+        LatencyCategory::Work if is_redelivery => Style::Repeat.label("redelivered"),
+        LatencyCategory::Work => Style::Active.label("work"),
+        LatencyCategory::Inside if row.grants_locks => Style::Waiting.label("waits for the lock"),
+        LatencyCategory::Inside => Style::Active.label(""),
+        LatencyCategory::Travel => Style::Network.label("network"),
+        LatencyCategory::Standstill if row.is_down => Style::Bad.label("down"),
+        LatencyCategory::Standstill => Style::Waiting.label("paused"),
+        LatencyCategory::Rest => Style::Good.label("lock held"),
+        LatencyCategory::Queue => Style::Waiting.label("queued"),
+        LatencyCategory::Gate => Style::Waiting.label("waits"),
+        LatencyCategory::Backoff | LatencyCategory::InVain => Style::Plain.label(""),
     }
 }
 

@@ -1,7 +1,7 @@
 //! Picks the request to draw: the focused request, or else the most informative one at the cursor.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::{ClientRequest, Recording};
 use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::events::EventChange;
@@ -129,7 +129,7 @@ pub(super) struct Candidates {
 }
 
 impl Candidates {
-    pub(super) fn of(facts: &Facts<'_>, selection: Selection) -> Self {
+    pub(super) fn of(facts: &EvaluationContext<'_>, selection: Selection) -> Self {
         let recording = facts.recording;
         let mut search = ExampleCollector {
             operations: &recording.operations,
@@ -296,7 +296,7 @@ impl ExampleCollector<'_> {
     }
 
     /// Collects retried writes, stale lock holders and late events.
-    fn collect_observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
+    fn collect_observations(&mut self, facts: &EvaluationContext<'_>, clarity: &mut [u64]) {
         let shape = &facts.plan.shape;
         let recording = facts.recording;
         // Prefer a single retry, which is the easiest to read, and a slow request, in which the retry has not overtaken the first attempt.
@@ -359,7 +359,7 @@ impl ExampleCollector<'_> {
 
     /// Collects races, dual writes and the evidence of failed checks. A request that violates an invariant gets a high `clarity`, its score as an
     /// example.
-    fn collect_anomalies(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
+    fn collect_anomalies(&mut self, facts: &EvaluationContext<'_>, clarity: &mut [u64]) {
         for race in races(facts) {
             if race.kind == RaceKind::Violation
                 && let Some(score) = clarity.get_mut(race.request as usize)

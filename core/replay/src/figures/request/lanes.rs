@@ -6,12 +6,12 @@ use netsplit_engine::internal::writer_of;
 use netsplit_engine::payload::Payload;
 use netsplit_engine::vocabulary::{Outcome, Status};
 
+use super::call_tree::{Attempt, Call, Outage, Task};
 use super::examples::{Example, Finding};
-use super::journey::{Attempt, Call, Outage, Task};
 use super::notes::{Note, NoteKind};
 use super::row::{Remark, Row, RowEnding, RowKind, rank_rows};
 use super::traced::TracedRequest;
-use super::{Lane, Spent, format_duration, format_occurrences};
+use super::{Lane, LatencyCategory, format_duration, format_occurrences};
 use netsplit_scenario::internal::RaceKind;
 
 const MAX_LANES: usize = 40;
@@ -86,15 +86,15 @@ impl<'a> RowBuilder<'a> {
         &mut self,
         depth: u32,
         label: &str,
-        (from, to, spent): (Instant, Instant, Spent),
+        (from, to, spent): (Instant, Instant, LatencyCategory),
         verb: &str,
     ) {
         let text = format!("{verb} {}", format_duration(to - from));
-        let tone = if spent == Spent::Backoff { Tone::Plain } else { Tone::Busy };
+        let tone = if spent == LatencyCategory::Backoff { Tone::Plain } else { Tone::Busy };
         let index = self.rows.len();
         let lane = self.push_row(depth, label, (from, to), RowEnding::Other.remark(&text, tone));
         lane.segments.push((lane.from, lane.to, spent));
-        if spent == Spent::Backoff {
+        if spent == LatencyCategory::Backoff {
             self.rows[index].kind = RowKind::Backoff;
         }
     }
@@ -151,13 +151,23 @@ impl<'a> RowBuilder<'a> {
         head.label = format!("#{} {}", traced.request_id, head.label);
         head.text = join_non_empty(traced.type_name, ": ", &head.text);
         if let Some((committed, published)) = traced.outbox_notes() {
-            self.add_wait(1, "outbox", (committed.at, published.at, Spent::Queue), "event waits");
+            self.add_wait(
+                1,
+                "outbox",
+                (committed.at, published.at, LatencyCategory::Queue),
+                "event waits",
+            );
             if let Some(outage) =
                 traced.first_outage(published.process, (committed.at, published.at))
             {
                 let broker = traced.plan.process_label(published.process);
                 let text = format!("{} for", outage.status.word());
-                self.add_wait(2, broker, (outage.from, outage.to, Spent::Standstill), &text);
+                self.add_wait(
+                    2,
+                    broker,
+                    (outage.from, outage.to, LatencyCategory::Standstill),
+                    &text,
+                );
                 self.assign_process(published.process).is_down = outage.status != Status::Paused;
             }
         }
@@ -274,7 +284,11 @@ impl<'a> RowBuilder<'a> {
             while let Some(wait) =
                 waits.next_if(|wait| attempt.is_none_or(|next| wait.from < next.sent))
             {
-                let label = if wait.spent == Spent::Backoff { "backoff" } else { "pool or limit" };
+                let label = if wait.spent == LatencyCategory::Backoff {
+                    "backoff"
+                } else {
+                    "pool or limit"
+                };
                 self.add_wait(depth, label, (wait.from, wait.to, wait.spent), "waits");
             }
             if let Some(attempt) = attempt {
@@ -327,15 +341,16 @@ impl<'a> RowBuilder<'a> {
     /// Adds how an attempt spent its time: queueing and work, outages, throttling and lost packets.
     fn add_time_breakdown(&mut self, index: usize, attempt: &Attempt, process: u32) {
         let traced = self.traced;
-        let to_seconds =
-            |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
+        let to_seconds = |(from, to, spent): (Instant, Instant, LatencyCategory)| {
+            (from.as_secs(), to.as_secs(), spent)
+        };
         let Row { lane, is_down, grants_locks, short_text: brief, .. } = &mut self.rows[index];
         *grants_locks = traced.plan.shape.traits[traced.node_of(process)].grants_locks;
         lane.segments = traced.phases(attempt).into_iter().map(to_seconds).collect();
         if let Some(Outage { from, to, status }) =
             traced.first_outage(process, traced.service_range(attempt))
         {
-            lane.segments.push(to_seconds((from, to, Spent::Standstill)));
+            lane.segments.push(to_seconds((from, to, LatencyCategory::Standstill)));
             *is_down = status != Status::Paused;
             if matches!(status, Status::Starting | Status::Absent) {
                 status.word().clone_into(brief);
@@ -351,7 +366,8 @@ impl<'a> RowBuilder<'a> {
         }
         if attempt.outcome == Some(Outcome::Cancelled)
             && lane.segments.iter().any(|&(_, end, spent)| {
-                spent == Spent::Work && end > lane.to + MIN_BAR_FRACTION * self.axis_seconds
+                spent == LatencyCategory::Work
+                    && end > lane.to + MIN_BAR_FRACTION * self.axis_seconds
             })
         {
             lane.text.push_str("; work continues");
@@ -368,7 +384,9 @@ impl<'a> RowBuilder<'a> {
                 RowEnding::Other.remark(&text, Tone::Busy),
             );
             lane.segments.extend(
-                throttled.iter().map(|&(from, to)| to_seconds((from, to, Spent::Standstill))),
+                throttled
+                    .iter()
+                    .map(|&(from, to)| to_seconds((from, to, LatencyCategory::Standstill))),
             );
             self.rows[row].kind = RowKind::Throttling;
         }
@@ -478,15 +496,15 @@ impl<'a> RowBuilder<'a> {
         lane.tone = Tone::Busy;
         if let Some(end) = end {
             lane.to = end.at.as_secs();
-            lane.segments.push((task.left.as_secs(), lane.to, Spent::Rest));
+            lane.segments.push((task.left.as_secs(), lane.to, LatencyCategory::Rest));
         }
     }
 }
 
 /// How one call of a group spent its time. The first segment is the whole call, in the neutral colour of a wait.
-fn call_segments(traced: &TracedRequest<'_>, call: &Call) -> Vec<(f64, f64, Spent)> {
+fn call_segments(traced: &TracedRequest<'_>, call: &Call) -> Vec<(f64, f64, LatencyCategory)> {
     let to_seconds = |at: Instant| at.min(call.to).min(traced.trace_end).as_secs();
-    let mut phases = vec![(call.from, call.to, Spent::Backoff)];
+    let mut phases = vec![(call.from, call.to, LatencyCategory::Backoff)];
     for attempt in &call.attempts {
         phases.extend(traced.phases(attempt));
     }

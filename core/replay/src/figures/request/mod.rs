@@ -1,21 +1,21 @@
 //! The request figure: a waterfall of one request across nodes, or of two requests that race.
 //!
 //! `examples` picks the focused request or a request at the cursor. An ordinary run records no steps, so `source` simulates the run again and traces
-//! the chosen requests. `lanes` turns their [call trees](journey) into rows, `notes` adds their effects on the data, and `caption` names the
+//! the chosen requests. `lanes` turns their [call trees](call_tree) into rows, `notes` adds their effects on the data, and `caption` names the
 //! mechanism.
 
+#[doc(hidden)]
+pub mod call_tree;
 mod caption;
 mod drawing;
 mod examples;
-#[doc(hidden)]
-pub mod journey;
 mod lanes;
+#[doc(hidden)]
+pub mod latency_category;
 mod notes;
 pub(super) mod packets;
 mod row;
 mod source;
-#[doc(hidden)]
-pub mod spent;
 mod traced;
 
 use netsplit_base::panel::Tone;
@@ -27,7 +27,10 @@ use serde::{Deserialize, Serialize};
 use super::consensus::Caption;
 use super::{FigureFamily, Subject};
 use examples::Selection;
-pub use spent::Spent;
+pub use latency_category::LatencyCategory;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::figures_request::*;
 
 pub(super) const FAMILY: FigureFamily = FigureFamily {
     id_prefix: "request",
@@ -84,10 +87,10 @@ pub struct Lane {
     pub tone: Tone,
     /// The row's activities as `(start, end, category)`. Later segments are drawn over earlier ones.
     ///
-    /// A segment can end after the row if the caller gave up. Here, [`Spent::Rest`] marks the time for which a lock was held.
-    pub segments: Vec<(f64, f64, Spent)>,
+    /// A segment can end after the row if the caller gave up. Here, [`LatencyCategory::Rest`] marks the time for which a lock was held.
+    pub segments: Vec<(f64, f64, LatencyCategory)>,
     /// If the row represents a group of calls, the `(start, end, category)` segments of each call in the group.
-    pub calls: Vec<Vec<(f64, f64, Spent)>>,
+    pub calls: Vec<Vec<(f64, f64, LatencyCategory)>>,
     /// The row's display priority, where 0 is the highest. A figure with room for N rows shows those with a rank below N.
     pub rank: u32,
 }

@@ -3,7 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, TransactionChange};
 use netsplit_machines::events::EventChange;
 use netsplit_machines::transactions::database::Abort;
@@ -87,7 +87,11 @@ impl NoteKind {
 }
 
 /// The notes of a request, in time order.
-pub(super) fn for_request(facts: &Facts<'_>, request: u32, finding: &Finding) -> Vec<Note> {
+pub(super) fn for_request(
+    facts: &EvaluationContext<'_>,
+    request: u32,
+    finding: &Finding,
+) -> Vec<Note> {
     let contended_item = match finding {
         Finding::Race(RaceKind::LostUpdate(item)) => Some(*item),
         _ => None,
@@ -107,7 +111,7 @@ pub(super) fn for_request(facts: &Facts<'_>, request: u32, finding: &Finding) ->
 }
 
 fn add_observation_notes(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     traced_request: u32,
     add_note: &mut dyn FnMut(Instant, u32, NoteKind),
 ) {

@@ -1,11 +1,11 @@
 //! The lost packets of a request, and the retransmissions that arrived while its client waited.
 
-use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::LinkCondition;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Recording, TraceEvent};
 
 use super::notes::NoteKind;
 use super::row::RowEnding;
@@ -16,7 +16,7 @@ use crate::figures::traffic::entries_within;
 const LATENCY_SAMPLES: u64 = 2000;
 
 pub(super) fn add_packet_notes(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     traced_request: u32,
     add_note: &mut dyn FnMut(Instant, u32, NoteKind),
 ) {
@@ -24,13 +24,13 @@ pub(super) fn add_packet_notes(
     let mut lost_packets = Vec::new();
     for entry in entries_within(facts.recording, operation.arrived, operation.completed) {
         let packet @ (link, kind, attempt) = match entry.what {
-            What::Lost { link, request, kind, attempt }
-            | What::Received { link, request, kind, attempt }
+            TraceEvent::Lost { link, request, kind, attempt }
+            | TraceEvent::Received { link, request, kind, attempt }
                 if request == traced_request =>
             {
                 (link, kind, attempt)
             }
-            What::Sent { link, request, kind, attempt, arrives }
+            TraceEvent::Sent { link, request, kind, attempt, arrives }
                 if request == traced_request
                     && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
             {
@@ -44,7 +44,7 @@ pub(super) fn add_packet_notes(
         } else {
             (endpoints.to, "packet lost")
         };
-        if !matches!(entry.what, What::Received { .. }) {
+        if !matches!(entry.what, TraceEvent::Received { .. }) {
             lost_packets.push(packet);
             add_note(entry.at, callee, NoteKind::Packet(attempt, RowEnding::PacketLost, loss_text));
         } else if lost_packets.contains(&packet) {
@@ -84,7 +84,7 @@ pub(in crate::figures) fn is_retransmitted(
     }
     let condition = link_condition(plan, recording, link, sent);
     let random_draw = |index| {
-        Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
+        Rng::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
     };
     profile.loss + profile.added_loss + condition.loss > 0.0
         && arrives - sent >= profile.retransmit + condition.extra

@@ -3,15 +3,15 @@
 use std::sync::{Arc, Mutex, PoisonError};
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Annotation, Level, Recording, Step, Stepped};
+use netsplit_engine::recording::{Annotation, Level, Recording, Step, StepEvent};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_scenario::internal::cause::Harm;
 
+use super::call_tree::{CallTree, call_trees, outages};
 use super::caption::CaptionTopic;
 use super::examples::{Candidates, Example, Finding, Selection};
-use super::journey::{Journey, journeys, outages};
 use super::notes::{self, Note};
 use super::traced::TracedRequest;
 use super::{RequestTrace, caption, format_duration, lanes};
@@ -129,8 +129,9 @@ impl Source for WaterfallSource {
 
     fn episode(&self, (plan, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let example = self.candidates.focused_example(recording, focus)?;
-        let axis =
-            super::drawing::axis(&self.waterfall(&Facts::new(plan, recording), &example).trace)?;
+        let axis = super::drawing::axis(
+            &self.waterfall(&EvaluationContext::new(plan, recording), &example).trace,
+        )?;
         Some(Episode { clutter: example.is_repeated_often().into(), ..axis.episode(focus)? })
     }
 }
@@ -138,17 +139,17 @@ impl Source for WaterfallSource {
 impl WaterfallSource {
     pub(super) fn of(plan: &Plan, recording: &Recording, selection: Selection) -> Self {
         Self {
-            candidates: Candidates::of(&Facts::new(plan, recording), selection),
+            candidates: Candidates::of(&EvaluationContext::new(plan, recording), selection),
             cache: Mutex::default(),
         }
     }
 
     fn at_cursor(&self, cursor: &Cursor<'_>) -> Option<Arc<Waterfall>> {
         let example = self.candidates.example_at(cursor)?;
-        Some(self.waterfall(&Facts::new(cursor.plan, cursor.recording), &example))
+        Some(self.waterfall(&EvaluationContext::new(cursor.plan, cursor.recording), &example))
     }
 
-    fn waterfall(&self, facts: &Facts<'_>, example: &Example) -> Arc<Waterfall> {
+    fn waterfall(&self, facts: &EvaluationContext<'_>, example: &Example) -> Arc<Waterfall> {
         let mut cache = self.cache.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(cached) = cache.iter().find(|cached| cached.example == *example) {
             return Arc::clone(cached);
@@ -171,7 +172,7 @@ impl WaterfallSource {
         (entries.collect(), position as u32)
     }
 
-    fn build_waterfall(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
+    fn build_waterfall(&self, facts: &EvaluationContext<'_>, example: &Example) -> Waterfall {
         let plan = facts.plan;
         let recording = facts.recording;
         let mut requests: Vec<_> =
@@ -236,7 +237,7 @@ fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
 }
 
 impl Rerun {
-    fn of(facts: &Facts<'_>, requests: &[u32], until: Instant) -> Self {
+    fn of(facts: &EvaluationContext<'_>, requests: &[u32], until: Instant) -> Self {
         let plan = facts.plan;
         let seed = facts.recording.seed().unwrap_or_default();
         let mut simulation = Simulation::at_level(Arc::new(plan.clone()), seed, Level::Totals)
@@ -255,14 +256,14 @@ impl Rerun {
     }
 
     /// Builds the call tree of a request. Steps after `horizon` are ignored, so that a figure does not depend on the length of the rerun.
-    fn call_tree(&self, plan: &Plan, request: u32, horizon: Instant) -> Journey {
+    fn call_tree(&self, plan: &Plan, request: u32, horizon: Instant) -> CallTree {
         let mut steps = self.steps.clone();
         steps.retain(|step| match step.what {
             _ if step.request != request => false,
-            Stepped::Works { until, .. } => until <= horizon,
+            StepEvent::Works { until, .. } => until <= horizon,
             _ => step.at <= horizon,
         });
-        let journey = journeys(&plan.shape, &steps, horizon).into_values().next();
+        let journey = call_trees(&plan.shape, &steps, horizon).into_values().next();
         let mut journey = journey.unwrap_or_default();
         journey.annotate(self.annotations(horizon));
         journey

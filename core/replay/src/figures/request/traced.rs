@@ -5,8 +5,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::Spent;
-use super::journey::{Attempt, Call, Journey, Outage, Task};
+use super::LatencyCategory;
+use super::call_tree::{Attempt, Call, CallTree, Outage, Task};
 use super::notes::{Note, NoteKind};
 
 /// Everything that is known about one request.
@@ -16,7 +16,7 @@ pub(super) struct TracedRequest<'a> {
     pub(super) operation: &'a ClientRequest,
     /// The name of the request type; empty if there is none.
     pub(super) type_name: &'a str,
-    pub(super) call_tree: Journey,
+    pub(super) call_tree: CallTree,
     pub(super) notes: Vec<Note>,
     pub(super) outages: &'a [Vec<Outage>],
     /// The process, start and end of each throttled time range.
@@ -58,22 +58,26 @@ impl TracedRequest<'_> {
     }
 
     /// The intervals that an attempt spent in the network and in its callee, excluding nested calls, outages and throttling.
-    pub(super) fn phases(&self, attempt: &Attempt) -> Vec<(Instant, Instant, Spent)> {
+    pub(super) fn phases(&self, attempt: &Attempt) -> Vec<(Instant, Instant, LatencyCategory)> {
         let Some(task) = self.task(attempt) else {
             return Vec::new();
         };
         let mut phases = self.call_tree.phases(task);
         // The trace does not say what a task was doing when it ended.
-        phases.retain(|(_, to, spent)| *to != Instant::NEVER || *spent == Spent::Queue);
+        phases.retain(|(_, to, spent)| *to != Instant::NEVER || *spent == LatencyCategory::Queue);
         for phase in &mut phases {
             phase.1 = phase.1.min(self.service_range(attempt).1);
         }
-        phases.push((attempt.sent, task.entered, Spent::Travel));
+        phases.push((attempt.sent, task.entered, LatencyCategory::Travel));
         if task.response.is_some_and(|(outcome, _)| Some(outcome) == attempt.outcome) {
             // A paused caller receives the response late. That delay does not count as network time.
             let caller_stalled_at =
                 task.caller.and_then(|caller| self.stall_start(caller, attempt.over));
-            phases.push((task.left, caller_stalled_at.unwrap_or(attempt.over), Spent::Travel));
+            phases.push((
+                task.left,
+                caller_stalled_at.unwrap_or(attempt.over),
+                LatencyCategory::Travel,
+            ));
         }
         let mut stalls = self.throttled_during(attempt);
         stalls.extend(

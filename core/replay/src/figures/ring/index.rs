@@ -1,10 +1,10 @@
 //! Splits the recording of a router into epochs, one for each placement of its keys.
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Status};
@@ -134,7 +134,7 @@ impl RingSource {
         index
     }
 
-    fn add_load(&self, moment: &Moment<'_>, shard_index: usize, shard: &mut Shard) {
+    fn add_load(&self, moment: &RunSnapshot<'_>, shard_index: usize, shard: &mut Shard) {
         let route = self.routes[shard_index] as usize;
         let shape = &moment.plan.shape;
         shard.rate = recent_rate(moment, &moment.recording.routes[route].attempts);
@@ -197,7 +197,7 @@ fn layout(settings: &RouterSettings) -> Layout {
 
 /// The position of a key on the ring, as `Placement::Ring` hashes it.
 pub fn ring_position(key: u32) -> u32 {
-    (mixed(1 << 63 | u64::from(key)) >> 32) as u32
+    (mix64(1 << 63 | u64::from(key)) >> 32) as u32
 }
 
 impl Epoch {

@@ -1,7 +1,7 @@
 //! The state of the cards: faults, roles, queues, threads and outcomes.
 
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::vocabulary::{ReportName, Status};
 use netsplit_scenario::internal::cause::Place;
 
@@ -16,7 +16,7 @@ use crate::figures::drawing::{Card, Content, Label, Row, Style};
 use crate::figures::history::ProcessState;
 use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::{GateState, gate};
-use crate::figures::request::journey::outages;
+use crate::figures::request::call_tree::outages;
 use crate::replay::spares::shown_status;
 
 /// The minimum number of undelivered events that a card reports.
@@ -64,18 +64,18 @@ pub(super) fn build_card(
     builder.card
 }
 
-pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
+pub(in crate::figures) fn is_down(moment: &RunSnapshot<'_>, process: u32) -> bool {
     matches!(shown_status(moment, process), Status::Crashed | Status::HostDown)
 }
 
 /// True for a process that is down or does not exist.
-pub(super) fn is_gone(moment: &Moment<'_>, process: u32) -> bool {
+pub(super) fn is_gone(moment: &RunSnapshot<'_>, process: u32) -> bool {
     is_down(moment, process) || shown_status(moment, process) == Status::Absent
 }
 
 /// The fault of a process in a word or two, and as a symptom.
 pub(in crate::figures) fn fault_status(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     process: u32,
 ) -> (Label, Option<Symptom>) {
     let status = shown_status(moment, process);

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Moment};
+use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::vocabulary::BreakerState;
 
 use super::SystemSource;
@@ -36,7 +36,7 @@ impl SystemSource {
         let second = playback_second(cursor.plan);
         let tally = |from, to| self.requests.tally_in_range(client, (from, to));
         // No request may fall between two samples of playback.
-        let window = Course::of(cursor.recording).window().max(second.scaled(0.2));
+        let window = TimeAxis::of(cursor.recording).window().max(second.scaled(0.2));
         let latest = tally(from.max(Instant(to.0.saturating_sub(window.0))), to);
         let longer = tally(from, to);
         let is_sporadic = longer.dominant_harm().is_some_and(|harm| {
@@ -49,9 +49,9 @@ impl SystemSource {
 }
 
 /// The percentage of retries and hedges in the attempt rate on a client's card.
-pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
+pub(super) fn retry_percent(moment: &RunSnapshot<'_>, client: usize) -> u32 {
     let recording = moment.recording;
-    let course = Course::of(moment.recording);
+    let course = TimeAxis::of(moment.recording);
     let route = moment.plan.shape.client_routes[client].map(usize::from);
     let Some(route) = route.filter(|route| RepeatKind::for_route(moment.plan, *route).is_some())
     else {

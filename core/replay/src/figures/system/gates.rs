@@ -3,7 +3,7 @@
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::BreakerState;
-use netsplit_machines::resilience::{BreakerSettings, Trip};
+use netsplit_machines::resilience::{BreakerSettings, TripCondition};
 
 use super::SystemSource;
 use super::callout::Symptom;
@@ -135,11 +135,11 @@ fn breaker_gate(breaker: &BreakerSnapshot, settings: &BreakerSettings) -> Gate {
             f64::from(calls - failed) / f64::from(settings.trial.successes),
         ),
         (BreakerState::Open, _) if breaker.has_failed_probe => ("probe failed".to_owned(), 1.0),
-        (_, Trip::Failures { count, .. }) => (
+        (_, TripCondition::Failures { count, .. }) => (
             format!("{} of {count} failures", failed.min(count)),
             f64::from(failed) / f64::from(count),
         ),
-        (_, Trip::Rate { failures, .. }) => (
+        (_, TripCondition::Rate { failures, .. }) => (
             format!("{failed} of {calls} failed"),
             f64::from(failed) / f64::from(calls.max(1)) * 1e3 / f64::from(failures),
         ),

@@ -33,7 +33,7 @@ use super::history::History;
 use super::queue::attempts::Attempts;
 use super::queue::cache::CacheIndex;
 use super::queue::gate::GateHistory;
-use super::request::journey::Outage;
+use super::request::call_tree::Outage;
 use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::cause::Place;
 
@@ -152,7 +152,7 @@ enum WireCondition {
 }
 
 impl WireCondition {
-    fn of(moment: &Moment<'_>, edge: &Edge) -> Self {
+    fn of(moment: &RunSnapshot<'_>, edge: &Edge) -> Self {
         let plan = moment.plan;
         let links = &moment.conditions.links;
         let is_cut = |link: &u32| links[*link as usize].cut || links[*link as usize ^ 1].cut;

@@ -4,7 +4,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 use netsplit_scenario::internal::cause::Harm;
 
 use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
@@ -143,7 +143,7 @@ impl ReplicaTimeline {
             [from, to].map(|at| observations.partition_point(|observation| observation.at < at));
         for observation in &observations[first..last] {
             let (process, label) = match observation.what {
-                Observed::Thinks { of, opinion: Opinion::Failed }
+                Observed::Thinks { of, opinion: MemberStatus::Failed }
                     if of != observation.process
                         && self.history.process_state_at(of, observation.at).status
                             != Status::Up =>

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::Course;
+use netsplit_engine::observer::TimeAxis;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
@@ -112,7 +112,7 @@ fn empty_client_lanes(plan: &Plan) -> Vec<Lane> {
 
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
 fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
-    let course = Course::of(recording);
+    let course = TimeAxis::of(recording);
     let retry_counts = course
         .count(attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| attempt.sent));
     let bin = (0..retry_counts.len()).max_by_key(|bin| (retry_counts[*bin], !*bin)).unwrap_or(0);

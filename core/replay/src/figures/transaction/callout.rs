@@ -1,7 +1,7 @@
 //! The callout of a transaction: its stage, and the cause that holds it up or has ended it.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
@@ -17,7 +17,7 @@ use crate::figures::drawing::{Label, Style};
 /// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
 pub(super) fn build(
     index: &TransactionIndex,
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     waiters: &[Option<LockWaiter<'_>>],
     at: Instant,
@@ -80,7 +80,7 @@ pub(super) fn build(
 
 /// The callout for a participant that holds a duplicate reservation, or whose missing vote has aborted the transaction.
 fn participant_label(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     stage: Stage,
     at: Instant,
@@ -125,7 +125,7 @@ fn is_stuck_order(index: &TransactionIndex, record: &TransactionRecord, at: Inst
 /// A participant that the transaction waits for at an instant, and the reason why it cannot respond.
 fn unavailable_participant(
     index: &TransactionIndex,
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     at: Instant,
     is_awaited: fn(Option<State>) -> bool,
@@ -138,7 +138,7 @@ fn unavailable_participant(
 /// The reason why a process cannot respond to the transaction's coordinator.
 fn unavailability(
     index: &TransactionIndex,
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     at: Instant,
     process: u32,
@@ -151,7 +151,7 @@ fn unavailability(
 /// Compensations run in reverse order, so an unavailable participant also holds up the refunds of earlier steps.
 fn stuck_compensation(
     index: &TransactionIndex,
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     at: Instant,
 ) -> (Style, &'static str, Option<Cause>) {
@@ -177,7 +177,7 @@ fn stuck_compensation(
 
 /// True if a network partition separates a process from the transaction's coordinator.
 pub(super) fn is_partitioned(
-    moment: &Moment<'_>,
+    moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     process: u32,
 ) -> bool {

@@ -2,7 +2,7 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-use netsplit_machines::transactions::two_phase::Phases;
+use netsplit_machines::transactions::two_phase::CommitProtocol;
 
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
@@ -111,14 +111,14 @@ impl TransactionView<'_> {
         })
     }
 
-    fn open_commit_caption(&self, phases: Phases) -> CaptionParts {
+    fn open_commit_caption(&self, phases: CommitProtocol) -> CaptionParts {
         let lock_holders =
             self.names_in_states(&[Some(State::Prepared), Some(State::PreCommitted)]);
         let non_voters = self.names_in_states(&[None]);
         let coordinator = &self.lanes[0];
         let fault = &coordinator.fault;
         if !fault.is_empty() && !lock_holders.is_empty() && !self.is_taken_over() {
-            return if phases == Phases::Three {
+            return if phases == CommitProtocol::Three {
                 let reason = format!(
                     "{lock_holders} voted yes, and the coordinator is {fault}. After a timeout, 3PC participants commit or abort without the coordinator."
                 );

@@ -6,7 +6,7 @@ use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::ParticipantSettings;
-use netsplit_engine::recording::{Observation, Recording, What};
+use netsplit_engine::recording::{Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{
     CommitmentChange, MessageKind, Observed, RequestKind, SagaChange,
 };
@@ -332,7 +332,7 @@ impl TransactionIndex {
                 requests.insert(u64::from(record.request), next);
                 next += 1;
             }
-            if let What::Status { process, status } = entry.what {
+            if let TraceEvent::Status { process, status } = entry.what {
                 let state = ProcessState { since: entry.at, status, ..ProcessState::default() };
                 self.status_history[process as usize].push(state);
             } else if let Some(transit) = Transit::of(plan, recording, entry)

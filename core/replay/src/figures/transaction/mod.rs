@@ -12,10 +12,10 @@ mod state;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Moment;
+use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_machines::transactions::two_phase::Phases;
+use netsplit_machines::transactions::two_phase::CommitProtocol;
 use serde::{Deserialize, Serialize};
 
 use super::consensus::{Caption, format_elapsed, outage_label, time_fraction};
@@ -114,7 +114,7 @@ pub struct Arrow {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Protocol {
-    Commit(Phases),
+    Commit(CommitProtocol),
     Orchestration,
     Choreography,
 }
@@ -144,7 +144,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
     let nodes = (0..).zip(&plan.shape.topology.nodes);
     let subjects = nodes.filter_map(|(index, node)| {
         let title = match Protocol::of(plan, index)? {
-            Protocol::Commit(Phases::Three) => format!("3PC: {}", node.label),
+            Protocol::Commit(CommitProtocol::Three) => format!("3PC: {}", node.label),
             Protocol::Commit(_) => format!("2PC: {}", node.label),
             Protocol::Orchestration => format!("Saga: {}", node.label),
             Protocol::Choreography => "Choreographed saga".to_owned(),
@@ -217,7 +217,7 @@ impl TransactionIndex {
     fn fill_figure(
         &self,
         figure: &mut Transaction,
-        moment: &Moment<'_>,
+        moment: &RunSnapshot<'_>,
         record: &TransactionRecord,
     ) {
         let at = moment.at;
@@ -272,7 +272,12 @@ impl TransactionIndex {
         }
     }
 
-    fn build_lane(&self, moment: &Moment<'_>, record: &TransactionRecord, process: u32) -> Lane {
+    fn build_lane(
+        &self,
+        moment: &RunSnapshot<'_>,
+        record: &TransactionRecord,
+        process: u32,
+    ) -> Lane {
         let is_cut = callout::is_partitioned(moment, record, process);
         let fault = outage_label(moment.status(process)).or(is_cut.then_some("partitioned"));
         let locks = &self.lock_history[process as usize];

@@ -4,7 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, SagaChange};
 use netsplit_machines::events::Change;
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
 use super::Protocol;
 
@@ -61,10 +61,10 @@ impl State {
             CommitmentChange::Decided(Decision::Committed) => Self::DecidedCommit,
             CommitmentChange::Decided(Decision::Aborted) => Self::DecidedAbort,
             CommitmentChange::Part { turn, .. } => match turn {
-                Turn::Prepared => Self::Prepared,
-                Turn::PreCommitted => Self::PreCommitted,
-                Turn::Committed => Self::Committed,
-                Turn::Aborted => Self::Aborted,
+                BranchState::Prepared => Self::Prepared,
+                BranchState::PreCommitted => Self::PreCommitted,
+                BranchState::Committed => Self::Committed,
+                BranchState::Aborted => Self::Aborted,
             },
             CommitmentChange::Lost { .. } => Self::Lost,
             CommitmentChange::Ended { .. } | CommitmentChange::Routed { .. } => return None,

@@ -1,9 +1,9 @@
 //! Narrates the key events of mechanisms such as elections, circuit breakers and rollouts, reusing the text of the event log.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{DeploymentChange, LeaseChange, Observed, ReplicaRole};
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 use netsplit_machines::events::{GroupChange, SourceChange};
 
 use super::{NO_CUE, NarratedEvent, is_sampled};
@@ -29,7 +29,7 @@ fn topic_index(observed: &Observed) -> Option<usize> {
             | DeploymentChange::Completed { .. },
         ) => 2,
         Observed::Health { .. } | Observed::Ejected { .. } | Observed::Killed(_) => 3,
-        Observed::Thinks { opinion: Opinion::Failed | Opinion::Up, .. } => 4,
+        Observed::Thinks { opinion: MemberStatus::Failed | MemberStatus::Up, .. } => 4,
         Observed::Lease { change: LeaseChange::Expired, .. } | Observed::Outdated { .. } => 5,
         Observed::Startup(_) => 6,
         Observed::Settled
@@ -41,7 +41,7 @@ fn topic_index(observed: &Observed) -> Option<usize> {
     })
 }
 
-pub(super) fn add_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
+pub(super) fn add_events(events: &mut Vec<NarratedEvent>, facts: &EvaluationContext<'_>) {
     let mut observations_by_topic = [const { Vec::new() }; TOPIC_COUNT];
     for observation in &facts.recording.observations {
         if let Some(topic) = topic_index(&observation.what).filter(|_| observation.at.0 > 0) {
@@ -53,7 +53,11 @@ pub(super) fn add_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
     }
 }
 
-fn add_topic(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>, observations: &[&Observation]) {
+fn add_topic(
+    events: &mut Vec<NarratedEvent>,
+    facts: &EvaluationContext<'_>,
+    observations: &[&Observation],
+) {
     let duration = facts.plan.duration.as_secs();
     let times: Vec<_> = observations.iter().map(|observation| observation.at.as_secs()).collect();
     let mut ranks = 0..CUES_PER_TOPIC;
@@ -75,7 +79,7 @@ fn add_topic(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>, observations: &
 }
 
 /// The time at which a leader is next elected in the store that `observations[0]` belongs to.
-fn election_end(facts: &Facts<'_>, observations: &[&Observation]) -> Option<f64> {
+fn election_end(facts: &EvaluationContext<'_>, observations: &[&Observation]) -> Option<f64> {
     let node =
         |observation: &Observation| facts.plan.shape.processes[observation.process as usize].node;
     let election = observations.iter().find(|observation| {
@@ -85,7 +89,10 @@ fn election_end(facts: &Facts<'_>, observations: &[&Observation]) -> Option<f64>
     election.map(|observation| observation.at.as_secs())
 }
 
-fn describe_observation(facts: &Facts<'_>, observation: &Observation) -> Option<String> {
+fn describe_observation(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<String> {
     let mut formatters = evaluation::all().flat_map(|observer| observer.tells);
     let (text, _) = formatters.find_map(|formatter| formatter(facts, observation))?;
     let topology = &facts.plan.shape.topology;

@@ -8,8 +8,8 @@ mod trends;
 
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::sort;
-use netsplit_base::summary::{Holds, Summary};
-use netsplit_engine::observer::Facts;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 
@@ -57,7 +57,7 @@ impl NarratedEvent {
 
 /// Adds the narration (generated descriptions of notable events) to a run's summary. Read it with [`events`] and [`cues`].
 pub fn add(summary: &mut Summary, plan: &Plan, recording: &Recording) {
-    let facts = Facts::new(plan, recording);
+    let facts = EvaluationContext::new(plan, recording);
     // The order matters: if several events share an instant, only the one added first is narrated.
     let mut candidates = outages::events(&facts, summary);
     candidates.extend(violation_events(summary));
@@ -120,7 +120,7 @@ fn choose_cues(events: Vec<&NarratedEvent>, duration: f64) -> Vec<&NarratedEvent
 }
 
 fn violation_events(summary: &Summary) -> impl Iterator<Item = NarratedEvent> {
-    let failed_checks = summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
+    let failed_checks = summary.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No);
     failed_checks.filter_map(|verdict| {
         let name = &verdict.name;
         let evidence = verdict.evidence.as_ref()?;

@@ -1,12 +1,12 @@
 //! Narrates faults, processes that stop or restart, and the requests that fail in the meantime.
 
-use netsplit_base::params::{capital, counted};
+use netsplit_base::params::{capitalize, counted};
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::PlannedFault;
-use netsplit_engine::recording::{ClientRequest, What};
+use netsplit_engine::recording::{ClientRequest, TraceEvent};
 use netsplit_engine::vocabulary::Status;
 
 use super::{MIN_CUE_DISTANCE, NarratedEvent, is_sampled};
@@ -30,7 +30,7 @@ struct FailureBurst {
     completed_count: u32,
 }
 
-pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<NarratedEvent> {
+pub(super) fn events(facts: &EvaluationContext<'_>, summary: &Summary) -> Vec<NarratedEvent> {
     let episodes = failure_bursts(facts);
     let mut is_narrated = vec![false; episodes.len()];
     let faults = summary.faults.iter().zip(&facts.plan.faults);
@@ -82,12 +82,12 @@ fn sentence_start(label: &str, fault: &PlannedFault, summary: &Summary) -> Strin
     } else if nodes.any(|node| label.starts_with(&node.label)) || label.contains('.') {
         label.to_owned()
     } else {
-        capital(label)
+        capitalize(label)
     }
 }
 
 impl FailureBurst {
-    fn describe(&self, facts: &Facts<'_>) -> String {
+    fn describe(&self, facts: &EvaluationContext<'_>) -> String {
         let duration = Unit::Seconds.print((self.to - self.from).as_secs());
         let failed = f64::from(self.failed_count);
         if facts.recording.sampled > 0 {
@@ -104,7 +104,7 @@ impl FailureBurst {
     }
 }
 
-fn failure_bursts(facts: &Facts<'_>) -> Vec<FailureBurst> {
+fn failure_bursts(facts: &EvaluationContext<'_>) -> Vec<FailureBurst> {
     let slice_nanos = facts.plan.duration.0 / TIME_SLICES as u64 + 1;
     let slice_index = |at: Instant| ((at.0 / slice_nanos) as usize).min(TIME_SLICES - 1);
     let requests = facts.recording.operations.iter();
@@ -137,7 +137,7 @@ fn failure_bursts(facts: &Facts<'_>) -> Vec<FailureBurst> {
 }
 
 /// A sentence to append to a fault's narration if requests ran during the fault and all succeeded; otherwise empty.
-fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
+fn tolerated_fault_note(facts: &EvaluationContext<'_>, fault: &FaultSpan) -> &'static str {
     let [from, to] = [fault.from, fault.to].map(Instant::from_secs);
     let recording = facts.recording;
     let measured_until = facts.window().1;
@@ -165,12 +165,12 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
 }
 
 /// Adds events for processes that go down, restart or resume. Identical changes at the same instant share one event.
-fn add_status_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
+fn add_status_events(events: &mut Vec<NarratedEvent>, facts: &EvaluationContext<'_>) {
     let mut times = Vec::new();
     let mut changes = Vec::<(u32, &str, u32)>::new();
     let mut statuses = vec![Status::Up; facts.plan.shape.processes.len()];
     for entry in &facts.recording.entries {
-        let What::Status { process, status } = entry.what else {
+        let TraceEvent::Status { process, status } = entry.what else {
             continue;
         };
         let previous_status = std::mem::replace(&mut statuses[process as usize], status);

@@ -1,6 +1,6 @@
 //! The short phrases with which figures name a cause. They use the placeholders of [`locate`](super::locate).
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Vacancy, effect, state};
@@ -28,7 +28,7 @@ pub fn leaderless(reason: Vacancy, election: &str) -> String {
 /// A short sentence for the cause of a harm; `None` if the mechanism is unknown.
 pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
     let (victims, fate) = effect(harm, mechanism);
-    Some(format!("{}, so {victims} {fate}", capital(&condition(mechanism)?)))
+    Some(format!("{}, so {victims} {fate}", capitalize(&condition(mechanism)?)))
 }
 
 /// The [`state`] behind a mechanism, shortened to fit a figure. For a wait, a figure gives the waiting process as the place.

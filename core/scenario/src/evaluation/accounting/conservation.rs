@@ -1,15 +1,15 @@
 //! Each request ends exactly once, or is in flight when the run ends: none is lost, none answered twice.
 
-use netsplit_base::summary::{Evidence, Holds};
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_base::summary::{CheckOutcome, Evidence};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::recording::{ClientRequest, Recording};
 
 /// Checks a recording.
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    judge(facts.recording)
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
+    check_counts(facts.recording)
 }
 
-pub fn judge(recording: &Recording) -> Judgement {
+pub fn check_counts(recording: &Recording) -> CheckResult {
     let operations = &recording.operations;
     let unfinished =
         operations.iter().filter(|operation| operation.outcome.is_none()).count() as u64;
@@ -39,10 +39,10 @@ pub fn judge(recording: &Recording) -> Judgement {
     };
     if violated {
         // If more requests are in flight than were sent, no single request can serve as evidence.
-        let holds = Holds::No;
-        return Judgement { holds, says: message, evidence };
+        let holds = CheckOutcome::No;
+        return CheckResult { holds, says: message, evidence };
     }
-    Judgement::checked(operations.len(), "requests", message, None)
+    CheckResult::checked(operations.len(), "requests", message, None)
 }
 
 fn find_request(

@@ -4,12 +4,12 @@
 //! to the nanosecond, in every run. Source: Little 1961, "A proof for the queuing formula L = lambda W".
 
 use netsplit_base::summary::Evidence;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::recording::NodeTotals;
 
 /// Checks a recording.
-pub fn check(facts: &Facts<'_>) -> Judgement {
-    let Facts { plan, recording, .. } = *facts;
+pub fn check(facts: &EvaluationContext<'_>) -> CheckResult {
+    let EvaluationContext { plan, recording, .. } = *facts;
     let nodes = &plan.shape.topology.nodes;
     let violating_node = recording.nodes.iter().position(|node| node.area != node.time_inside);
     let seconds = recording.end.as_secs();
@@ -39,7 +39,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         (None, None) => "The scenario has no nodes.".to_owned(),
     };
     let active_nodes = recording.nodes.iter().filter(|node| node.arrived > 0);
-    Judgement::checked(active_nodes.count(), "requests", message, evidence)
+    CheckResult::checked(active_nodes.count(), "requests", message, evidence)
 }
 
 fn format_equation(node: &NodeTotals, seconds: f64) -> String {

@@ -3,7 +3,7 @@
 use netsplit_base::params::Kind;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 
 use super::symptom::Symptom;
 use super::{Context, Finding};
@@ -18,13 +18,13 @@ const MIN_CONTESTED_RATIO: f64 = 0.25;
 struct LeaderlessPeriods(Vec<(u32, Vec<VacantPeriod>)>);
 
 impl Derived for LeaderlessPeriods {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(if facts.recording.sampled == 0 { vacancies(facts) } else { Vec::new() })
     }
 }
 
 /// The time by which every store has its first leader, if that takes an election and precedes the end of the measurement.
-pub(crate) fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
+pub(crate) fn first_election_end(facts: &EvaluationContext<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
     let vacancies = facts.get::<LeaderlessPeriods>();
     let ends = vacancies.0.iter().map(|(_, periods)| periods.iter().fold(Instant::ZERO, extend));
@@ -33,7 +33,7 @@ pub(crate) fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
 
 /// The leaderless time in the measurement window that has one of the given reasons, in seconds.
 fn leaderless_seconds(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     periods: &[VacantPeriod],
     has_reason: &dyn Fn(Vacancy) -> bool,
 ) -> f64 {

@@ -14,7 +14,7 @@ mod trial;
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::Field;
 use netsplit_base::summary::{NodeSummary, Summary};
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
@@ -45,7 +45,7 @@ struct Finding {
 
 /// A run with its document.
 struct Context<'a> {
-    facts: &'a Facts<'a>,
+    facts: &'a EvaluationContext<'a>,
     document: &'a Document,
     scenario: &'a Scenario,
     replan: Replan,
@@ -128,7 +128,7 @@ fn candidates(
 const LONG_TAIL_FACTOR: f64 = 10.0;
 
 /// True if the latency is plain service and network time: no long tail, fault, other region, connection pool or default thread limit adds to it.
-fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
+fn has_plain_latency(facts: &EvaluationContext<'_>, summary: &Summary) -> bool {
     let plan = facts.plan;
     let value = |id| summary.metric(id).and_then(|metric| metric.value);
     let queues_by_default = |node: &NodeSummary| {
@@ -147,7 +147,7 @@ fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
 }
 
 /// The ids of the metrics and verdicts that need an explanation. A plain latency needs one only if it fails an SLO.
-pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
+pub fn symptom_ids(facts: &EvaluationContext<'_>, summary: &Summary) -> Vec<String> {
     Symptom::all(facts, summary)
         .into_iter()
         .filter(|symptom| {
@@ -164,7 +164,7 @@ const MAX_TRIALS: u32 = 2;
 
 /// The notices of a run, at most one for each key.
 pub fn default_notices(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     summary: &Summary,
     main_cause: MainCauseLookup<'_>,
     replan: Replan,

@@ -1,6 +1,6 @@
 //! Defaults that place nodes, and set the distances between them.
 
-use netsplit_base::params::{listed, shorten};
+use netsplit_base::params::{join_names, shorten};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Distance, PlannedFault, RoutePlan};
 
@@ -165,7 +165,7 @@ fn unplaced_nodes_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Optio
     Some(Finding {
         evidence: format!(
             "Every node without a zone ({}) is in the region `{region}`, so {} crosses regions at {} a round trip",
-            listed(unplaced.map(|node| context.node_name(node))),
+            join_names(unplaced.map(|node| context.node_name(node))),
             topology.routes[usize::from(crossing.route_index)].name,
             Unit::Seconds.print(crossing.round_trip)
         ),

@@ -1,10 +1,10 @@
 //! The results that need an explanation: failed SLOs and verdicts, and sizeable harms that no SLO covers.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::Goal;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::Slo;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -44,7 +44,7 @@ pub(super) struct Symptom<'a> {
 
 impl<'a> Symptom<'a> {
     /// The symptoms of a run, the worst first. A run that lacks some of its requests has none.
-    pub(super) fn all(facts: &Facts<'a>, summary: &Summary) -> Vec<Self> {
+    pub(super) fn all(facts: &EvaluationContext<'a>, summary: &Summary) -> Vec<Self> {
         let mut symptoms: Vec<Self> = Vec::new();
         let mut covered = Vec::new();
         if summary.truncated.is_some() || facts.recording.sampled > 0 {
@@ -57,14 +57,14 @@ impl<'a> Symptom<'a> {
             }
         };
         for ((_, goal), result) in facts.plan.goals.iter().zip(&summary.objectives) {
-            let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
+            let (Slo::Metric { id, .. } | Slo::Verdict(id)) = goal;
             let family = Family::of(id);
-            if result.holds == Holds::No {
+            if result.holds == CheckOutcome::No {
                 add(family, explaining_metric(id), true);
             }
-            covered.extend((result.holds != Holds::Undecided).then_some(family));
+            covered.extend((result.holds != CheckOutcome::Undecided).then_some(family));
         }
-        for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
+        for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == CheckOutcome::No) {
             add(Family::Other, &verdict.id, false);
         }
         for (id, (min, max)) in MAIN_METRICS {
@@ -78,7 +78,13 @@ impl<'a> Symptom<'a> {
         symptoms
     }
 
-    fn new(facts: &Facts<'a>, family: Family, id: &str, value: f64, is_violation: bool) -> Self {
+    fn new(
+        facts: &EvaluationContext<'a>,
+        family: Family,
+        id: &str,
+        value: f64,
+        is_violation: bool,
+    ) -> Self {
         let seconds =
             |request: &ClientRequest| request.latency_until(facts.recording.end).as_secs();
         let is_harmed = |request: &&ClientRequest| match family {

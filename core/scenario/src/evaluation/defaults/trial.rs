@@ -3,9 +3,9 @@
 
 use std::sync::Arc;
 
-use netsplit_base::summary::{Better, Holds, Metric, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Level;
 use netsplit_engine::simulation::Simulation;
 
@@ -37,7 +37,7 @@ pub(super) fn improvement(
     if recording.truncated.is_some() {
         return None;
     }
-    let facts = Facts::new(&plan, &recording);
+    let facts = EvaluationContext::new(&plan, &recording);
     // A line that only makes requests fail sooner lowers the latency, but fixes nothing.
     let has_failures = symptoms.iter().any(|symptom| symptom.family == Family::Failures);
     let mut ids = vec!["availability"];
@@ -60,17 +60,17 @@ pub(super) fn improvement(
         })
 }
 
-fn fixed_verdict(trial: &Facts<'_>, id: &str) -> Option<String> {
+fn fixed_verdict(trial: &EvaluationContext<'_>, id: &str) -> Option<String> {
     let verdict = check_only(trial, &|other| other == id).pop()?;
-    (verdict.holds == Holds::Yes).then(|| format!("`{id}` passes"))
+    (verdict.holds == CheckOutcome::Yes).then(|| format!("`{id}` passes"))
 }
 
 fn improved_metric(metric: &Metric, after: f64) -> Option<String> {
     let id = &metric.id;
     let before = metric.value?;
     let (gain, harm) = match (metric.better, metric.unit) {
-        (Better::Higher, Unit::Share) => (after - before, 1.0 - before),
-        (Better::Higher, _) => (after - before, before),
+        (Polarity::Higher, Unit::Share) => (after - before, 1.0 - before),
+        (Polarity::Higher, _) => (after - before, before),
         _ => (before - after, before),
     };
     (gain > MIN_GAIN * harm).then(|| format!("`{id}` is {}", metric.unit.print(after)))

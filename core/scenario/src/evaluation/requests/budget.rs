@@ -6,12 +6,13 @@
 //! burn rate              =  share that failed / share that may fail     1: the budget is just used up
 //! ```
 
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, no_note, ratio,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
+    no_note, ratio,
 };
-use netsplit_engine::plan::{Comparison, Goal, Plan};
+use netsplit_engine::plan::{Comparison, Plan, Slo};
 
 use super::charts::CompletionCounts;
 use super::counts::MeasuredRequests;
@@ -23,8 +24,8 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             id: "error_budget",
             name: "Error budget used",
             unit: Unit::Share,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: Some(("burn_rate", "since the start")),
             text: "Error budget used: failed requests in the measurement window, as a percentage of the failures that the availability SLO allows. Using more than 100 % of the error budget means that the SLO is missed.",
             applies: has_budget,
@@ -35,8 +36,8 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
             id: "burn_rate",
             name: "Peak burn rate",
             unit: Unit::Times,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: Some(("burn_rate", "burn rate")),
             text: "Peak burn rate: the error rate in the worst second, divided by the error rate that the availability SLO allows. At a constant burn rate of 1, the error budget runs out exactly at the end of the SLO period.",
             applies: has_budget,
@@ -62,12 +63,12 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
 /// The failure ratio that the strictest availability SLO allows, if it is above zero.
 pub(in crate::evaluation) fn allowed_failure_ratio(plan: &Plan) -> Option<f64> {
     let ratios = plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Goal::Metric { id, comparison: Comparison::AtLeast, bound }
+        Slo::Metric { id, comparison: Comparison::AtLeast, bound }
             if id == "availability" && *bound < 1.0 =>
         {
             Some(1.0 - bound)
         }
-        Goal::Metric { .. } | Goal::Verdict(_) => None,
+        Slo::Metric { .. } | Slo::Verdict(_) => None,
     });
     ratios.reduce(f64::min)
 }
@@ -76,16 +77,16 @@ fn has_budget(plan: &Plan) -> bool {
     allowed_failure_ratio(plan).is_some()
 }
 
-fn budget_used(facts: &Facts<'_>) -> Option<f64> {
+fn budget_used(facts: &EvaluationContext<'_>) -> Option<f64> {
     Some(facts.get::<MeasuredRequests>().failure_ratio()? / allowed_failure_ratio(facts.plan)?)
 }
 
-fn budget_lines(facts: &Facts<'_>) -> Vec<Line> {
+fn budget_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let Some(allowed) = allowed_failure_ratio(facts.plan) else {
         return Vec::new();
     };
     let ends = facts.get::<CompletionCounts>();
-    let time_axis = Course::of(facts.recording);
+    let time_axis = TimeAxis::of(facts.recording);
     let failed: Vec<u64> = ends.failures().collect();
     let failure_ratios = time_axis.shares(&failed, &ends.completed);
     let burn_rates = failure_ratios.into_iter().map(|share| share / allowed).collect();

@@ -5,7 +5,9 @@ use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::{LatencySet, TypeTotals};
-use netsplit_engine::observer::{ChartDefinition, Course, Derived, Facts, always, ratio};
+use netsplit_engine::observer::{
+    ChartDefinition, Derived, EvaluationContext, TimeAxis, always, ratio,
+};
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::ProcessBin;
 
@@ -75,8 +77,8 @@ pub(super) fn has_peers(plan: &Plan) -> bool {
     plan.shape.peer_routes.iter().any(Option::is_some)
 }
 
-fn latency_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn latency_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let totals = facts.get::<Totals>();
     let mut p50_values = Vec::new();
     let mut p99_values = Vec::new();
@@ -114,20 +116,20 @@ impl CompletionCounts {
         bins.map(|(total, successes)| total - successes)
     }
 
-    pub(super) fn availability(&self, facts: &Facts<'_>) -> Vec<f64> {
-        Course::of(facts.recording).shares(&self.successes, &self.completed)
+    pub(super) fn availability(&self, facts: &EvaluationContext<'_>) -> Vec<f64> {
+        TimeAxis::of(facts.recording).shares(&self.successes, &self.completed)
     }
 }
 
 impl Derived for CompletionCounts {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self::new(&facts.get::<Totals>().0.types)
     }
 }
 
 /// Rates of offered requests by arrival time, and of each outcome by completion time. As in goodput, a fallback is not a success.
-fn request_rates(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn request_rates(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let offered = &facts.get::<Totals>().0.offered;
     let ends = facts.get::<CompletionCounts>();
     let failures: Vec<_> = ends.failures().collect();
@@ -149,11 +151,11 @@ fn request_rates(facts: &Facts<'_>) -> Vec<Line> {
 
 /// A line for each node with a concurrency limit. `value` gets the sum of an area over the node's processes, for each window.
 fn thread_pool_lines(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     area: fn(&ProcessBin) -> u64,
     value: impl Fn(usize, &Capacity, f64, usize) -> f64,
 ) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+    let time_axis = TimeAxis::of(facts.recording);
     let nodes = facts.plan.shape.topology.nodes.iter().enumerate();
     let limited_nodes =
         nodes.filter_map(|(index, node)| Some((index, node, Capacity::of(facts.plan, index)?)));
@@ -173,8 +175,8 @@ fn thread_pool_lines(
     limited_nodes.map(line).collect()
 }
 
-fn utilisation_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn utilisation_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let value = |node, capacity: &Capacity, area, moment| {
         let range = time_axis.range_before(moment);
         replica_counts::utilisation(facts, (node, capacity), area, range).unwrap_or(f64::NAN)
@@ -182,8 +184,8 @@ fn utilisation_lines(facts: &Facts<'_>) -> Vec<Line> {
     thread_pool_lines(facts, |bin| bin.slot_area, value)
 }
 
-fn queue_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn queue_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     thread_pool_lines(
         facts,
         |bin| bin.queue_area,
@@ -192,8 +194,8 @@ fn queue_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Message rates of the routes between replicas, or of all other routes.
-fn route_rate_lines(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn route_rate_lines(facts: &EvaluationContext<'_>, between_replicas: bool) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let routes = facts.plan.shape.topology.routes.iter();
     let route_series = routes.zip(&facts.recording.routes).enumerate();
     let selected_routes = route_series
@@ -214,13 +216,13 @@ pub(in crate::evaluation) fn is_between_replicas(plan: &Plan, route: usize) -> b
     peers.any(|peers| usize::from(*peers) == route)
 }
 
-fn peer_message_lines(facts: &Facts<'_>) -> Vec<Line> {
+fn peer_message_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     route_rate_lines(facts, true)
 }
 
-fn attempt_lines(facts: &Facts<'_>) -> Vec<Line> {
+fn attempt_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let mut lines = route_rate_lines(facts, false);
-    let time_axis = Course::of(facts.recording);
+    let time_axis = TimeAxis::of(facts.recording);
     let sum_at = |moment| lines.iter().map(|line| line.values[moment]).sum();
     let total = Line::new("all", time_axis.moments().map(sum_at).collect());
     lines.insert(0, total);

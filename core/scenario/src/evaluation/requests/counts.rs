@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use netsplit_base::time::Span;
 use netsplit_engine::internal::{LatencySet, RequestTotals, TypeTotals};
-use netsplit_engine::observer::{Derived, Facts, share};
+use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
 
 use super::in_flight::GracePeriods;
 use super::latency::LatencyStats;
@@ -13,7 +13,7 @@ use super::latency::LatencyStats;
 pub(in crate::evaluation) struct Totals(pub(in crate::evaluation) RequestTotals);
 
 impl Derived for Totals {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(RequestTotals::of(facts))
     }
 }
@@ -42,13 +42,13 @@ pub(in crate::evaluation) struct MeasuredRequests {
 }
 
 impl Derived for MeasuredRequests {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self::new(facts, &facts.get::<Totals>().0.types)
     }
 }
 
 impl MeasuredRequests {
-    pub(super) fn new(facts: &Facts<'_>, types: &[TypeTotals]) -> Self {
+    pub(super) fn new(facts: &EvaluationContext<'_>, types: &[TypeTotals]) -> Self {
         let mut counts = Self::default();
         for totals in types {
             counts.success_latencies.merge(&totals.successes);
@@ -74,15 +74,15 @@ impl MeasuredRequests {
     }
 
     pub(in crate::evaluation) fn availability(&self) -> Option<f64> {
-        share(self.successes, self.known_outcomes)
+        checked_ratio(self.successes, self.known_outcomes)
     }
 
     pub(in crate::evaluation) fn failure_ratio(&self) -> Option<f64> {
-        share(self.known_outcomes - self.successes, self.known_outcomes)
+        checked_ratio(self.known_outcomes - self.successes, self.known_outcomes)
     }
 
     pub(super) fn fallback_ratio(&self) -> Option<f64> {
-        share(self.fallbacks, self.known_outcomes)
+        checked_ratio(self.fallbacks, self.known_outcomes)
     }
 
     pub(super) fn unfinished(&self) -> u64 {
@@ -90,9 +90,9 @@ impl MeasuredRequests {
     }
 
     /// Complete responses per second: successes without a fallback, and declined transactions. Pending requests are extrapolated.
-    pub(super) fn goodput(&self, facts: &Facts<'_>) -> Option<f64> {
+    pub(super) fn goodput(&self, facts: &EvaluationContext<'_>) -> Option<f64> {
         let pending_ratio =
-            share(self.pending_ages.len() as u64, self.known_outcomes).unwrap_or(0.0);
+            checked_ratio(self.pending_ages.len() as u64, self.known_outcomes).unwrap_or(0.0);
         Some(facts.rate(self.successes - self.fallbacks)? * (1.0 + pending_ratio))
     }
 

@@ -1,7 +1,7 @@
 //! The completion time of a workload with a fixed number of requests.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Load, NodeSettings, Plan};
 
 use super::counts::Totals;
@@ -23,7 +23,7 @@ fn total_requests(node: &NodeSettings) -> Option<u64> {
 }
 
 /// The completion time of the finite workloads; `None` if any of their requests is unfinished.
-pub(super) fn completion_time(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn completion_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let totals = facts.get::<Totals>();
     let mut last = Instant::ZERO;
     for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {

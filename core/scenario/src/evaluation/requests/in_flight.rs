@@ -5,7 +5,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::internal::LatencySet;
-use netsplit_engine::observer::{Course, Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext, TimeAxis};
 
 use super::counts::Totals;
 
@@ -17,13 +17,13 @@ const TOLERANCE_FACTOR: f64 = 1.25;
 pub(in crate::evaluation) struct UsualLatency(pub(in crate::evaluation) Span);
 
 impl Derived for UsualLatency {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let slowest = facts.get::<Totals>().0.before_faults.slowest;
         Self(slowest.max(success_quantile(facts, 0.9)))
     }
 }
 
-fn success_quantile(facts: &Facts<'_>, share: f64) -> Span {
+fn success_quantile(facts: &EvaluationContext<'_>, share: f64) -> Span {
     let mut successes = LatencySet::default();
     for totals in &facts.get::<Totals>().0.types {
         successes.merge(&totals.successes);
@@ -42,7 +42,7 @@ pub(in crate::evaluation) struct GracePeriods {
 }
 
 impl Derived for GracePeriods {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let end = facts.recording.end;
         if facts.recording.truncated.is_some() || !is_steady(facts) {
             return Self::default();
@@ -66,10 +66,10 @@ impl GracePeriods {
 }
 
 /// True if about as many requests are in flight at the end as in the middle half of the run. An overload doubles their number.
-fn is_steady(facts: &Facts<'_>) -> bool {
+fn is_steady(facts: &EvaluationContext<'_>) -> bool {
     let recording = facts.recording;
     let shape = &facts.plan.shape;
-    let bins = Course::of(recording).bins();
+    let bins = TimeAxis::of(recording).bins();
     let middle = bins / 4..bins - bins / 4;
     let processes = shape.processes.iter().zip(&recording.processes);
     let clients = processes.filter(|(process, _)| shape.traits[usize::from(process.node)].sends);

@@ -4,7 +4,7 @@ use netsplit_base::summary::Histogram;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::LatencySet;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::ClientRequest;
 
 use super::counts::MeasuredRequests;
@@ -21,7 +21,7 @@ pub struct Latencies {
 }
 
 impl Derived for Latencies {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self { histogram: facts.get::<MeasuredRequests>().latencies.histogram() }
     }
 }
@@ -78,12 +78,12 @@ impl MeasuredRequests {
     }
 }
 
-pub(super) fn failures_included_note(facts: &Facts<'_>) -> Option<String> {
+pub(super) fn failures_included_note(facts: &EvaluationContext<'_>) -> Option<String> {
     facts.get::<MeasuredRequests>().failures_included_note()
 }
 
 /// The note that a latency metric excludes failed requests.
-pub(super) fn failures_excluded_note(facts: &Facts<'_>) -> Option<String> {
+pub(super) fn failures_excluded_note(facts: &EvaluationContext<'_>) -> Option<String> {
     let percentage = facts.get::<MeasuredRequests>().notable_failure_ratio()?;
     Some(format!("This latency excludes the {percentage} of requests that failed."))
 }

@@ -26,10 +26,12 @@ pub use latency::{Latencies, of_successes};
 pub(super) use of_types::resolve_metric_id;
 pub use of_types::{measured as measured_of_types, metrics as metrics_of_types};
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::second_of;
-use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always, no_note, share};
+use netsplit_engine::observer::{
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, always, checked_ratio, no_note,
+};
 
 use super::totals;
 
@@ -41,8 +43,8 @@ const P95: MetricDefinition = MetricDefinition {
     id: "p95",
     name: "p95 latency",
     unit: Unit::Seconds,
-    better: Better::Lower,
-    shown: Shown::Later,
+    better: Polarity::Lower,
+    shown: DisplayPriority::Later,
     line: None,
     text: "95th percentile latency of all requests in the measurement window, including failures.",
     applies: always,
@@ -55,8 +57,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "availability",
         name: "Availability",
         unit: Unit::Share,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: Some(("availability", "availability")),
         text: "Percentage of requests in the measurement window that succeeded. Fallback responses and declined transactions, such as a payment with insufficient funds, count as successful requests. A request that is still in flight at the end of the run counts as failed, unless the request is no slower than usual or the run was truncated. Such a request is excluded because its outcome is unknown.",
         applies: always,
@@ -67,8 +69,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "goodput",
         name: "Goodput",
         unit: Unit::PerSecond,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: Some(("answers", "success")),
         text: "Requests per second that succeeded without a fallback, in the measurement window. Goodput includes correctly declined transactions, such as a payment with insufficient funds.",
         applies: always,
@@ -79,8 +81,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p50",
         name: "p50 latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("latency", "p50")),
         text: "Median latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
@@ -91,8 +93,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p99",
         name: "p99 latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("latency", "p99")),
         text: "Tail latency: the 99th percentile latency of all requests in the measurement window, including failures. Latency is measured from the time at which each request was scheduled to be sent. If a request is still in flight when the run ends, its latency is the time that it has waited so far.",
         applies: always,
@@ -103,8 +105,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "amplification",
         name: "Retry amplification",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("attempts", "all")),
         text: "Retry amplification: the total number of attempts divided by the number of original attempts, in the measurement window. An original attempt is neither a retry nor the result of a retry earlier in the call chain. The reported value is the highest retry amplification of any caller-callee pair. A retry amplification of 1 means that there were no retries.",
         applies: always,
@@ -115,8 +117,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "offered",
         name: "Offered load",
         unit: Unit::PerSecond,
-        better: Better::Neither,
-        shown: Shown::Later,
+        better: Polarity::Neither,
+        shown: DisplayPriority::Later,
         line: Some(("answers", "offered")),
         text: "Requests per second that clients were scheduled to send in the measurement window.",
         applies: always,
@@ -127,8 +129,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "throughput",
         name: "Throughput",
         unit: Unit::PerSecond,
-        better: Better::Neither,
-        shown: Shown::Later,
+        better: Polarity::Neither,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Requests of the measurement window that completed by the end of the run, per second, including failures. Under overload, those that complete in the cool-down can lift it, and goodput, above the capacity.",
         applies: always,
@@ -139,8 +141,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "worst_second",
         name: "Worst 1 s availability",
         unit: Unit::Share,
-        better: Better::Higher,
-        shown: Shown::Later,
+        better: Polarity::Higher,
+        shown: DisplayPriority::Later,
         line: Some(("availability", "availability")),
         text: "Lowest availability in any one-second interval. Availability is computed over non-overlapping one-second intervals, each starting at a request's arrival.",
         applies: always,
@@ -151,8 +153,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "mean",
         name: "Mean latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Mean latency of all requests in the measurement window, including failures.",
         applies: always,
@@ -163,8 +165,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p90",
         name: "p90 latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "90th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
@@ -176,8 +178,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p999",
         name: "p99.9 latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "99.9th percentile latency of all requests in the measurement window, including failures.",
         applies: always,
@@ -188,8 +190,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "mean_success",
         name: "Mean latency (successes)",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Mean latency of successful requests in the measurement window, measured from each request's scheduled send time.",
         applies: always,
@@ -200,8 +202,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p50_success",
         name: "p50 latency (successes)",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Median latency of successful requests in the measurement window.",
         applies: always,
@@ -212,8 +214,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "p99_success",
         name: "p99 latency (successes)",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
@@ -224,8 +226,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "fallbacks",
         name: "Fallback rate",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Percentage of requests in the measurement window whose response used a fallback. A request answered with a fallback counts as a success for availability, but is excluded from goodput because its response is degraded.",
         applies: always,
@@ -236,8 +238,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "peak",
         name: "Peak attempt rate",
         unit: Unit::PerSecond,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("attempts", "peak")),
         text: "Highest rate of attempts, including retries, between any single caller-callee pair, over the whole run. The peak attempt rate is averaged over one chart interval, so bursts shorter than that interval are smoothed out.",
         applies: always,
@@ -248,8 +250,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "messages",
         name: "Messages per request",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of internal messages, such as replication messages between a store's replicas, per client request in the measurement window.",
         applies: |plan| plan.wants("messages") && charts::has_peers(plan),
@@ -263,8 +265,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "wasted",
         name: "Wasted work",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Wasted work: the percentage of all processing time spent on requests that finished after their caller had timed out or cancelled, over the whole run. Work in a `participant` node, or in a branch of a two-phase commit, is not counted, nor is a saga that outlasts its caller.",
         applies: always,
@@ -275,8 +277,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "unfinished",
         name: "Unfinished requests",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Number of requests that were sent in the measurement window and were still in flight at the end of the run.",
         applies: always,
@@ -287,8 +289,8 @@ const METRICS: [MetricDefinition; 21] = [
         id: "finished",
         name: "Completion time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Time at which the last request completed, for workloads in which each user sends a fixed number of requests. Completion time is not reported if a user was still waiting for a response at the end of the run.",
         applies: finish::has_finite_workload,
@@ -298,11 +300,11 @@ const METRICS: [MetricDefinition; 21] = [
 ];
 
 /// Requests per second that got a complete response.
-pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn goodput(facts: &EvaluationContext<'_>) -> Option<f64> {
     facts.get::<MeasuredRequests>().goodput(facts)
 }
 
-fn worst_second_availability(facts: &Facts<'_>) -> Option<f64> {
+fn worst_second_availability(facts: &EvaluationContext<'_>) -> Option<f64> {
     let totals = &facts.get::<Totals>().0;
     let mut seconds = totals.seconds.clone();
     for request in totals.types.iter().flat_map(|request_type| &request_type.unfinished) {
@@ -311,6 +313,7 @@ fn worst_second_availability(facts: &Facts<'_>) -> Option<f64> {
             second_of(&mut seconds, request.arrived).requests -= 1;
         }
     }
-    let success_ratios = seconds.iter().map(|second| share(second.successes, second.requests));
+    let success_ratios =
+        seconds.iter().map(|second| checked_ratio(second.successes, second.requests));
     success_ratios.flatten().reduce(f64::min)
 }

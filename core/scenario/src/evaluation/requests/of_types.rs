@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::summary::{Line, Metric};
-use netsplit_engine::observer::{Derived, Facts, MetricDefinition};
+use netsplit_engine::observer::{Derived, EvaluationContext, MetricDefinition};
 
 use super::charts::CompletionCounts;
 use super::counts::{MeasuredRequests, Totals};
@@ -22,7 +22,7 @@ pub fn measured() -> &'static [MetricDefinition] {
 struct CountsByType(Vec<Rc<MeasuredRequests>>);
 
 impl Derived for CountsByType {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let totals = facts.get::<Totals>();
         let types = totals.0.types[1..].chunks(1);
         Self(types.map(|totals| Rc::new(MeasuredRequests::new(facts, totals))).collect())
@@ -31,7 +31,7 @@ impl Derived for CountsByType {
 
 /// Splits a metric id such as `p99 of search` into its metric and the requests that it covers.
 pub(in crate::evaluation) fn resolve_metric_id<'a>(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     id: &'a str,
 ) -> Option<(&'a str, Rc<MeasuredRequests>)> {
     let (metric, Some(name)) = split_metric_id(id) else {
@@ -43,7 +43,7 @@ pub(in crate::evaluation) fn resolve_metric_id<'a>(
 }
 
 /// Computes the metrics of each request type, such as `p99 of search`.
-pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
+pub fn metrics(facts: &EvaluationContext<'_>) -> Vec<Metric> {
     let mut metrics = Vec::new();
     let counts_by_type = facts.get::<CountsByType>();
     for (name, counts) in facts.plan.request_types.iter().zip(&counts_by_type.0) {
@@ -59,7 +59,7 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
         for (definition, (value, note)) in measured().iter().zip(values) {
             metrics.push(Metric {
                 id: format!("{} of {name}", definition.id),
-                name: format!("{} for {}", definition.name, capital(name)),
+                name: format!("{} for {}", definition.name, capitalize(name)),
                 value,
                 unit: definition.unit,
                 definition: format!("For `{name}` requests only. {}", definition.text),
@@ -74,7 +74,7 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
 }
 
 /// The availability of each type over time.
-pub(super) fn availability_lines(facts: &Facts<'_>) -> Vec<Line> {
+pub(super) fn availability_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let totals = facts.get::<Totals>();
     let types = totals.0.types[1..].chunks(1);
     let line = |(name, totals)| Line::new(name, CompletionCounts::new(totals).availability(facts));

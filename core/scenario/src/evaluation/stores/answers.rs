@@ -4,7 +4,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::internal::{accesses, ordinal_of, writer_of};
-use netsplit_engine::observer::{Derived, Facts, share};
+use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::StoreCall;
 
@@ -16,7 +16,7 @@ use crate::cause::{Mechanism, Part, divide_by_total};
 pub(in crate::evaluation) struct ClientReads(Vec<(Read, u32)>);
 
 impl Derived for ClientReads {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let view = facts.get::<ClientView>();
         let mut extended = service_writes(facts, &view);
         if !extended.is_empty() {
@@ -47,7 +47,7 @@ impl Derived for ClientReads {
 }
 
 /// The writes behind caches whose entries come from no store. They are the writes of connected clients that use the cache, or no store.
-fn service_writes(facts: &Facts<'_>, view: &ClientView) -> Vec<StoreCall> {
+fn service_writes(facts: &EvaluationContext<'_>, view: &ClientView) -> Vec<StoreCall> {
     let shape = &facts.plan.shape;
     let mut caches = SortedSet::new();
     for read in view.operations.iter().filter(|call| shape.traits[usize::from(call.store)].is_aside)
@@ -91,31 +91,31 @@ fn connected_nodes(shape: &Shape, node: u16) -> Vec<u16> {
 }
 
 /// The number of successful reads of clients in the measurement window.
-fn response_count(facts: &Facts<'_>) -> usize {
+fn response_count(facts: &EvaluationContext<'_>) -> usize {
     facts.measured().iter().filter(|request| request.is_full() && !request.kind.mutates()).count()
 }
 
 impl ClientReads {
     /// The stale responses to requests of the measurement window.
-    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = &(Read, u32)> {
+    fn measured(&self, facts: &EvaluationContext<'_>) -> impl Iterator<Item = &(Read, u32)> {
         let (from, to) = facts.window();
         self.0.iter().filter(move |(read, _)| (from..to).contains(&read.invoked))
     }
 
     /// The fraction of responses that were stale. It is unknown if none was, but some cannot be followed.
-    pub(super) fn stale_ratio(&self, facts: &Facts<'_>) -> Option<f64> {
+    pub(super) fn stale_ratio(&self, facts: &EvaluationContext<'_>) -> Option<f64> {
         let stale = self.measured(facts).count();
         let is_known = stale > 0 || !facts.get::<ClientView>().has_ambiguous_reads;
-        share(stale as u64, response_count(facts) as u64).filter(|_| is_known)
+        checked_ratio(stale as u64, response_count(facts) as u64).filter(|_| is_known)
     }
 
-    pub(super) fn max_staleness(&self, facts: &Facts<'_>) -> Option<Span> {
+    pub(super) fn max_staleness(&self, facts: &EvaluationContext<'_>) -> Option<Span> {
         self.stale_ratio(facts)?;
         Some(self.measured(facts).map(|(read, _)| read.outdated).max().unwrap_or_default())
     }
 
     /// The cost of the stale responses, in dollars.
-    pub(super) fn stale_read_cost(&self, facts: &Facts<'_>) -> f64 {
+    pub(super) fn stale_read_cost(&self, facts: &EvaluationContext<'_>) -> f64 {
         // An empty sum of floats is a negative zero.
         self.measured(facts)
             .fold(0.0, |sum, (_, request)| sum + stale_response_price(facts, *request))
@@ -123,7 +123,7 @@ impl ClientReads {
 }
 
 /// The stale responses. A response that relays a store's stale read inherits the cause of that read.
-pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn attribute_stale_responses(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let answers = facts.get::<ClientReads>();
     let reads = super::stale_causes::attribute_stale_reads(facts);
     let causes: SortedMap<_, _> =
@@ -137,12 +137,12 @@ pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec
 }
 
 /// The cost of a stale response to a request, in dollars.
-fn stale_response_price(facts: &Facts<'_>, request: u32) -> f64 {
+fn stale_response_price(facts: &EvaluationContext<'_>, request: u32) -> f64 {
     let index = usize::from(kind_of(facts, request).0).checked_sub(1);
     index.and_then(|index| facts.plan.stale_costs.get(index)).copied().unwrap_or_default()
 }
 
-pub(in crate::evaluation) fn attribute_stale_cost(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn attribute_stale_cost(facts: &EvaluationContext<'_>) -> Vec<Part> {
     attribute_stale_responses(facts)
         .into_iter()
         .filter_map(|part| Some(part.weighing(stale_response_price(facts, part.witness.request?))))

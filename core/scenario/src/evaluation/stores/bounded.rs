@@ -11,8 +11,8 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Span;
-use netsplit_engine::driver::ReadPromise;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::driver::ConsistencyLevel;
+use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 
@@ -32,19 +32,19 @@ pub(super) const BOUNDED_STALENESS: VerdictDefinition = VerdictDefinition {
 /// The stores that guarantee bounded staleness, each with its time limit and version limit.
 fn staleness_bounds(plan: &Plan) -> impl Iterator<Item = (usize, Span, Option<u32>)> {
     read_guarantees(plan).filter_map(|(store, promise)| match promise {
-        ReadPromise::Within(bound, versions) => Some((store, bound, versions)),
-        ReadPromise::Unsaid
-        | ReadPromise::OwnWrites
-        | ReadPromise::Session
-        | ReadPromise::Dependencies
-        | ReadPromise::Causal => None,
+        ConsistencyLevel::Within(bound, versions) => Some((store, bound, versions)),
+        ConsistencyLevel::Unsaid
+        | ConsistencyLevel::OwnWrites
+        | ConsistencyLevel::Session
+        | ConsistencyLevel::Dependencies
+        | ConsistencyLevel::Causal => None,
     })
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let mut bounds = staleness_bounds(facts.plan).peekable();
     if bounds.peek().is_none() {
-        return Judgement::inconclusive(
+        return CheckResult::inconclusive(
             "No store in this scenario guarantees bounded staleness; use mode `leader-follower` with `reads` set to `bounded`."
                 .to_owned(),
         );
@@ -58,13 +58,13 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let calls = self::staleness_bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
     let reads = calls.filter(|call| is_successful_read(call)).count();
     let judgement =
-        Judgement::checked(reads, "successful reads of a store", says.to_owned(), violation);
+        CheckResult::checked(reads, "successful reads of a store", says.to_owned(), violation);
     scope::covering(judgement, facts, staleness_bounds(facts.plan).map(|(store, ..)| store as u16))
 }
 
 /// Evidence of reads beyond the staleness bound: the first one, and their number.
 fn first_violation(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: usize,
     bound: Span,
     versions: Option<u32>,

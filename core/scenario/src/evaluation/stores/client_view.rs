@@ -6,7 +6,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_engine::internal::{accesses, first_value, ordinal_of, writer_of};
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::{ClientRequest, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{DROP, Outcome, RequestKind, Verb, written_by};
 
@@ -28,7 +28,7 @@ pub(in crate::evaluation) struct ClientView {
 }
 
 impl Derived for ClientView {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut builder = Builder::new(facts);
         let requests = (0..).zip(&facts.recording.operations);
         let mut writes = Vec::new();
@@ -53,11 +53,11 @@ impl Derived for ClientView {
     }
 }
 
-pub(super) fn kind_of(facts: &Facts<'_>, request: u32) -> RequestKind {
+pub(super) fn kind_of(facts: &EvaluationContext<'_>, request: u32) -> RequestKind {
     facts.recording.kinds.get(request as usize).copied().unwrap_or_default()
 }
 
-fn source_of(facts: &Facts<'_>, request: u32, record: &ClientRequest) -> RequestSource {
+fn source_of(facts: &EvaluationContext<'_>, request: u32, record: &ClientRequest) -> RequestSource {
     (record.client, kind_of(facts, request), record.kind.mutates())
 }
 
@@ -79,7 +79,7 @@ pub(super) fn as_write(request: u32, record: &ClientRequest, store: u16) -> Stor
 }
 
 struct Builder<'a> {
-    facts: &'a Facts<'a>,
+    facts: &'a EvaluationContext<'a>,
     spaces: KeySpaces,
     /// The accesses that clients can notice, grouped by request.
     calls: Vec<StoreCall>,
@@ -92,7 +92,7 @@ struct Builder<'a> {
 }
 
 impl<'a> Builder<'a> {
-    fn new(facts: &'a Facts<'a>) -> Self {
+    fn new(facts: &'a EvaluationContext<'a>) -> Self {
         let recording = facts.recording;
         let traits = |call: &StoreCall| &facts.plan.shape.traits[usize::from(call.store)];
         let mut sources = SortedSet::new();

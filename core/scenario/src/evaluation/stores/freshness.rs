@@ -6,7 +6,7 @@
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 
 use super::staleness::{Read, StoreReads};
 use crate::censoring::is_worst_case;
@@ -24,7 +24,7 @@ const CURVE_VERSIONS: u32 = 10;
 pub struct Ages(Vec<(Span, bool)>, Span);
 
 impl Derived for Ages {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self::new(facts.get::<StoreReads>().measured(facts))
     }
 }
@@ -79,7 +79,7 @@ impl Ages {
     }
 }
 
-pub(super) fn time_to_visibility(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn time_to_visibility(facts: &EvaluationContext<'_>) -> Option<f64> {
     let ages = facts.get::<Ages>();
     if ages.resolution().is_some() && !is_worst_case(facts) {
         return Some(0.0);
@@ -87,7 +87,7 @@ pub(super) fn time_to_visibility(facts: &Facts<'_>) -> Option<f64> {
     ages.visible_after().map(Span::as_secs)
 }
 
-pub(super) fn resolution_note(facts: &Facts<'_>) -> Option<String> {
+pub(super) fn resolution_note(facts: &EvaluationContext<'_>) -> Option<String> {
     let age = Unit::Seconds.print(facts.get::<Ages>().resolution()?.as_secs());
     Some(format!(
         "No read came sooner than {age} after a write of its key, so a shorter delay would not show. Fewer keys give earlier reads."

@@ -3,15 +3,15 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_checker::history::{Call, Clock, Completion, History, Moment, Operation, Value};
+use netsplit_checker::history::{Call, Clock, Completion, History, Operation, Timestamp, Value};
 use netsplit_engine::internal::has_idempotency_keys;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 
 /// The calls to a store as operations on single keys, in the order of their invocations.
-pub(super) fn store_operations(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
+pub(super) fn store_operations(facts: &EvaluationContext<'_>, store: usize) -> Vec<StoreCall> {
     let shape = &facts.plan.shape;
     let calls = facts.calls_of(store);
     let mut calls = if shape.traits[store].pairs_keys {
@@ -30,7 +30,7 @@ pub(super) fn store_operations(facts: &Facts<'_>, store: usize) -> Vec<StoreCall
 struct BackToBackInstants(SortedSet<(u32, Instant)>);
 
 impl Derived for BackToBackInstants {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut last_writes: Vec<Option<&StoreCall>> = vec![None; facts.recording.operations.len()];
         let mut instants = SortedSet::new();
         for call in &facts.recording.store_calls {
@@ -54,7 +54,7 @@ impl Derived for BackToBackInstants {
 }
 
 /// Delays a call by a nanosecond if it starts just as its request's write ends. Otherwise the two would count as concurrent.
-fn keep_program_order(facts: &Facts<'_>, calls: &mut [StoreCall]) {
+fn keep_program_order(facts: &EvaluationContext<'_>, calls: &mut [StoreCall]) {
     let back_to_back = facts.get::<BackToBackInstants>();
     if back_to_back.0.is_empty() {
         return;
@@ -126,8 +126,8 @@ pub fn for_checker(calls: &[StoreCall], processes: impl IntoIterator<Item = u32>
                 Call::CompareAndSet { expected: value(call.expected), new: value(call.value) }
             }
         },
-        invoked: Moment::nanos(call.invoked.0),
-        completed: (call.completed != Instant::NEVER).then_some(Moment::nanos(call.completed.0)),
+        invoked: Timestamp::nanos(call.invoked.0),
+        completed: (call.completed != Instant::NEVER).then_some(Timestamp::nanos(call.completed.0)),
         outcome: completion(call),
         source: call.request,
     };

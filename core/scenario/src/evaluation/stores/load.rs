@@ -4,24 +4,24 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::StoreCall;
 
 /// The peak number of concurrent calls to one store.
-pub(super) fn peak_concurrent_calls(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn peak_concurrent_calls(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let traits = facts.plan.shape.traits.iter().enumerate();
     let peaks =
         traits.filter(|(_, traits)| traits.is_store && !traits.is_router).map(|(store, _)| {
             let calls = facts.calls_of(store).into_iter();
             let measured = calls.filter(|call| call.invoked < to && call.completed > from);
-            at_once(measured)
+            peak_concurrency(measured)
         });
     peaks.max().map(f64::from)
 }
 
 /// A note that the peak includes calls waiting in a connection pool, if there is a pool.
-pub(super) fn connection_pool_note(facts: &Facts<'_>) -> Option<String> {
+pub(super) fn connection_pool_note(facts: &EvaluationContext<'_>) -> Option<String> {
     let shape = &facts.plan.shape;
     let mut routes = shape.routes.iter().zip(&facts.plan.settings[0].routes);
     routes
@@ -30,7 +30,7 @@ pub(super) fn connection_pool_note(facts: &Facts<'_>) -> Option<String> {
 }
 
 /// The peak concurrency of calls sorted by start. A call that ends as another starts does not overlap it.
-pub fn at_once<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
+pub fn peak_concurrency<'a>(calls: impl Iterator<Item = &'a StoreCall>) -> u32 {
     let mut end_times: BinaryHeap<Reverse<Instant>> = BinaryHeap::new();
     let mut max_concurrency = 0;
     for call in calls.filter(|call| call.completed > call.invoked) {

@@ -27,13 +27,13 @@ pub use {
     sessions::session_history,
 };
 
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::driver::ReadPromise;
+use netsplit_engine::driver::ConsistencyLevel;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, CurveDefinition, Facts, MetricDefinition, Observer, Shown,
-    VerdictDefinition, no_note,
+    ChartDefinition, CurveDefinition, DisplayPriority, EvaluationContext, MetricDefinition,
+    Observer, TimeAxis, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 
@@ -62,7 +62,7 @@ const VERDICTS: [VerdictDefinition; 8] = [
         id: "linearizable",
         name: "Linearizability",
         applies: has_stores,
-        check: |facts| facts.get::<linearizable::Judged>().0.clone(),
+        check: |facts| facts.get::<linearizable::StoresVerdict>().0.clone(),
     },
     sessions::SEQUENTIAL,
     sessions::READ_YOUR_WRITES,
@@ -78,8 +78,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "stale_reads",
         name: "Stale reads",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("staleness", "stale")),
         text: "Percentage of successful store reads in the measurement window that returned stale data. No staleness metric judges a store of counters or sets; use `everywhere` for those. A read is stale if it misses a newer write that was acknowledged before the read began. Of two writes, the second counts as newer only if it began after the store acknowledged the first. Missing a concurrent write does not make a read stale.",
         applies: has_stores,
@@ -90,8 +90,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "outdated",
         name: "Maximum staleness",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Maximum staleness: the longest time that a value had been out of date when a store or a cache returned it, in the measurement window. A read's staleness is the time from the acknowledgement of the first write that it missed to the start of the read. A store that is fed by events counts only if an SLO names `outdated` or `stale_answers`.",
         applies: |plan| has_stores(plan) || has_caches(plan),
@@ -102,8 +102,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "stale_answers",
         name: "Stale responses",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Percentage of successful client reads in the measurement window that returned stale data. A read is stale if it misses a newer write that was acknowledged before the read began. Staleness is measured end to end, so an outdated value from a cache also counts as a stale read. A response is compared with the writes to the stores from which it, or its cache entry, was read.",
         applies: |plan| has_caches(plan) || plan.wants("stale_answers"),
@@ -114,8 +114,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "stale_cost",
         name: "Cost of stale responses",
         unit: Unit::Dollars,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Total cost of stale client responses in the measurement window, using the `stale_cost` of each request type. A response is stale if it misses a newer write that was acknowledged before the request was sent.",
         applies: |plan| plan.stale_costs.iter().any(|cost| *cost > 0.0),
@@ -126,8 +126,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "settled",
         name: "Write propagation time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The 99th percentile of write propagation time: from the acknowledgement of a client's write until every affected store has applied the write. Only writes in the measurement window count towards propagation time; a write that is still propagating is timed up to the end of the run. Replication within a store is excluded.",
         applies: |plan| plan.wants("settled"),
@@ -138,8 +138,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "visible_after",
         name: "Time to visibility",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Time from the acknowledgement of a write until 99.9 % of store reads return that write or a newer value (t-visibility), in the measurement window.",
         applies: has_stores,
@@ -150,8 +150,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "store_peak",
         name: "Peak store concurrency",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The largest number of concurrent calls to any one store in the measurement window. It includes calls that wait at their caller, for a connection or a retry, and the branches of a two-phase commit.",
         applies: has_stores,
@@ -182,7 +182,7 @@ const CURVES: [CurveDefinition; 2] = [
 ];
 
 /// The read consistency level of each store, with its node index.
-fn read_guarantees(plan: &Plan) -> impl Iterator<Item = (usize, ReadPromise)> {
+fn read_guarantees(plan: &Plan) -> impl Iterator<Item = (usize, ConsistencyLevel)> {
     let nodes = plan.settings[0].nodes.iter().enumerate();
     nodes.filter_map(|(node, settings)| Some((node, settings.machine.as_ref()?.read_promise())))
 }
@@ -203,7 +203,7 @@ fn has_caches(plan: &Plan) -> bool {
     plan.shape.traits.iter().any(|traits| traits.is_cache)
 }
 
-fn max_staleness(facts: &Facts<'_>) -> Option<f64> {
+fn max_staleness(facts: &EvaluationContext<'_>) -> Option<f64> {
     let at_stores = staleness::longest(facts.get::<StoreReads>().measured(facts));
     // A store that is fed by events is out of date only as the clients see it.
     let plan = facts.plan;
@@ -214,13 +214,13 @@ fn max_staleness(facts: &Facts<'_>) -> Option<f64> {
     at_stores.max(at_clients.flatten()).map(Span::as_secs)
 }
 
-fn stale_read_ratio(facts: &Facts<'_>) -> Option<f64> {
-    staleness::share(facts.get::<StoreReads>().measured(facts))
+fn stale_read_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
+    staleness::stale_ratio(facts.get::<StoreReads>().measured(facts))
 }
 
 /// The chart of the stale read ratio, by completion time.
-fn stale_ratio_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn stale_ratio_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let reads = facts.get::<StoreReads>();
     let completions = |stale_only: bool| {
         let wanted = reads.0.iter().filter(move |read| !stale_only || read.is_stale());

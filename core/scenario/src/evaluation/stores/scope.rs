@@ -1,10 +1,10 @@
 //! The scope of a pass: the stores that it covers, and the harm that clients suffer outside them.
 
 use netsplit_base::internal::{Caveat, CaveatCode, SortedSet};
-use netsplit_base::params::listed;
-use netsplit_base::summary::Holds;
+use netsplit_base::params::join_names;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::recording::StoreCall;
 
 use super::answers::ClientReads;
@@ -14,27 +14,29 @@ use crate::node_kinds::pending_predicate;
 
 /// Adds the stores that a pass covers to its message.
 pub(in crate::evaluation) fn covering(
-    mut judgement: Judgement,
-    facts: &Facts<'_>,
+    mut judgement: CheckResult,
+    facts: &EvaluationContext<'_>,
     stores: impl IntoIterator<Item = u16>,
-) -> Judgement {
+) -> CheckResult {
     let labels = labels(facts, stores);
-    if judgement.holds == Holds::Yes && !labels.is_empty() {
+    if judgement.holds == CheckOutcome::Yes && !labels.is_empty() {
         judgement.says = format!("{} This covers {labels}.", judgement.says);
     }
     judgement
 }
 
-fn labels(facts: &Facts<'_>, nodes: impl IntoIterator<Item = u16>) -> String {
+fn labels(facts: &EvaluationContext<'_>, nodes: impl IntoIterator<Item = u16>) -> String {
     let mut distinct = SortedSet::new();
     for node in nodes {
         distinct.insert(usize::from(node));
     }
-    listed(distinct.into_iter().map(|node| facts.plan.shape.topology.nodes[node].label.as_str()))
+    join_names(
+        distinct.into_iter().map(|node| facts.plan.shape.topology.nodes[node].label.as_str()),
+    )
 }
 
 /// The stores from which operations of clients have read.
-pub(super) fn read_stores(facts: &Facts<'_>, operations: &[StoreCall]) -> Vec<u16> {
+pub(super) fn read_stores(facts: &EvaluationContext<'_>, operations: &[StoreCall]) -> Vec<u16> {
     let mut is_read = vec![false; facts.plan.shape.traits.len()];
     for read in operations.iter().filter(|call| is_successful_read(call)) {
         is_read[usize::from(read.store)] = true;
@@ -45,7 +47,7 @@ pub(super) fn read_stores(facts: &Facts<'_>, operations: &[StoreCall]) -> Vec<u1
 }
 
 /// The warning on an SLO that judges only the stores, if clients got stale responses or lost writes elsewhere.
-pub(in crate::evaluation) fn warning(facts: &Facts<'_>, id: &str) -> Option<Caveat> {
+pub(in crate::evaluation) fn warning(facts: &EvaluationContext<'_>, id: &str) -> Option<Caveat> {
     let shape = &facts.plan.shape;
     let mut entry_nodes =
         shape.client_routes.iter().flatten().map(|route| shape.routes[usize::from(*route)].to);
@@ -62,7 +64,7 @@ pub(in crate::evaluation) fn warning(facts: &Facts<'_>, id: &str) -> Option<Cave
     Some(CaveatCode::OutsideScope.with(text?))
 }
 
-fn stale_responses(facts: &Facts<'_>) -> Option<String> {
+fn stale_responses(facts: &EvaluationContext<'_>) -> Option<String> {
     let responses = facts.get::<ClientReads>();
     let at_stores = staleness::longest(facts.get::<StoreReads>().measured(facts));
     let ratio = responses.stale_ratio(facts)?;
@@ -74,7 +76,7 @@ fn stale_responses(facts: &Facts<'_>) -> Option<String> {
     })
 }
 
-fn undelivered_writes(facts: &Facts<'_>) -> Option<String> {
+fn undelivered_writes(facts: &EvaluationContext<'_>) -> Option<String> {
     let view = facts.get::<ClientView>();
     view.undelivered.first()?;
     let is_pending = pending_predicate(facts);

@@ -3,11 +3,11 @@
 //! [`netsplit_checker::verdicts::guarantees`] defines them.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::summary::{Evidence, Holds};
+use netsplit_base::summary::{CheckOutcome, Evidence};
 use netsplit_checker::verdicts::guarantees::{self, Decision, Guarantee};
-use netsplit_engine::driver::ReadPromise;
+use netsplit_engine::driver::ConsistencyLevel;
 use netsplit_engine::internal::{ordinal_of, writer_of};
-use netsplit_engine::observer::{Derived, Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 
@@ -111,13 +111,13 @@ const fn verdict<const INDEX: usize>() -> VerdictDefinition {
 
 /// The history on which the session guarantees are checked; `None` if the run checks none.
 #[doc(hidden)]
-pub fn session_history(facts: &Facts<'_>) -> Option<Vec<StoreCall>> {
+pub fn session_history(facts: &EvaluationContext<'_>) -> Option<Vec<StoreCall>> {
     let is_checked = CHECKS.iter().any(|check| check.applies(facts.plan));
     is_checked.then(|| client_history(facts))
 }
 
 /// The operations of clients, with distinct keys for each key space. Entries that a cache has loaded from no store are left out.
-fn client_history(facts: &Facts<'_>) -> Vec<StoreCall> {
+fn client_history(facts: &EvaluationContext<'_>) -> Vec<StoreCall> {
     let mut calls = facts.get::<ClientView>().operations.clone();
     calls.retain(|call| !is_untracked(facts, call));
     let mut spaces = SortedSet::new();
@@ -132,24 +132,24 @@ fn client_history(facts: &Facts<'_>) -> Vec<StoreCall> {
     calls
 }
 
-fn is_untracked(facts: &Facts<'_>, call: &StoreCall) -> bool {
+fn is_untracked(facts: &EvaluationContext<'_>, call: &StoreCall) -> bool {
     facts.plan.shape.traits[usize::from(call.store)].is_aside
 }
 
 /// The results of the checks that apply, by id.
-struct CheckResults(Vec<(&'static str, Judgement)>);
+struct CheckResults(Vec<(&'static str, CheckResult)>);
 
 impl Derived for CheckResults {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let checks: Vec<_> = CHECKS.iter().filter(|check| check.applies(facts.plan)).collect();
         Self(checks.iter().map(|check| check.id).zip(run_checks(facts, &checks)).collect())
     }
 }
 
-fn run_checks(facts: &Facts<'_>, checks: &[&GuaranteeCheck]) -> Vec<Judgement> {
+fn run_checks(facts: &EvaluationContext<'_>, checks: &[&GuaranteeCheck]) -> Vec<CheckResult> {
     let inconclusive = |why: &str| {
         let message = format!("Session guarantees cannot be checked, because {why}.");
-        vec![Judgement::inconclusive(message); checks.len()]
+        vec![CheckResult::inconclusive(message); checks.len()]
     };
     let view = facts.get::<ClientView>();
     let calls = client_history(facts);
@@ -170,10 +170,10 @@ fn run_checks(facts: &Facts<'_>, checks: &[&GuaranteeCheck]) -> Vec<Judgement> {
             let stores = scope::read_stores(facts, &calls);
             let judgements =
                 results.map(|(check, decision)| check.judgement(facts, decision, &calls));
-            let limit_scope = |judgement: Judgement| {
+            let limit_scope = |judgement: CheckResult| {
                 match judgement.holds {
-                Holds::No => judgement,
-                _ if !is_complete => Judgement::inconclusive(
+                CheckOutcome::No => judgement,
+                _ if !is_complete => CheckResult::inconclusive(
                     "Some reads cannot be followed to a store: they come from a cache of a service, or from a fallback for several stores.".to_owned(),
                 ),
                 _ => scope::covering(judgement, facts, stores.iter().copied()),
@@ -190,16 +190,21 @@ impl GuaranteeCheck {
     fn applies(&self, plan: &Plan) -> bool {
         plan.wants(self.id)
             || read_guarantees(plan).any(|(_, promise)| match promise {
-                ReadPromise::Dependencies | ReadPromise::Causal => true,
-                ReadPromise::Session => self.guarantee != Guarantee::Causal,
-                ReadPromise::OwnWrites => self.guarantee == Guarantee::ReadYourWrites,
-                ReadPromise::Unsaid | ReadPromise::Within(..) => false,
+                ConsistencyLevel::Dependencies | ConsistencyLevel::Causal => true,
+                ConsistencyLevel::Session => self.guarantee != Guarantee::Causal,
+                ConsistencyLevel::OwnWrites => self.guarantee == Guarantee::ReadYourWrites,
+                ConsistencyLevel::Unsaid | ConsistencyLevel::Within(..) => false,
             })
     }
 
-    fn judgement(&self, facts: &Facts<'_>, decision: &Decision, calls: &[StoreCall]) -> Judgement {
+    fn judgement(
+        &self,
+        facts: &EvaluationContext<'_>,
+        decision: &Decision,
+        calls: &[StoreCall],
+    ) -> CheckResult {
         match decision {
-            Decision::Satisfied { cases } => Judgement::checked(
+            Decision::Satisfied { cases } => CheckResult::checked(
                 *cases,
                 self.cases_description,
                 self.pass_message.to_owned(),
@@ -210,14 +215,14 @@ impl GuaranteeCheck {
                 let shown: Vec<_> = shown.iter().map(|index| calls[*index as usize]).collect();
                 self.violation(facts, &shown)
             }
-            _ => Judgement::inconclusive(
+            _ => CheckResult::inconclusive(
                 "The check is inconclusive, because it reached its step limit.".to_owned(),
             ),
         }
     }
 
     /// Builds a failed verdict with `calls` as evidence. The last call must be the read that violates the guarantee.
-    fn violation(&self, facts: &Facts<'_>, calls: &[StoreCall]) -> Judgement {
+    fn violation(&self, facts: &EvaluationContext<'_>, calls: &[StoreCall]) -> CheckResult {
         let (others, read) = calls.split_at(calls.len() - 1);
         let StoreCall { store, key, request, value, invoked, .. } = read[0];
         let key = key % KEY_SPACE_SIZE;
@@ -243,6 +248,6 @@ impl GuaranteeCheck {
             processes: Vec::new(),
             says: message.clone(),
         };
-        Judgement::failed(message, evidence)
+        CheckResult::failed(message, evidence)
     }
 }

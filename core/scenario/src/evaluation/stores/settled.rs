@@ -2,14 +2,14 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, quantiles};
+use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
 
 use crate::censoring::censoring_time;
 use crate::node_kinds::pending_predicate;
 
 /// The p99 time from a write's acknowledgement until every store has it, in seconds.
-pub(super) fn p99_propagation_time(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn p99_propagation_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let written = write_end_times(facts);
     let stores = stores_by_type(facts, &written);
     let (from, to) = facts.window();
@@ -32,7 +32,7 @@ pub(super) fn p99_propagation_time(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The end of the last write call, by request and store; `NEVER` if one is unfinished.
-fn write_end_times(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
+fn write_end_times(facts: &EvaluationContext<'_>) -> SortedMap<(u32, u16), Instant> {
     let mut end_times = SortedMap::new();
     let calls = facts.recording.store_calls.iter();
     // A write reaches only one of a router's shards, so the router stands for them.
@@ -49,7 +49,7 @@ fn write_end_times(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
 
 /// The stores that writes of each type reach.
 fn stores_by_type(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     written: &SortedMap<(u32, u16), Instant>,
 ) -> SortedMap<RequestKind, SortedSet<u16>> {
     let mut stores: SortedMap<_, SortedSet<_>> = SortedMap::new();
@@ -60,7 +60,7 @@ fn stores_by_type(
     stores
 }
 
-fn request_kind(facts: &Facts<'_>, request: u32) -> RequestKind {
+fn request_kind(facts: &EvaluationContext<'_>, request: u32) -> RequestKind {
     let kind = facts.recording.kinds.get(request as usize);
     kind.copied().unwrap_or_default()
 }

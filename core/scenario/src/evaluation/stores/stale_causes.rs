@@ -4,7 +4,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::{QuorumStore, settings_at};
-use netsplit_engine::observer::{Derived, Facts, Loss};
+use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Observed;
@@ -17,7 +17,7 @@ use crate::evaluation::losses;
 use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
 
-pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn attribute_stale_reads(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
     let mut parts = Vec::new();
     let mut total = 0;
@@ -52,7 +52,7 @@ pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Par
 }
 
 /// The request and completion time of each stale read of a store, over the whole run, sorted.
-pub fn stale_reads(facts: &Facts<'_>, store: usize) -> Vec<(u32, Instant)> {
+pub fn stale_reads(facts: &EvaluationContext<'_>, store: usize) -> Vec<(u32, Instant)> {
     let calls = history::store_operations(facts, store);
     let checked = calls.iter().filter(|call| is_successful_read(call)).zip(reads(&calls));
     let mut stale: Vec<_> = checked
@@ -64,7 +64,7 @@ pub fn stale_reads(facts: &Facts<'_>, store: usize) -> Vec<(u32, Instant)> {
 }
 
 /// The reads that miss an unacknowledged write which an earlier read has returned.
-pub(in crate::evaluation) fn read_inversions(facts: &Facts<'_>) -> Vec<Part> {
+pub(in crate::evaluation) fn read_inversions(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     let stores = facts.plan.shape.topology.nodes.iter().enumerate();
     for (store, node) in
@@ -105,7 +105,7 @@ pub(in crate::evaluation) struct QuorumVersions {
 }
 
 impl Derived for QuorumVersions {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut versions = Self::default();
         for (node, _) in QuorumStore::all(facts.plan) {
             let store = usize::from(facts.plan.shape.processes[node.first as usize].node);
@@ -138,7 +138,7 @@ impl QuorumVersions {
     /// The reason why a store has lost an acknowledged write. A write that it had stored may be overwritten at any later time.
     pub(in crate::evaluation) fn loss_cause(
         &self,
-        facts: &Facts<'_>,
+        facts: &EvaluationContext<'_>,
         store: usize,
         loss: &Loss,
     ) -> Mechanism {

@@ -9,7 +9,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
@@ -97,7 +97,7 @@ impl AcknowledgedWrites {
 pub(super) struct StoreReads(pub(super) Vec<Read>);
 
 impl Derived for StoreReads {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let stores = 0..facts.plan.shape.traits.len();
 
         let mut all_reads: Vec<_> = stores
@@ -110,14 +110,14 @@ impl Derived for StoreReads {
 }
 
 /// False for a counter or a set, in which a later write does not replace an earlier one that a read has missed.
-pub(super) fn has_registers(facts: &Facts<'_>, store: usize) -> bool {
+pub(super) fn has_registers(facts: &EvaluationContext<'_>, store: usize) -> bool {
     let mode = facts.plan.settings[0].nodes[store].machine_as::<MultiLeaderSettings>();
     facts.plan.shape.traits[store].is_store && mode.is_none_or(|mode| mode.data == Data::Register)
 }
 
 impl StoreReads {
     /// The reads that started in the measured window.
-    pub(super) fn measured(&self, facts: &Facts<'_>) -> &[Read] {
+    pub(super) fn measured(&self, facts: &EvaluationContext<'_>) -> &[Read] {
         let (from, to) = facts.window();
         between(&self.0, from, to)
     }
@@ -205,7 +205,7 @@ fn ack_times(calls: &[StoreCall]) -> AckTimes {
 }
 
 /// The share of reads that were stale; `None` if there are none.
-pub fn share(reads: &[Read]) -> Option<f64> {
+pub fn stale_ratio(reads: &[Read]) -> Option<f64> {
     let stale = reads.iter().filter(|read| read.is_stale()).count();
     (!reads.is_empty()).then(|| stale as f64 / reads.len() as f64)
 }

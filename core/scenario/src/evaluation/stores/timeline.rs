@@ -9,8 +9,10 @@
 //! A guarantee covers the whole run, so it stays failed after its first violation.
 
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_base::summary::Holds;
-use netsplit_engine::observer::{Facts, Judgement, TimelineDefinition, VerdictDefinition};
+use netsplit_base::summary::CheckOutcome;
+use netsplit_engine::observer::{
+    CheckResult, EvaluationContext, TimelineDefinition, VerdictDefinition,
+};
 
 use super::{VERDICTS, has_guarantees};
 
@@ -28,17 +30,17 @@ pub(super) const GUARANTEE_TIMELINE: TimelineDefinition = TimelineDefinition {
     },
 };
 
-fn row(facts: &Facts<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
+fn row(facts: &EvaluationContext<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
     let end = facts.recording.end.as_secs();
     StateTimelineRow { label: verdict.name.to_owned(), spans: spans(&(verdict.check)(facts), end) }
 }
 
 /// The time before the first violation, and the time after it.
-fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
+fn spans(judgement: &CheckResult, end: f64) -> Vec<StateTimelineSpan> {
     let violated_at = match judgement.holds {
-        Holds::Yes => end,
-        Holds::No => judgement.evidence.as_ref().map_or(0.0, |evidence| evidence.at),
-        Holds::Undecided => return Vec::new(),
+        CheckOutcome::Yes => end,
+        CheckOutcome::No => judgement.evidence.as_ref().map_or(0.0, |evidence| evidence.at),
+        CheckOutcome::Undecided => return Vec::new(),
     };
     let before_violation = (0.0, violated_at, "held".to_owned(), Tone::Good);
     let after_violation = (violated_at, end, format!("violated at {violated_at:.3} s"), Tone::Bad);

@@ -1,15 +1,15 @@
 //! Plans a load balancer as a service with one call and no concurrency limit.
 
 use netsplit_base::params::{Issues, Path};
-use netsplit_engine::plan::{NodeSettings, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings};
 
 use super::params::{Balancer, Weight};
 use crate::node_kinds::compile::compile;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::{Arm, Step, Steps};
 
 /// The balancer's callees, excluding service registries.
-fn backends(site: Site<'_>) -> impl Iterator<Item = &str> {
+fn backends(site: NodeContext<'_>) -> impl Iterator<Item = &str> {
     let call_keys = site.scenario.calls.keys();
     call_keys
         .filter_map(|key| key.split_once("->"))
@@ -18,14 +18,14 @@ fn backends(site: Site<'_>) -> impl Iterator<Item = &str> {
         .filter(move |callee| !is_registry(site, callee))
 }
 
-fn is_registry(site: Site<'_>, name: &str) -> bool {
+fn is_registry(site: NodeContext<'_>, name: &str) -> bool {
     let traits = site.traits_of(name);
     traits.is_some_and(|traits| traits.is_registry)
 }
 
 impl NodeKind for Balancer {
-    fn traits(&self) -> Traits {
-        Traits { forwards: true, ..Traits::default() }
+    fn traits(&self) -> Capabilities {
+        Capabilities { forwards: true, ..Capabilities::default() }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -36,7 +36,7 @@ impl NodeKind for Balancer {
         format!("{processes}load balancer")
     }
 
-    fn callees(&self, site: Site<'_>) -> Vec<String> {
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
         if self.to.is_empty() {
             backends(site).map(str::to_owned).collect()
         } else {
@@ -44,7 +44,7 @@ impl NodeKind for Balancer {
         }
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if !self.to.is_empty() {
             return self.check_pools(site, &path.child("to"), issues);
         }
@@ -71,7 +71,7 @@ impl NodeKind for Balancer {
 }
 
 impl Balancer {
-    fn check_pools(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_pools(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         for (pool, Weight(weight)) in &self.to {
             site.check_calls(&[pool], &path.child(pool), issues);
             if !(0.0..=Weight::MAX).contains(weight) {
@@ -90,7 +90,7 @@ impl Balancer {
 
     /// The step that forwards a request. A pool with weight 0 keeps its branch arm, so that changing the weights does not invalidate in-flight
     /// requests.
-    fn forwarding_step(&self, site: Site<'_>) -> Option<Step> {
+    fn forwarding_step(&self, site: NodeContext<'_>) -> Option<Step> {
         if self.to.is_empty() {
             return backends(site).next().map(|backend| Step::Call(backend.to_owned()));
         }

@@ -1,7 +1,7 @@
 //! A broker's storage for unfinished events: memory, a local disk or a replicated log.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::luck::Entity;
+use netsplit_base::random::Entity;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, Runtime, TaskId, begin_sync};
 use netsplit_engine::kernel::Disk;

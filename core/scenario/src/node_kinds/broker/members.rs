@@ -12,16 +12,16 @@ use std::convert::Infallible;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, Span};
-use netsplit_machines::detection::{FixedTimeout, Listener, Opinion, Output, Wake};
-use netsplit_machines::events::{Group, GroupChange, Input};
+use netsplit_machines::detection::{FixedTimeout, HeartbeatMonitor, MemberStatus, Output, TimerId};
+use netsplit_machines::events::{ConsumerGroup, GroupChange, Input};
 
 use super::plan::GroupPlan;
 
 /// The members of a group.
 pub(super) struct GroupMembership {
     plan: GroupPlan,
-    session_detector: Listener<FixedTimeout>,
-    group: Group,
+    session_detector: HeartbeatMonitor<FixedTimeout>,
+    group: ConsumerGroup,
     consumers: Vec<Consumer>,
     /// The member that processes each delivery, if the poll interval is limited.
     in_flight: SortedMap<DeliveryId, u16>,
@@ -54,14 +54,14 @@ pub(super) enum GroupInput {
     /// The process with this index leaves the group.
     Left(u32),
     /// A session timer has expired.
-    Woken(Wake),
+    Woken(TimerId),
 }
 
 /// The outputs of one step of a consumer group.
 #[derive(Debug, Default)]
 pub(super) struct GroupOutputs {
     /// The session timers to start.
-    pub(super) session_timers: Vec<(Wake, Span)>,
+    pub(super) session_timers: Vec<(TimerId, Span)>,
     pub(super) changes: Vec<GroupChange>,
     /// The process that has missed its poll interval.
     pub(super) stalled_process: Option<u32>,
@@ -72,7 +72,7 @@ impl GroupMembership {
         let partitions = partitions as u16;
         let members = plan.member_count;
         let mut session_detector =
-            Listener::new(Span::ZERO, plan.session_timeout, u32::from(members));
+            HeartbeatMonitor::new(Span::ZERO, plan.session_timeout, u32::from(members));
         for absent_member in plan.initial_members..members {
             session_detector.left::<Infallible>(absent_member.into(), &mut Vec::new());
         }
@@ -82,7 +82,7 @@ impl GroupMembership {
             consumers: vec![consumer; usize::from(members)],
             in_flight: SortedMap::new(),
             session_detector,
-            group: Group::new(plan.rebalance, partitions, members)
+            group: ConsumerGroup::new(plan.rebalance, partitions, members)
                 .with_initial(plan.initial_members),
             plan,
         }
@@ -128,7 +128,9 @@ impl GroupMembership {
             GroupInput::Woken(wake) => self.session_detector.woken(now, wake, &mut outputs),
         }
         let expired_members = outputs.iter().filter_map(|output| match output {
-            Output::Thinks { of, opinion } => (*opinion == Opinion::Failed).then_some(*of as u16),
+            Output::Thinks { of, opinion } => {
+                (*opinion == MemberStatus::Failed).then_some(*of as u16)
+            }
             Output::Wake { .. } | Output::Send { .. } => None,
         });
         for member in expired_members.collect::<Vec<_>>() {
@@ -177,7 +179,7 @@ impl GroupMembership {
         }
         *known_restarts = restarts;
         let has_left = self.consumers[usize::from(member)].is_stalled
-            || self.session_detector.opinion(u32::from(member)) == Opinion::Failed;
+            || self.session_detector.opinion(u32::from(member)) == MemberStatus::Failed;
         self.forget_deliveries(member);
         if !self.plan.is_static && !has_left {
             self.consumers[usize::from(member)].awaits_expiry = true;

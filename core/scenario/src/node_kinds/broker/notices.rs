@@ -1,11 +1,11 @@
 //! Warnings about topics: no publisher, event cycles, too short a retention, or fewer partitions than consumers.
 
 use netsplit_base::params::Path;
-use netsplit_engine::plan::{Notice, lasts};
+use netsplit_engine::plan::{Notice, is_permanent};
 
 use super::params::{Acknowledge, Broker, Topic};
 use crate::node_kinds::compile::status_outcome;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Step;
 use netsplit_base::params::counted;
 
@@ -13,7 +13,7 @@ use netsplit_base::params::counted;
 const ENDLESS_AMPLIFICATION: f64 = 0.999_999;
 
 impl Broker {
-    pub(super) fn topic_notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    pub(super) fn topic_notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let path = path.child("topics");
         let topics = self.topics.iter();
         let notices = topics.flat_map(|(name, topic)| {
@@ -38,7 +38,7 @@ impl Broker {
     }
 
     /// Finds an endless event cycle through `topic`. Returns its topics and the number of events that each event causes.
-    fn event_cycle(&self, site: Site<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
+    fn event_cycle(&self, site: NodeContext<'_>, topic: &str) -> Option<(Vec<String>, f64)> {
         let mut chains = vec![(vec![topic.to_owned()], 1.0)];
         let mut visited_topics = Vec::new();
         while let Some((chain, events)) = chains.pop() {
@@ -71,7 +71,7 @@ fn describe_amplification(events: f64) -> String {
 }
 
 /// The topics to which the subscribers of a topic publish, each with the mean number of events per consumed event.
-fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
+fn caused_events<'a>(site: NodeContext<'a>, topic: &Topic, name: &str) -> Vec<(&'a str, f64)> {
     let subscribers = topic.to.iter();
     let subscribers = subscribers.filter_map(|to| site.kind_of(to)?.handlers());
     let mut events_by_topic: Vec<(&str, f64)> = Vec::new();
@@ -136,7 +136,7 @@ impl ReachProbability {
 }
 
 /// Warns about a topic without a publisher.
-fn no_publisher_notice(site: Site<'_>, name: &str, path: &Path) -> Option<Notice> {
+fn no_publisher_notice(site: NodeContext<'_>, name: &str, path: &Path) -> Option<Notice> {
     let has_no_publisher = !site.is_published(name);
     has_no_publisher.then(|| {
         let problem = "no handler publishes to this topic, so its subscribers receive no events";
@@ -146,7 +146,7 @@ fn no_publisher_notice(site: Site<'_>, name: &str, path: &Path) -> Option<Notice
 }
 
 /// Warns about a consumer group with more members than partitions.
-fn idle_consumers_notice(site: Site<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
+fn idle_consumers_notice(site: NodeContext<'_>, topic: &Topic, path: &Path) -> Option<Notice> {
     topic.group.as_ref()?;
     let partitions = topic.parallel;
     let mut subscribers = topic.to.iter();

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{choices, declare};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;

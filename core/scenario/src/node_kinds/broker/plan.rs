@@ -3,14 +3,14 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, is_name, listed, shorten, unknown};
+use netsplit_base::params::{Issues, Path, is_name, join_names, shorten, unknown};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
-use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::{MessageKind, RequestKind, Verb};
-use netsplit_machines::events::{Order, Rebalance, SubscriptionSettings};
+use netsplit_machines::events::{DeliveryOrder, Rebalance, SubscriptionSettings};
 use netsplit_machines::replication::in_sync::{self, InSyncSettings};
 use serde_json::json;
 
@@ -19,7 +19,7 @@ use super::params::{
     Acknowledge, Broker, Copies, Delivery, Group, Keeps, Replicated, Sends, Stops, Topic,
 };
 use crate::node_kinds::OPERATIONS;
-use crate::node_kinds::contract::{Hosting, NodeKind, Promise, Resolver, Site, Weakness};
+use crate::node_kinds::contract::{Guarantee, Hosting, NodeContext, NodeKind, Resolver, Weakness};
 use crate::scenario::Call;
 
 /// The maximum combined number of topics and request types in a scenario. A message identifies its topic or type with one byte.
@@ -97,9 +97,9 @@ impl Replicated {
         InSyncSettings {
             replicas: self.replicas,
             acknowledge: match self.acknowledge {
-                Copies::None => in_sync::Acknowledge::None,
-                Copies::Leader => in_sync::Acknowledge::Leader,
-                Copies::All => in_sync::Acknowledge::All,
+                Copies::None => in_sync::Acks::None,
+                Copies::Leader => in_sync::Acks::Leader,
+                Copies::All => in_sync::Acks::All,
             },
             minimum: self.minimum,
             unclean: self.unclean,
@@ -138,7 +138,7 @@ impl Replicated {
                 "a failover can lose acknowledged events, because the new leader may not have them";
             let fix =
                 [("replicated.acknowledge", json!("all")), ("replicated.unclean", json!(false))];
-            Weakness::new(Promise::Kept, reason, &fix)
+            Weakness::new(Guarantee::Kept, reason, &fix)
         })
     }
 }
@@ -147,8 +147,8 @@ impl Topic {
     fn subscription_settings(&self) -> SubscriptionSettings {
         SubscriptionSettings {
             order: match self.delivery {
-                Delivery::Log => Order::ByKey,
-                Delivery::Queue => Order::Free,
+                Delivery::Log => DeliveryOrder::ByKey,
+                Delivery::Queue => DeliveryOrder::Free,
             },
             parallel: self.parallel,
             commits_first: self.acknowledge == Acknowledge::Before,
@@ -178,14 +178,14 @@ impl Broker {
 }
 
 impl NodeKind for Broker {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             keeps_writes: true,
             calls_later: true,
             is_led: self.replicated.is_some(),
             has_groups: self.topics.values().any(|topic| topic.group.is_some()),
             refuses_calls: Some("a broker only accepts events; use a `publish` step"),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -234,7 +234,7 @@ impl NodeKind for Broker {
         topic.map_or(&[], |topic| &topic.to)
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         let topics = self.topics.values();
         topics.flat_map(|topic| topic.to.iter().cloned()).collect()
     }
@@ -243,7 +243,7 @@ impl NodeKind for Broker {
         &[MessageKind::Event, MessageKind::Success, MessageKind::Failure]
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if let Some(replication) = &self.replicated {
             replication.check(self.keeps, &path.child("replicated"), issues);
         }
@@ -270,7 +270,7 @@ impl NodeKind for Broker {
         }
     }
 
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         self.topic_notices(site, path)
     }
 
@@ -278,7 +278,7 @@ impl NodeKind for Broker {
         let memory_weakness = (self.keeps == Keeps::Memory).then(|| {
             let reason =
                 "the broker stores events in memory, so a crash loses all unconsumed events";
-            Weakness::new(Promise::Kept, reason, &[("keeps", json!("disk"))])
+            Weakness::new(Guarantee::Kept, reason, &[("keeps", json!("disk"))])
         });
         let topics = self.topics.iter();
         let at_most_once_topics =
@@ -286,7 +286,7 @@ impl NodeKind for Broker {
         let topic_weaknesses = at_most_once_topics.map(|(name, _)| {
             let reason = format!("topic {name} uses at-most-once delivery, so a consumer crash loses its in-flight events");
             let path = format!("topics.{name}.acknowledge");
-            Weakness::new(Promise::Kept, reason, &[(&path, json!("after"))])
+            Weakness::new(Guarantee::Kept, reason, &[(&path, json!("after"))])
         });
         let replication_weakness = self.replicated.as_ref().and_then(Replicated::weakness);
         memory_weakness.into_iter().chain(topic_weaknesses).chain(replication_weakness).collect()
@@ -329,12 +329,12 @@ fn check_topic_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issue
     }
 }
 
-fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+fn check_subscribers(site: NodeContext<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let nodes = &site.scenario.nodes;
     let accepts_events =
         |name: &str| site.traits_of(name).is_some_and(|traits| traits.takes_events);
     let valid_names =
-        || listed(nodes.keys().map(String::as_str).filter(|name| accepts_events(name)));
+        || join_names(nodes.keys().map(String::as_str).filter(|name| accepts_events(name)));
     if names.is_empty() {
         let problem = format!("expected at least one subscriber ({}), found none", valid_names());
         issues.add(path, problem);
@@ -363,7 +363,7 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
 }
 
 /// Validates a consumer group: it needs a partitioned log, member heartbeats, and no call policy that picks the instance.
-fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) {
+fn check_group(site: NodeContext<'_>, topic: &Topic, path: &Path, issues: &mut Issues) {
     if topic.delivery != Delivery::Log {
         issues.add(
             path,

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
-use netsplit_engine::driver::{Deed, Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
+use netsplit_engine::driver::{CacheOperation, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb, written_by};
 use netsplit_machines::traffic::{Cache, Lookup};
 
@@ -194,11 +194,17 @@ impl Driver for CacheDriver {
         self.report_state(run);
     }
 
-    fn consult(&mut self, task: TaskId, action: Deed, request: &Request, run: &mut dyn Runtime) {
+    fn consult(
+        &mut self,
+        task: TaskId,
+        action: CacheOperation,
+        request: &Request,
+        run: &mut dyn Runtime,
+    ) {
         match action {
-            Deed::Recall => return self.handle_lookup(task, request.key, run),
-            Deed::Keep => self.store_value(request, run),
-            Deed::Drop => self.invalidate(request, run),
+            CacheOperation::Recall => return self.handle_lookup(task, request.key, run),
+            CacheOperation::Keep => self.store_value(request, run),
+            CacheOperation::Drop => self.invalidate(request, run),
         }
         run.reply(task, Outcome::Success, 0);
         self.report_state(run);
@@ -234,7 +240,7 @@ impl Driver for CacheDriver {
         self.cache.flush();
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match self.timers.remove(&key.setting) {

@@ -1,14 +1,14 @@
 //! Validation of an in-process cache, which takes its instances from the service that uses it.
 
-use netsplit_base::params::{Issues, Path, listed, shorten};
+use netsplit_base::params::{Issues, Path, join_names, shorten};
 
 use super::params::Cache;
-use crate::node_kinds::{self, contract::Site};
+use crate::node_kinds::{self, contract::NodeContext};
 use crate::scenario::{Kind, defaults};
 
 impl Cache {
     /// Checks that the cache's only caller is one service, and that it has no settings that apply only to a cache server.
-    pub(super) fn check_in_process(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    pub(super) fn check_in_process(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let default: Self = defaults();
         for (field, is_set) in [
             ("replicas", self.replicas != default.replicas),
@@ -30,7 +30,7 @@ impl Cache {
             [] => {}
             [owner] if matches!(site.scenario.nodes[owner].kind, Kind::Service(_)) => {
                 let reason = "an in-process cache is used without a network call";
-                Site::new(site.scenario, owner, node_kinds::of)
+                NodeContext::new(site.scenario, owner, node_kinds::of)
                     .check_no_policies(site.name, reason, issues);
                 let route = format!("{owner}->{}", site.name);
                 if site.scenario.network.links.contains_key(&route) {
@@ -45,7 +45,7 @@ impl Cache {
                 }
             }
             _ => {
-                let caller_names = listed(callers);
+                let caller_names = join_names(callers);
                 let problem = format!(
                     "expected one service as the caller of an in-process cache, found {caller_names}; give each service its own cache"
                 );

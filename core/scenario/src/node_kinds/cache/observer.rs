@@ -1,11 +1,11 @@
 //! Cache metrics: the hit ratio, and writes lost in a crash.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, IN_TRANSIT, Loss, LossDefinition, MetricDefinition, Observer,
-    Shown, no_note, share,
+    ChartDefinition, DisplayPriority, EvaluationContext, IN_TRANSIT, Loss, LossDefinition,
+    MetricDefinition, Observer, TimeAxis, checked_ratio, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -19,8 +19,8 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         id: "hit_ratio",
         name: "Hit ratio",
         unit: Unit::Share,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: Some(("hits", "hits")),
         text: "Cache hit ratio: the percentage of cache lookups in the measurement window that found an unexpired entry. A lookup that fails, for example because the cache is down, counts as neither a hit nor a miss. A lookup that waits for another request to load the value (request coalescing) counts as a cache miss.",
         applies: has_caches,
@@ -33,7 +33,7 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
         unit: Unit::Share,
         applies: has_caches,
         lines: |facts| {
-            let time_axis = Course::of(facts.recording);
+            let time_axis = TimeAxis::of(facts.recording);
             let count = |only_hits: bool| {
                 let matching_lookups = all_lookups(facts).filter(|(_, hit)| *hit || !only_hits);
                 time_axis.count(matching_lookups.map(|(observation, _)| observation.at))
@@ -55,7 +55,7 @@ fn writes_behind(plan: &Plan) -> bool {
 }
 
 /// Every look-up, and whether it hit.
-fn all_lookups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
+fn all_lookups<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = (&'a Observation, bool)> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
         Observed::Lookup { hit } => Some((observation, hit)),
@@ -63,17 +63,17 @@ fn all_lookups<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, 
     })
 }
 
-fn hit_ratio(facts: &Facts<'_>) -> Option<f64> {
+fn hit_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let measured_lookups =
         all_lookups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
     let (hits, lookups) = measured_lookups
         .fold((0, 0), |(hits, lookups), (_, hit)| (hits + u64::from(hit), lookups + 1));
-    share(hits, lookups)
+    checked_ratio(hits, lookups)
 }
 
 /// Counts the write-behind flushes that may never reach the store, because a crash interrupted them or they failed without a successful retry.
-pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
+pub(crate) fn unconfirmed_flushes(facts: &EvaluationContext<'_>) -> usize {
     let shape = &facts.plan.shape;
     let caches = facts.plan.nodes_with::<Settings>();
     let caches = caches.filter(|(_, settings)| settings.delay.is_some());
@@ -99,7 +99,7 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     interrupted_count + failed_keys.len()
 }
 
-fn losses(facts: &Facts<'_>) -> Vec<Loss> {
+fn losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     let caches = facts.plan.nodes_with::<Settings>();
     let observations = caches.flat_map(|(node, _)| facts.observations_of(node));
     let loss = |observation: &Observation| match observation.what {

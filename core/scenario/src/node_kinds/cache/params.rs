@@ -1,7 +1,7 @@
 //! Parameters of a cache.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Share, choices};
+use netsplit_base::params::{Ratio, choices};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;
@@ -33,7 +33,7 @@ node! {
         /// Time to live (TTL) of a cache entry. If the TTL is `null`, cache entries never expire.
         ttl: Option<Span> = Some(Span::from_millis(60_000)), in 0.000_1..=86400.0;
         /// TTL jitter: shortens each TTL by a random amount up to this percentage, so that entries expire at different times.
-        jitter: Share = Share(0.0), in 0.0..=1.0;
+        jitter: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Request coalescing (single flight): on a cache miss, one request loads the value while other requests for that key wait for
         /// the result.
         coalesce: bool = false;

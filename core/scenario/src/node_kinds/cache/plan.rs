@@ -5,15 +5,15 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Money, Path, shorten};
 use netsplit_base::time::Span;
-use netsplit_engine::driver::{Deed, Driver, MachineSettings};
+use netsplit_engine::driver::{CacheOperation, Driver, MachineSettings};
 use netsplit_engine::packet::Request;
-use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::{MessageKind, Verb};
 use netsplit_machines::traffic::CacheSettings;
 
 use super::driver::CacheDriver;
 use super::params::{Cache, WriteMode};
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::defaults;
 use crate::scenario::extension::NodeKeys;
 
@@ -72,13 +72,13 @@ impl Cache {
             return (program.clone(), program);
         };
         let call_store = || Op::Calls(vec![store]);
-        let lookup = Op::Consult(Deed::Recall);
-        let fill = Op::Consult(Deed::Keep);
+        let lookup = Op::Consult(CacheOperation::Recall);
+        let fill = Op::Consult(CacheOperation::Keep);
         // A miss skips the jump and continues at the load.
         let read = Program::of(vec![work(), lookup, Op::Jump(5), call_store(), fill.clone()]);
         let write = match self.write {
             WriteMode::Through => vec![work(), call_store(), fill],
-            WriteMode::Around => vec![work(), call_store(), Op::Consult(Deed::Drop)],
+            WriteMode::Around => vec![work(), call_store(), Op::Consult(CacheOperation::Drop)],
             WriteMode::Behind => vec![work(), Op::Act],
         };
         (read.with_alternative(1, 3), Program::of(write))
@@ -86,13 +86,13 @@ impl Cache {
 }
 
 impl NodeKind for Cache {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             is_cache: true,
             is_aside: self.store.is_none(),
             is_in_process: self.in_process,
             keeps_writes: self.store.is_some(),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -127,11 +127,11 @@ impl NodeKind for Cache {
         ]
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         self.store.iter().cloned().collect()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if self.in_process {
             return self.check_in_process(site, path, issues);
         }

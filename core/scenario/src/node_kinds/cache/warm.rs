@@ -8,11 +8,11 @@ use netsplit_base::sort;
 use netsplit_machines::traffic::LoadBalancer;
 
 use super::params::Cache;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 
 impl Cache {
     /// The keys of each instance, most popular first. Independent instances share one list.
-    pub(super) fn warm_keys(&self, site: Site<'_>) -> Vec<Vec<u32>> {
+    pub(super) fn warm_keys(&self, site: NodeContext<'_>) -> Vec<Vec<u32>> {
         if !self.warm {
             return Vec::new();
         }
@@ -38,7 +38,7 @@ impl Cache {
 }
 
 /// The key ranges of the workloads that can reach the node, longest first.
-fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
+fn key_ranges(site: NodeContext<'_>) -> Vec<Range<u32>> {
     let mut callers = SortedSet::new();
     let mut to_visit = vec![site.name];
     while let Some(callee) = to_visit.pop() {

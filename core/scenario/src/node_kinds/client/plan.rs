@@ -2,24 +2,24 @@
 
 use netsplit_base::params::{Issue, Issues, Money, Path, Rate, unknown};
 use netsplit_engine::plan::{
-    Load, MixSettings, NodeSettings, Traits, TypeSettings, WorkloadSettings,
+    Capabilities, Load, MixSettings, NodeSettings, TypeSettings, WorkloadSettings,
 };
 use netsplit_engine::vocabulary::Verb;
 use netsplit_machines::traffic::RateCurve;
 
 use super::params::Client;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
 
 /// The maximum number of operations of a journey.
 const MAX_JOURNEY_LENGTH: usize = 1000;
 
 impl NodeKind for Client {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             sends: true,
             refuses_calls: Some("clients cannot receive calls"),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -31,12 +31,12 @@ impl NodeKind for Client {
         "client".to_owned()
     }
 
-    fn callees(&self, site: Site<'_>) -> Vec<String> {
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
         let workload = site.scenario.workload.get(site.name);
         workload.map(|workload| workload.target().to_owned()).into_iter().collect()
     }
 
-    fn check(&self, site: Site<'_>, _: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, _: &Path, issues: &mut Issues) {
         let path = Path::root().child("workload").child(site.name);
         let Some(workload) = site.scenario.workload.get(site.name) else {
             return issues.add(
@@ -58,7 +58,7 @@ impl NodeKind for Client {
         }
     }
 
-    fn writes_to(&self, site: Site<'_>, _: &str) -> bool {
+    fn writes_to(&self, site: NodeContext<'_>, _: &str) -> bool {
         let workload = site.scenario.workload.get(site.name);
         workload.is_some_and(|workload| workload.writes(&site.scenario.requests))
     }
@@ -81,7 +81,7 @@ impl NodeKind for Client {
 }
 
 /// Reports unknown request types, and a mix whose weights are all zero.
-fn check_types(type_names: &[String], site: Site<'_>, path: &Path, issues: &mut Issues) {
+fn check_types(type_names: &[String], site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
     let path = path.child("mix").child("requests");
     let types = &site.scenario.requests;
     for name in type_names.iter().filter(|name| !types.contains_key(*name)) {

@@ -1,12 +1,12 @@
 //! The driver of a cluster member: its failure detector and its view of the leader.
 
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{MessageKind, Observed, Outcome, ReportName};
 use netsplit_machines::detection::{
-    Detector, Heartbeat, Input, Opinion, Output, ProbeMessage, SwimMessage, Wake,
+    Detector, Heartbeat, Input, MemberStatus, Output, ProbeMessage, SwimMessage, TimerId,
 };
 
 use super::plan::Settings;
@@ -109,20 +109,20 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
     fn leader(&self) -> u32 {
         let mut lower_members = 0..self.member_number;
         let first_live_member =
-            lower_members.find(|member| self.detector.opinion(*member) != Opinion::Failed);
+            lower_members.find(|member| self.detector.opinion(*member) != MemberStatus::Failed);
         first_live_member.unwrap_or(self.member_number)
     }
 
     fn report_membership(&self, run: &mut dyn Runtime) {
         let live_members = (0..self.cluster_size)
-            .filter(|member| self.detector.opinion(*member) != Opinion::Failed);
+            .filter(|member| self.detector.opinion(*member) != MemberStatus::Failed);
         run.report(&[
             (ReportName::Members, live_members.count() as u64),
             (ReportName::Leader, u64::from(self.leader()) + 1),
         ]);
     }
 
-    fn observe_opinion(&self, member: u32, opinion: Opinion, run: &mut dyn Runtime) {
+    fn observe_opinion(&self, member: u32, opinion: MemberStatus, run: &mut dyn Runtime) {
         let process = self.first_process + member;
         run.observe(Observed::Thinks { of: process, opinion });
     }
@@ -132,7 +132,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         self.life = incarnation;
         if incarnation > 0 {
-            self.observe_opinion(self.member_number, Opinion::Up, run);
+            self.observe_opinion(self.member_number, MemberStatus::Up, run);
         }
         self.step(Input::Started, run);
         self.report_membership(run);
@@ -145,7 +145,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, from: u32, _: &Packet, payload: PayloadHandle, run: &mut dyn Runtime) {
         if let Some(message) = run.letters().open(payload) {
             self.step(Input::Received { from, message }, run);
         }
@@ -154,7 +154,8 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         // Ignore timers from before a crash.
         if key.timer >> PURPOSE_BITS == self.life {
-            let wake = Wake { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
+            let wake =
+                TimerId { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
             self.step(Input::Woken(wake), run);
         }
     }
@@ -164,7 +165,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     /// Starts a new incarnation, which invalidates the running timers.
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
-        self.observe_opinion(self.member_number, Opinion::Failed, run);
+        self.observe_opinion(self.member_number, MemberStatus::Failed, run);
     }
 
     fn lose_disk(&mut self) {}

@@ -1,7 +1,7 @@
 //! Parameters of a cluster.
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{declare, tagged};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;

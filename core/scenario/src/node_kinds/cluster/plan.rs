@@ -6,23 +6,23 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings};
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::detection::{
-    FixedTimeout, Heartbeats, Pace, PhiAccrual, PhiSettings, ProbeSettings, Probes, Swim,
-    SwimSettings,
+    FixedTimeout, Heartbeats, PhiAccrual, PhiSettings, ProbeSettings, Probes, Swim, SwimSettings,
+    Timing,
 };
 
 use super::driver::{ClusterDriver, ConfigurableDetector};
 use super::params::{Cluster, Detector};
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 
 /// The resolved settings of a cluster.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Settings {
     /// The index of the cluster's first process.
     first_process: u32,
-    pub(super) timing: Pace,
+    pub(super) timing: Timing,
     pub(super) detector: DetectorSettings,
 }
 
@@ -36,8 +36,8 @@ pub(super) enum DetectorSettings {
 }
 
 impl NodeKind for Cluster {
-    fn traits(&self) -> Traits {
-        Traits::default()
+    fn traits(&self) -> Capabilities {
+        Capabilities::default()
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -70,7 +70,7 @@ impl NodeKind for Cluster {
         }
     }
 
-    fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, _: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let timeout = match &self.detector {
             Detector::Timeout(_) | Detector::Phi(_) => return,
             Detector::Probe(detector) => detector.timeout,
@@ -102,7 +102,7 @@ impl Cluster {
     fn detector_settings(&self, first_process: u32) -> Settings {
         Settings {
             first_process,
-            timing: Pace { interval: self.interval, grace: self.grace, together: self.together },
+            timing: Timing { interval: self.interval, grace: self.grace, together: self.together },
             detector: match &self.detector {
                 Detector::Timeout(detector) => DetectorSettings::Timeout(detector.timeout),
                 Detector::Phi(detector) => DetectorSettings::Phi(PhiSettings {

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Field, Issues, Kind, Path, choices, declare, one_entry};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::database::Expression;
 use serde_json::{Value, json};

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
-use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::params::{Database, Statement};
 use super::settings::Settings;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, Weakness};
 use crate::node_kinds::store::params::Store;
 use crate::scenario::{Replication, defaults};
 use crate::stores::Idempotency;
@@ -101,7 +101,7 @@ impl Database {
 }
 
 impl NodeKind for Database {
-    fn traits(&self) -> Traits {
+    fn traits(&self) -> Capabilities {
         let mut traits = self.equivalent_store().traits();
         if self.option_with_wal().is_some() {
             // A retry becomes a new record, which the replication protocol cannot recognise.
@@ -112,7 +112,7 @@ impl NodeKind for Database {
     }
 
     /// An unreplicated database that only runs transactions gets isolation checks instead of key-value store checks.
-    fn traits_in(&self, site: Site<'_>) -> Traits {
+    fn traits_in(&self, site: NodeContext<'_>) -> Capabilities {
         let has_plain_callers = || {
             let mut callers = site.callers_of(site.name).filter_map(|name| site.kind_of(name));
             let (_, plain_steps) = site.steps_calling();
@@ -120,7 +120,7 @@ impl NodeKind for Database {
                 || callers
                     .any(|caller| caller.handlers().is_none() && !caller.traits().has_protocol)
         };
-        Traits {
+        Capabilities {
             is_store: self.transactions.is_empty() || self.is_replicated() || has_plain_callers(),
             ..self.traits()
         }
@@ -153,7 +153,7 @@ impl NodeKind for Database {
         }
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         self.outbox.iter().map(|outbox| outbox.to.clone()).collect()
     }
 
@@ -174,7 +174,7 @@ impl NodeKind for Database {
         self.replication_mode().messages()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         self.equivalent_store().check(site, path, issues);
         super::check::check(self, path, issues);
         if let Some(outbox) = &self.outbox {
@@ -182,7 +182,7 @@ impl NodeKind for Database {
         }
     }
 
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         self.equivalent_store().notices(site, path)
     }
 

@@ -4,11 +4,11 @@ use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::driver::{Driver, Leadership, MachineSettings, ReadPromise};
-use netsplit_engine::packet::{Order, Request};
+use netsplit_engine::driver::{ConsistencyLevel, Driver, Leadership, MachineSettings};
+use netsplit_engine::packet::{Request, TransactionCall};
 use netsplit_engine::payload::Payload;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::RequestKind;
@@ -255,7 +255,7 @@ impl MachineSettings for Settings {
     }
 
     fn decode_write(&self, value: u32) -> Payload {
-        let command = Order::of(value);
+        let command = TransactionCall::of(value);
         if (command.transaction as usize) < self.transactions.len() {
             Payload::Transaction(command)
         } else {
@@ -292,7 +292,7 @@ impl MachineSettings for Settings {
         self.embedded()?.leadership()
     }
 
-    fn read_promise(&self) -> ReadPromise {
+    fn read_promise(&self) -> ConsistencyLevel {
         self.embedded().map(MachineSettings::read_promise).unwrap_or_default()
     }
 

@@ -1,16 +1,16 @@
 //! The driver of an event store: it logs and applies events, takes snapshots, and replays after a restart.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
-    Driver, MachineSettings, Runtime, TaskId, TimerKey, Way, begin_sync,
+    Address, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
 };
 use netsplit_engine::kernel::Disk;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
-use netsplit_machines::events::{Appended, EntityEvent, EventStore, Expected, SourceChange};
+use netsplit_machines::events::{Appended, EntityEvent, EventStore, ExpectedVersion, SourceChange};
 
 use super::plan::Settings;
 
@@ -88,7 +88,7 @@ impl EventStoreDriver {
         &mut self,
         task: TaskId,
         request: &Request,
-        expected: Expected,
+        expected: ExpectedVersion,
         run: &mut dyn Runtime,
     ) {
         let key = DrawKey::ordinal(u64::from(request.request));
@@ -232,16 +232,22 @@ impl Driver for EventStoreDriver {
                 let entity = self.machine.entity(request.key);
                 run.reply(task, Outcome::Success, entity.map_or(0, |entity| entity.newest));
             }
-            Verb::Write | Verb::Event => self.append(task, request, Expected::Any, run),
+            Verb::Write | Verb::Event => self.append(task, request, ExpectedVersion::Any, run),
             Verb::CompareAndSet => {
-                let expected = Expected::Newest(request.expected());
+                let expected = ExpectedVersion::Newest(request.expected());
                 self.append(task, request, expected, run);
             }
         }
     }
 
     /// Responds to a projection's poll with a batch of durable events.
-    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         let Some(poll_request) = run.letters().open::<PollRequest>(payload) else {
             return;
         };
@@ -253,7 +259,7 @@ impl Driver for EventStoreDriver {
                 .to_vec(),
             log_length: log.len() as u32,
         };
-        let address = Way { route: run.route_of(packet), back: true, caller: from };
+        let address = Address { route: run.route_of(packet), back: true, caller: from };
         let response = run.letters().post(batch);
         run.converse(poll_request.trace_id, address, MessageKind::Entries, response);
     }

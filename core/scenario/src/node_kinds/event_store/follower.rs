@@ -1,11 +1,11 @@
 //! The driver of a projection: it applies its event store's events and serves reads from the result.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
-use netsplit_engine::letters::Letter;
-use netsplit_engine::packet::{Packet, Request, Token};
+use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::packet::{Packet, Request, SessionToken};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 use netsplit_machines::events::{EntityEvent, LogReader, ReaderInput, ReaderOutput, SourceChange};
 
@@ -146,7 +146,8 @@ impl ProjectionDriver {
             offset,
             max_batch_size: self.settings.batch_size,
         });
-        let address = Way { route: self.settings.route, back: false, caller: self.replica_number };
+        let address =
+            Address { route: self.settings.route, back: false, caller: self.replica_number };
         run.converse(conversation, address, MessageKind::Digest, payload);
         self.wake_after(self.settings.timeout, run);
     }
@@ -223,7 +224,7 @@ impl Driver for ProjectionDriver {
             run.reply(task, Outcome::BadRequest, 0);
         } else if self.readiness != Readiness::Ready {
             run.reply(task, Outcome::ServiceUnavailable, 0);
-        } else if let Token::Write(value) = request.payload().session()
+        } else if let SessionToken::Write(value) = request.payload().session()
             && !self.applied_ids.contains(&value)
         {
             let waiters = self.waiting_reads.entry(value).or_default();
@@ -240,7 +241,7 @@ impl Driver for ProjectionDriver {
     }
 
     /// Handles a batch from the event store.
-    fn receive(&mut self, _: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, _: u32, _: &Packet, payload: PayloadHandle, run: &mut dyn Runtime) {
         let Some(batch) = run.letters().open::<Batch>(payload) else {
             return;
         };

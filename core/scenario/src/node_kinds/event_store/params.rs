@@ -1,7 +1,7 @@
 //! Parameters of an event store, and of projections of its events.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Share, choices};
+use netsplit_base::params::{Ratio, choices};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;
@@ -21,7 +21,7 @@ node! {
         replay: Span = Span(100_000), in 0.0..=1.0;
         /// Injected bug: the percentage of events that the event store wrongly applies twice to an entity's balance. The injected bug
         /// corrupts only the balances, not the stored events.
-        bug: Share = Share(0.0), in 0.0..=1.0;
+        bug: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// Which snapshots the event store may load after a restart.
         trusts: Trusts = Trusts::SameCode;
         /// Time that the event store takes to process one read.

@@ -3,17 +3,17 @@
 use std::any::Any;
 use std::sync::Arc;
 
-use netsplit_base::luck::{Distribution, Sampler};
 use netsplit_base::params::{Issues, Path, unknown};
+use netsplit_base::random::{Distribution, Sampler};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{Driver, MachineSettings};
-use netsplit_engine::plan::{Handlers, NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::driver::EventStoreDriver;
 use super::follower::ProjectionDriver;
 use super::params::{EventStore, Keeps, Projection, Trusts};
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::Kind;
 
 /// The resolved settings of an event store.
@@ -53,13 +53,13 @@ fn program(work: &Distribution) -> Program {
 }
 
 impl NodeKind for EventStore {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             is_store: true,
             keeps_writes: true,
             // Events are deduplicated by id.
             remembers_requests: true,
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -126,13 +126,13 @@ impl MachineSettings for Settings {
 }
 
 impl NodeKind for Projection {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             is_cache: true,
             cannot_compare: Some("a projection is read-only"),
             calls_later: true,
             has_protocol: true,
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -148,11 +148,11 @@ impl NodeKind for Projection {
         format!("{processes}projection of {}", self.follows)
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         vec![self.follows.clone()]
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let nodes = site.scenario.nodes.iter();
         let stores = nodes.filter(|(_, node)| matches!(node.kind, Kind::EventStore(_)));
         let stores = stores.map(|(name, _)| name.as_str());
@@ -164,7 +164,7 @@ impl NodeKind for Projection {
         site.check_no_policies(&self.follows, reason, issues);
     }
 
-    fn writes_to(&self, _: Site<'_>, _: &str) -> bool {
+    fn writes_to(&self, _: NodeContext<'_>, _: &str) -> bool {
         false
     }
 

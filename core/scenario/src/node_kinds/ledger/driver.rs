@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_engine::driver::{
     Driver, MachineSettings, Outgoing, Relay, Runtime, TaskId, TimerKey, begin_sync,
 };
 use netsplit_engine::kernel::Disk;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReportName};
-use netsplit_machines::events::{Change, Ledger, Meaning, Rule};
+use netsplit_machines::events::{Change, EventType, Ledger, Rule};
 
 use super::plan::Settings;
 
@@ -75,7 +75,7 @@ impl LedgerDriver {
             return Vec::new();
         };
         let sequence_number = run.sequences().number(settings.node, request.request, event.0);
-        let event = (event_type as Meaning, sequence_number);
+        let event = (event_type as EventType, sequence_number);
         let rule = settings.rule;
         let transitions = &settings.transitions;
         self.ledger.hear(request.request, event, accepts_order, rule, transitions)
@@ -187,7 +187,7 @@ impl Driver for LedgerDriver {
         self.mark_relayed(published_event, run);
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         self.relay.timer(key, self.settings.poll_interval, run);

@@ -5,14 +5,14 @@ mod money;
 pub(in crate::node_kinds) use money::money_conserved;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::listed;
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::params::join_names;
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
-    quantiles,
+    CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    VerdictDefinition, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
@@ -29,8 +29,8 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             id: "order_p99",
             name: "p99 time to settle",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "99th percentile of the time from placing an order until the last ledger finished updating it. The time to settle covers only orders that were placed in the measurement window and on which all ledgers finally agreed.",
             applies: has_ledgers,
@@ -41,8 +41,8 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             id: "phantoms",
             name: "Leaked reservations",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Number of uncompensated orders in the measurement window: one ledger rejected the order, but another ledger never released the stock or funds reserved for it.",
             applies: has_ledgers,
@@ -53,8 +53,8 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             id: "phantoms_passing",
             name: "Compensated reservations",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: None,
             text: "Compensated orders: the number of orders in the measurement window that one ledger rejected, causing another ledger to release its reservation.",
             applies: has_ledgers,
@@ -65,8 +65,8 @@ pub(in crate::node_kinds) const ORDERS: Observer = Observer {
             id: "orders_torn",
             name: "Inconsistent orders",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Inconsistent orders: the number of orders in the measurement window on which the ledgers disagree at the end of the run. An order whose events are still pending does not count as inconsistent.",
             applies: has_ledgers,
@@ -151,7 +151,7 @@ struct Orders(SortedMap<u32, Order>, usize);
 
 impl Orders {
     /// The orders placed after the warm-up. Metrics use only these orders, whereas verdicts use all orders.
-    fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
+    fn measured(&self, facts: &EvaluationContext<'_>) -> impl Iterator<Item = (&u32, &Order)> {
         let operations = &facts.recording.operations;
         let (from, _) = facts.window();
         self.0.range(operations.partition_point(|operation| operation.arrived < from) as u32..)
@@ -159,7 +159,7 @@ impl Orders {
 }
 
 impl Derived for Orders {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let (_, to) = facts.window();
         let operations = &facts.recording.operations;
         let is_checked = |order: u32| operations[order as usize].arrived < to;
@@ -189,21 +189,21 @@ impl Derived for Orders {
     }
 }
 
-fn count_orders(facts: &Facts<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
+fn count_orders(facts: &EvaluationContext<'_>, predicate: impl Fn(&Order) -> bool) -> f64 {
     let orders = facts.get::<Orders>();
     let matching_orders = orders.measured(facts).filter(|(_, order)| predicate(order));
     matching_orders.count() as f64
 }
 
-pub(crate) fn inconsistent_orders(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn inconsistent_orders(facts: &EvaluationContext<'_>) -> Vec<Part> {
     attribute_orders(facts, |order| !order.is_consistent())
 }
 
-pub(crate) fn leaked_reservations(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn leaked_reservations(facts: &EvaluationContext<'_>) -> Vec<Part> {
     attribute_orders(facts, Order::has_leaked_reservation)
 }
 
-pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn released_reservations(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |(number, order): (&u32, &Order)| {
         let (ledger, order_state) =
             ledgers(facts.plan).zip(&order.0).find(|(_, order_state)| order_state.is_refused)?;
@@ -214,7 +214,7 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
     facts.get::<Orders>().measured(facts).filter_map(part).collect()
 }
 
-fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
+fn attribute_orders(facts: &EvaluationContext<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
     let orders = facts.get::<Orders>();
     let delivery_problems = misdeliveries(facts);
     let part = |(number, order): (&u32, &Order)| {
@@ -234,7 +234,7 @@ fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<P
     orders.measured(facts).filter(|(_, order)| is_affected(order)).filter_map(part).collect()
 }
 
-fn p99_settle_time(facts: &Facts<'_>) -> Option<f64> {
+fn p99_settle_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
     let consistent_orders = orders.measured(facts).filter(|(_, order)| order.is_consistent());
@@ -247,7 +247,7 @@ fn p99_settle_time(facts: &Facts<'_>) -> Option<f64> {
     p99.map(Span::as_secs)
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let orders = facts.get::<Orders>();
     let inconsistencies = orders.0.iter().filter(|(_, order)| !order.is_consistent());
     let inconsistencies: Vec<_> = inconsistencies.collect();
@@ -279,14 +279,14 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says: format!("Order {number}: {}.", descriptions.collect::<Vec<_>>().join(", ")),
         }
     });
-    Judgement::checked(orders.0.len(), "orders", summary, evidence)
+    CheckResult::checked(orders.0.len(), "orders", summary, evidence)
         .unless_unfinished(orders.1, "orders")
         .of_final_state(facts)
 }
 
 /// Lists the states of an order at a ledger, which reveal reordered events.
 fn describe_state_history(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     process: u32,
     ledger: &Settings,
     number: u32,
@@ -301,7 +301,7 @@ fn describe_state_history(
         _ => None,
     });
     let states = std::iter::once(0).chain(entered_states);
-    listed(states.map(|state| ledger.state_names[usize::from(state)].as_str()))
+    join_names(states.map(|state| ledger.state_names[usize::from(state)].as_str()))
 }
 
 /// Summarises the state of an order at a ledger.

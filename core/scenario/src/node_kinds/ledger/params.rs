@@ -1,7 +1,7 @@
 //! Parameters of a ledger.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;
@@ -23,7 +23,7 @@ node! {
         /// How the ledger handles events that arrive twice or out of order.
         rule: Rule = Rule::Trust;
         /// Percentage of orders that the ledger rejects, for example because an item is out of stock.
-        refuse: Share = Share(0.0), in 0.0..=1.0;
+        refuse: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// The events that the ledger publishes when it makes a reservation, releases one or rejects an order. By default, the ledger
         /// publishes no events.
         tells: Option<Tells> = None, @fixed;

@@ -6,14 +6,14 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings};
-use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::RequestKind;
 use netsplit_machines::events::{self, Change, Transition};
 
 use super::driver::LedgerDriver;
 use super::params::{Effect, Ledger, Rule, Tells};
 use super::states::{StateMachine, check_name};
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 
 /// The resolved settings of a ledger.
 #[derive(Clone, Debug)]
@@ -70,7 +70,7 @@ impl Ledger {
     }
 
     /// Checks that the ledger uses either explicit states or the shorthand, not both.
-    fn check_state_definition(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_state_definition(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let has_state_machine = !self.states.is_empty() || !self.transitions.is_empty();
         if has_state_machine && self.shorthand_topics().next().is_some() {
             let problem = "expected either a state machine (`states`, `transitions`) or its shorthand (`reserve_on`, `confirm_on`, `release_on`), found both; keep one of the two forms";
@@ -98,13 +98,13 @@ impl Ledger {
 }
 
 impl NodeKind for Ledger {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             takes_events: true,
             calls_later: true,
             remembers_requests: true,
             refuses_calls: Some("a ledger only consumes events"),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -120,7 +120,7 @@ impl NodeKind for Ledger {
         format!("ledger, rule {}", self.rule.word())
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         self.tells.iter().map(|outbox| outbox.to.clone()).collect()
     }
 
@@ -130,7 +130,7 @@ impl NodeKind for Ledger {
     }
 
     /// Warns about topics from which the ledger never receives an event.
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let missing_topic_notice = |topic: &str, consequence: &str, path: &Path| {
             let problem = format!("this ledger receives no {topic} events, so {consequence}");
             let advice = format!("add the ledger to the subscribers of {topic}");
@@ -148,7 +148,7 @@ impl NodeKind for Ledger {
         shorthand.chain(transition_notices).collect()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         self.check_state_definition(site, path, issues);
         if let Some(outbox) = &self.tells {
             let path = path.child("tells");

@@ -1,10 +1,10 @@
 //! Validates the state machine of a ledger's orders, and resolves its names to indices.
 
-use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
+use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_machines::events;
 
 use super::params::{Effect, Ledger, Rule, Transition};
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 
 /// The maximum number of states. A transition stores its source states in a 32-bit mask.
 const MAX_STATES: usize = 32;
@@ -108,7 +108,7 @@ impl<'a> StateMachine<'a> {
         if reachable & bit == 0 {
             let names = self.state_names.iter().copied();
             let reachable_names =
-                listed(names.filter(|name| reachable & self.state_bit(name) != 0));
+                join_names(names.filter(|name| reachable & self.state_bit(name) != 0));
             return Some(format!(
                 "expected a reachable state ({reachable_names}), found {state_name}; no sequence of events leads from {initial_state} to {state_name}"
             ));
@@ -151,7 +151,7 @@ fn check_length(count: usize, max: usize, path: &Path, issues: &mut Issues) {
 }
 
 impl Transition {
-    fn check(&self, site: Site<'_>, states: &[&str], path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, states: &[&str], path: &Path, issues: &mut Issues) {
         check_name("topic", &self.on, &site.topics(), &path.child("on"), issues);
         check_name("state", &self.into, states, &path.child("into"), issues);
         let path = path.child("from");
@@ -167,7 +167,7 @@ impl Transition {
 
 impl Ledger {
     /// Validates the declared states and transitions. Each stage relies on the previous stage.
-    pub(super) fn check_states(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    pub(super) fn check_states(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let issue_count = issues.0.len();
         self.check_lists(path, issues);
         if issues.0.len() > issue_count {

@@ -3,8 +3,8 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{Grant, RateLimiter};
 
@@ -64,7 +64,7 @@ impl Driver for LimiterDriver {
         }
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let Some(task) = self.delayed_requests.remove(&key.setting) {

@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::driver::{Driver, MachineSettings};
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_machines::resilience::RateSettings;
 
 use super::driver::LimiterDriver;
 use super::params::Limiter;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::policies::limiter;
 
 /// The resolved settings of a limiter.
@@ -27,8 +27,8 @@ pub fn limit_of(node: &NodeSettings) -> Option<(RateSettings, bool)> {
 }
 
 impl NodeKind for Limiter {
-    fn traits(&self) -> Traits {
-        Traits::default()
+    fn traits(&self) -> Capabilities {
+        Capabilities::default()
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -44,7 +44,7 @@ impl NodeKind for Limiter {
         format!("{}{suffix}", self.limit.word())
     }
 
-    fn check(&self, _: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, _: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if limiter::by_rate(&self.limit).is_none() {
             let problem = format!(
                 "expected a bucket or window rate limit, found {}; an adaptive limit belongs in a call's `limit` policy, not on a limiter node",

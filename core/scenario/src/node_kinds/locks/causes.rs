@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
-use netsplit_engine::observer::{Facts, quantiles};
+use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{LeaseChange, Observed};
 
@@ -17,7 +17,7 @@ struct Grant<'a> {
 }
 
 fn lease_changes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, LeaseChange)> + Clone + use<'a> {
     facts.recording.observations.iter().filter_map(|observation| {
         let Observed::Lease { request, change } = observation.what else {
@@ -27,7 +27,7 @@ fn lease_changes<'a>(
     })
 }
 
-fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
+fn grants<'a>(facts: &EvaluationContext<'a>) -> Vec<Grant<'a>> {
     let mut grants = Vec::new();
     let mut grant_by_request = SortedMap::new();
     let mut last_lease_end = None;
@@ -47,7 +47,7 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
 }
 
 /// The 99th-percentile lock wait, split among the holders that the request queued behind.
-pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn p99_lock_wait(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let grants = grants(facts);
     let (from, to) = facts.window();
     let mut parts = Vec::new();
@@ -77,7 +77,7 @@ pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     parts
 }
 
-pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn expired_leases(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
     let lease_ends = lease_changes(facts).filter(|(observation, _, change)| {
         (from..to).contains(&observation.at) && !matches!(change, LeaseChange::Granted { .. })

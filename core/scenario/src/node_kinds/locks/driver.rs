@@ -2,11 +2,11 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_engine::driver::replicated_log::{self, Cursor, ReplicatedLog, Turn};
+use netsplit_engine::driver::replicated_log::{self, Cursor, LeadershipChange, ReplicatedLog};
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{CallId, Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{LeaseChange, Observed, Outcome, ReportName};
 use netsplit_machines::resilience::Deadline;
 use netsplit_machines::transactions::leases::{Grant, Leases};
@@ -172,8 +172,8 @@ impl LocksDriver {
             self.log.as_mut().and_then(|log| log.turn_from(&mut self.cursor))
         {
             match role_change {
-                Turn::Serves(_, entries) => self.take_over(&entries, run),
-                Turn::Deposed => self.step_down(run),
+                LeadershipChange::Serves(_, entries) => self.take_over(&entries, run),
+                LeadershipChange::Deposed => self.step_down(run),
             }
         }
         while let Some(grant) = self.log.as_mut().and_then(|log| log.next_ready()) {
@@ -281,7 +281,13 @@ impl Driver for LocksDriver {
         self.report_state(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         if let Some(log) = &mut self.log {
             log.replica.receive(from, packet, payload, run);
         }

@@ -1,11 +1,11 @@
 //! Lock metrics and verdicts: wait times, expired leases and writes by former owners.
 
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note, quantiles,
-    share,
+    CheckResult, DisplayPriority, EvaluationContext, MetricDefinition, Observer, VerdictDefinition,
+    checked_ratio, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -32,8 +32,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "lock_wait",
         name: "p99 lock wait",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "99th percentile of the time that a request queued behind other holders of a lock, for locks granted in the measurement window. Time on the way to the lock service is excluded.",
         applies: has_locks,
@@ -54,8 +54,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "expired_leases",
         name: "Expired leases",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Percentage of lock leases that expired before their holder released them, among the leases that ended in the measurement window. A lease expires if its holder crashes or is too slow.",
         applies: has_locks,
@@ -64,7 +64,7 @@ const METRICS: [MetricDefinition; 2] = [
                 let matches = measured_lease_changes(facts).filter(|change| kinds.contains(change));
                 matches.count() as u64
             };
-            share(
+            checked_ratio(
                 count_changes(&[LeaseChange::Expired]),
                 count_changes(&[LeaseChange::Expired, LeaseChange::Returned]),
             )
@@ -78,7 +78,9 @@ fn has_locks(plan: &Plan) -> bool {
 }
 
 /// Changes of locks in the measured window.
-fn measured_lease_changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseChange> + use<'a> {
+fn measured_lease_changes<'a>(
+    facts: &EvaluationContext<'a>,
+) -> impl Iterator<Item = LeaseChange> + use<'a> {
     let (from, to) = facts.window();
     let observations = facts.recording.observations.iter();
     let in_window = observations.filter(move |observation| (from..to).contains(&observation.at));
@@ -89,13 +91,13 @@ fn measured_lease_changes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = LeaseCh
 }
 
 /// True if a service made the observation. An outdated lock means two concurrent holders at a service, and a stale write at a database.
-fn is_at_service(facts: &Facts<'_>, observation: &Observation) -> bool {
+fn is_at_service(facts: &EvaluationContext<'_>, observation: &Observation) -> bool {
     let shape = &facts.plan.shape;
     shape.traits[shape.processes[observation.process as usize].node as usize].takes_events
 }
 
 /// Two holders of a lock are harmless only if fencing tokens guard their writes.
-fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
+fn check_mutual_exclusion(facts: &EvaluationContext<'_>) -> CheckResult {
     let mut grant_count = 0;
     let mut fenced_writes = 0;
     let mut overlaps = Vec::new();
@@ -145,10 +147,10 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
             format!("Request {request} {action} after its lock had passed to request {newer_request}.")
         },
     });
-    Judgement::checked(grant_count, "granted locks", summary, evidence)
+    CheckResult::checked(grant_count, "granted locks", summary, evidence)
 }
 
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Lease { request, change: LeaseChange::Expired } => {
             Some((format!("expires the lease of request {request}"), true))

@@ -9,7 +9,7 @@ use netsplit_engine::driver::replicated_log;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::driver::LocksDriver;
@@ -24,15 +24,15 @@ pub(super) struct Settings {
 }
 
 impl NodeKind for Locks {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             grants_locks: true,
             keeps_writes: true,
             is_led: self.replicas > 1,
             refuses_calls: Some(
                 "a lock service only grants locks; use the handler step {\"locked\": locks, \"do\": [steps]}",
             ),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 

@@ -5,11 +5,11 @@ use std::ops::Range;
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReportName};
-use netsplit_machines::detection::{FixedTimeout, Listener, Opinion, Output, Wake};
+use netsplit_machines::detection::{FixedTimeout, HeartbeatMonitor, MemberStatus, Output, TimerId};
 use netsplit_machines::traffic::InstanceSet;
 
 use super::plan::Settings;
@@ -21,7 +21,7 @@ pub(super) struct RegistryDriver {
     /// All processes that register here.
     processes: Vec<u32>,
     /// The heartbeat monitor, indexed like `processes`.
-    heartbeat_monitor: Listener<FixedTimeout>,
+    heartbeat_monitor: HeartbeatMonitor<FixedTimeout>,
     /// The incarnation: the number of crashes so far.
     life: u32,
 }
@@ -34,7 +34,8 @@ impl RegistryDriver {
         let services = settings.services.clone();
         let processes: Vec<_> =
             services.iter().flat_map(|(_, processes)| processes.clone()).collect();
-        let mut heartbeat_monitor = Listener::new(Span::ZERO, settings.ttl, processes.len() as u32);
+        let mut heartbeat_monitor =
+            HeartbeatMonitor::new(Span::ZERO, settings.ttl, processes.len() as u32);
         for process in &settings.initially_absent {
             if let Ok(index) = processes.binary_search(process) {
                 heartbeat_monitor.left::<Infallible>(index as u32, &mut Vec::new());
@@ -53,7 +54,7 @@ impl RegistryDriver {
 
     fn is_listed(&self, process: u32) -> bool {
         let index = self.processes.binary_search(&process);
-        index.is_ok_and(|index| self.heartbeat_monitor.opinion(index as u32) == Opinion::Up)
+        index.is_ok_and(|index| self.heartbeat_monitor.opinion(index as u32) == MemberStatus::Up)
     }
 
     fn execute_outputs(&mut self, outputs: Vec<Output<Infallible>>, run: &mut dyn Runtime) {
@@ -111,12 +112,13 @@ impl Driver for RegistryDriver {
         }
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         // Ignore timers from before a crash.
         if key.timer >> PURPOSE_BITS == self.life {
-            let wake = Wake { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
+            let wake =
+                TimerId { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
             let mut outputs = Vec::new();
             self.heartbeat_monitor.woken(run.monotonic_now(), wake, &mut outputs);
             self.execute_outputs(outputs, run);

@@ -2,16 +2,17 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Derived, Facts, MetricDefinition, Observer, Shown, TimelineDefinition, no_note,
+    Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimelineDefinition,
+    no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 
 use super::plan::Settings;
 
@@ -28,8 +29,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "misdirected",
         name: "Calls to dead instances",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of attempts in the measurement window that went to a crashed instance because the caller's list of instances was stale.",
         applies: has_registries,
@@ -42,8 +43,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "delisted",
         name: "Time to deregister",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The mean time from an instance's crash until the registry removed it. If a crashed instance is never removed from the registry and does not restart, its deregistration time is measured until the run ends.",
         applies: has_registries,
@@ -54,8 +55,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "forgotten",
         name: "Stale routing time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The mean time for which callers kept sending requests to an instance after it crashed. Callers cache the instance list, so they keep calling a crashed instance even after the registry removes it.",
         applies: has_registries,
@@ -66,8 +67,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "wrongly_delisted",
         name: "False deregistrations",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The number of times in the measurement window that a registry removed a running instance because its TTL expired before its next heartbeat.",
         applies: has_registries,
@@ -113,7 +114,7 @@ struct RegistrationHistory {
 }
 
 impl Derived for RegistrationHistory {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let registries = facts.plan.nodes_with::<Settings>();
         let services = registries.flat_map(|(_, registry)| &registry.services);
         let processes = services.flat_map(|(_, processes)| processes.clone());
@@ -141,7 +142,7 @@ impl RegistrationHistory {
         match observation.what {
             Observed::Thinks { of, opinion } => {
                 if let Some(instance) = instances.get_mut(&of) {
-                    let is_failed = opinion == Opinion::Failed;
+                    let is_failed = opinion == MemberStatus::Failed;
                     if of == observation.process {
                         self.set_down(observation.at, is_failed, instance);
                         instance.is_leaving &= is_failed;
@@ -199,7 +200,7 @@ impl RegistrationHistory {
 }
 
 fn mean_time_after_crash(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     end_time: fn(&Crash) -> Option<Instant>,
 ) -> Option<f64> {
     let (from, to) = facts.window();
@@ -216,14 +217,14 @@ fn mean_time_after_crash(
 }
 
 /// Counts the instants that fall in the measured window.
-fn count_in_window(facts: &Facts<'_>, times: &[Instant]) -> f64 {
+fn count_in_window(facts: &EvaluationContext<'_>, times: &[Instant]) -> f64 {
     let (from, to) = facts.window();
     let in_window = times.iter().filter(|at| (from..to).contains(at));
     in_window.count() as f64
 }
 
 /// State timelines of the processes that register: down or up, listed or not.
-fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let registry_timeline = |(node, settings): (&netsplit_base::topology::NodeShape, &Settings)| {
         let history = facts.get::<RegistrationHistory>();
         let services = settings.services.iter();
@@ -242,7 +243,11 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     facts.plan.nodes_with::<Settings>().map(registry_timeline).collect()
 }
 
-fn row(facts: &Facts<'_>, history: &RegistrationHistory, process: u32) -> StateTimelineRow {
+fn row(
+    facts: &EvaluationContext<'_>,
+    history: &RegistrationHistory,
+    process: u32,
+) -> StateTimelineRow {
     let changes = history.state_changes.get(&process).into_iter().flatten().copied();
     let end = (facts.recording.end, InstanceState::default());
     let mut last_change = (Instant::ZERO, InstanceState::default());
@@ -271,7 +276,7 @@ fn timeline_span(
     })
 }
 
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Misdirected { callee } = observation.what else {
         return None;
     };

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Driver, MachineSettings};
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 
 use super::driver::RegistryDriver;
 use super::params::Registry;
@@ -25,13 +25,13 @@ pub(super) struct Settings {
 }
 
 impl NodeKind for Registry {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             is_registry: true,
             refuses_calls: Some(
                 "a registry only serves discovery lookups; add {\"discovery\": {\"registry\": name}} to the call to the registered service",
             ),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 

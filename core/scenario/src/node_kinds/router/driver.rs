@@ -1,20 +1,20 @@
 //! The driver of a router: it forwards requests, and migrates keys with its own calls.
 
-mod pairs;
+mod cross_shard;
 mod replicas;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{
-    Driver, Errand, MachineSettings, Reach, Runtime, TaskId, TimerKey, begin_sync,
+    Driver, FanOut, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey, begin_sync,
 };
 use netsplit_engine::kernel::Disk;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb};
-use netsplit_machines::traffic::{Asked, Directory, Move};
-use netsplit_machines::transactions::pairs::{Pairs, Part, Record};
+use netsplit_machines::traffic::{Directory, DirectoryLookup, Migration};
+use netsplit_machines::transactions::cross_shard::{CrossShardTransactions, Part, Record};
 
 use self::replicas::PeerState;
 use super::settings::RouterSettings;
@@ -25,7 +25,7 @@ use super::transfers::Transfers;
 pub(super) struct RouterDriver {
     settings: RouterSettings,
     directory: Directory<KeyOperation>,
-    transactions: Pairs<ForwardedRequest>,
+    transactions: CrossShardTransactions<ForwardedRequest>,
     /// Failed transaction writes that await a retry, by timer generation.
     writes_to_retry: SortedMap<u32, KeyOperation>,
     /// The durable shard assignment of each key.
@@ -54,7 +54,7 @@ struct ForwardedRequest {
     verb: Verb,
     key: u32,
     value: u32,
-    reach: Reach,
+    reach: FanOut,
     /// The request's ticket in the lock table, if it holds a shared lock.
     lock_ticket: Option<u32>,
 }
@@ -64,13 +64,13 @@ struct ForwardedRequest {
 enum KeyOperation {
     Request(ForwardedRequest),
     /// One read or write of a cross-shard transaction.
-    Part(Part, Errand),
+    Part(Part, OutboundCall),
 }
 
 /// Record on the disk.
 #[derive(Clone, Copy)]
 enum LogRecord {
-    Moved(Move),
+    Moved(Migration),
     /// The state of a cross-shard transaction, and its lock ticket when the record was written.
     Pair(Record, u32),
 }
@@ -81,15 +81,15 @@ enum CallPurpose {
     /// Forwards a request.
     Forward(ForwardedRequest),
     /// Reads or writes a key of a transaction.
-    Part(Part, Errand),
+    Part(Part, OutboundCall),
     /// Part of a scatter-gather query; `has_key` is true at the shard that owns the request's key.
     Query { task: TaskId, has_key: bool },
     /// Reads a migrating key from its old shard.
-    Read(Move),
+    Read(Migration),
     /// Reads the value that a migration will replace at the new shard.
-    ReadTarget(Move, u32),
+    ReadTarget(Migration, u32),
     /// Writes a migrating key to its new shard.
-    Write(Move),
+    Write(Migration),
 }
 
 /// A query to several shards.
@@ -107,7 +107,7 @@ impl RouterDriver {
         Self {
             settings,
             directory: Directory::new(Vec::new()),
-            transactions: Pairs::default(),
+            transactions: CrossShardTransactions::default(),
             writes_to_retry: SortedMap::new(),
             durable_placement: Vec::new(),
             disk: Disk::default(),
@@ -127,20 +127,22 @@ impl RouterDriver {
         let (KeyOperation::Request(ForwardedRequest { key, .. })
         | KeyOperation::Part(Part { key, .. }, _)) = operation;
         match (self.directory.ask(key, operation), operation) {
-            (Asked::At(shard), KeyOperation::Request(request)) if request.reach == Reach::All => {
+            (DirectoryLookup::At(shard), KeyOperation::Request(request))
+                if request.reach == FanOut::All =>
+            {
                 self.start_scatter_gather(request, shard, run);
             }
-            (Asked::At(shard), KeyOperation::Request(request)) => {
+            (DirectoryLookup::At(shard), KeyOperation::Request(request)) => {
                 self.call_shard(shard, CallPurpose::Forward(request), request.outbound_call(), run);
             }
-            (Asked::At(shard), KeyOperation::Part(part, call)) => {
+            (DirectoryLookup::At(shard), KeyOperation::Part(part, call)) => {
                 self.call_shard(shard, CallPurpose::Part(part, call), call, run);
             }
-            (Asked::Unknown, KeyOperation::Request(request)) => {
+            (DirectoryLookup::Unknown, KeyOperation::Request(request)) => {
                 run.reply(request.task, Outcome::NotFound, 0);
             }
             // No transaction begins on a key that does not exist.
-            (Asked::Waits, _) | (Asked::Unknown, KeyOperation::Part(..)) => {}
+            (DirectoryLookup::Waits, _) | (DirectoryLookup::Unknown, KeyOperation::Part(..)) => {}
         }
     }
 
@@ -172,12 +174,12 @@ impl RouterDriver {
         &mut self,
         shard: u16,
         purpose: CallPurpose,
-        template: Errand,
+        template: OutboundCall,
         run: &mut dyn Runtime,
     ) {
         self.call_count += 1;
         self.calls.insert(self.call_count, purpose);
-        let outbound_call = Errand {
+        let outbound_call = OutboundCall {
             number: self.call_count,
             route: self.settings.routes[shard as usize],
             ..template
@@ -223,7 +225,7 @@ impl RouterDriver {
         }
     }
 
-    fn begin_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
+    fn begin_migration(&mut self, migration: Migration, run: &mut dyn Runtime) {
         if migration.from == migration.to {
             return self.finish_migration(migration, run);
         }
@@ -247,12 +249,12 @@ impl RouterDriver {
         if verb.mutates() {
             run.observe(Observed::Copied { key, to: shard });
         }
-        let call = Errand { number: 0, route: 0, task: None, writer: None, verb, key, value };
+        let call = OutboundCall { number: 0, route: 0, task: None, writer: None, verb, key, value };
         self.call_shard(shard, purpose, call, run);
     }
 
     /// Writes a transferred value to the key's new shard. If the key has no value, only reads it there.
-    fn write_to_target(&mut self, migration: Move, value: u32, run: &mut dyn Runtime) {
+    fn write_to_target(&mut self, migration: Migration, value: u32, run: &mut dyn Runtime) {
         if value != 0 && self.settings.second_key(migration.key).is_some() {
             self.send_migration_call(
                 migration.to,
@@ -270,20 +272,20 @@ impl RouterDriver {
         }
     }
 
-    fn log_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
+    fn log_migration(&mut self, migration: Migration, run: &mut dyn Runtime) {
         self.disk.append(LogRecord::Moved(migration));
         self.disk.wait(LogRecord::Moved(migration));
         begin_sync(&mut self.disk, run);
     }
 
-    fn commit_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
-        let Move { key, from, to } = migration;
+    fn commit_migration(&mut self, migration: Migration, run: &mut dyn Runtime) {
+        let Migration { key, from, to } = migration;
         self.durable_placement[key as usize] = to;
         run.observe(Observed::Moved { key, from, to });
         self.finish_migration(migration, run);
     }
 
-    fn finish_migration(&mut self, migration: Move, run: &mut dyn Runtime) {
+    fn finish_migration(&mut self, migration: Migration, run: &mut dyn Runtime) {
         self.end_handover(migration.key, run);
         let blocked_operations = self.directory.arrive(migration);
         self.report_if_balanced(run);
@@ -365,10 +367,10 @@ impl Driver for RouterDriver {
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
-        self.pass_on(task, Reach::One, request, run);
+        self.pass_on(task, FanOut::One, request, run);
     }
 
-    fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
+    fn pass_on(&mut self, task: TaskId, reach: FanOut, request: &Request, run: &mut dyn Runtime) {
         self.admit(ForwardedRequest::new(task, request, reach), request.request, run);
     }
 
@@ -405,7 +407,7 @@ impl Driver for RouterDriver {
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(&mut self, from: u32, _: &Packet, payload: PayloadHandle, run: &mut dyn Runtime) {
         if let Some(message) = run.letters().open(payload) {
             self.handle_handover_message(from, message, run);
         }
@@ -497,7 +499,7 @@ impl Driver for RouterDriver {
 }
 
 impl ForwardedRequest {
-    fn new(task: TaskId, request: &Request, reach: Reach) -> Self {
+    fn new(task: TaskId, request: &Request, reach: FanOut) -> Self {
         Self {
             task,
             verb: request.verb,
@@ -509,8 +511,8 @@ impl ForwardedRequest {
     }
 
     /// The outbound call that forwards this request.
-    fn outbound_call(self) -> Errand {
-        Errand {
+    fn outbound_call(self) -> OutboundCall {
+        OutboundCall {
             number: 0,
             route: 0,
             task: Some(self.task),

@@ -1,18 +1,19 @@
 //! Router metrics and verdicts: key and load distribution, migrations and data placement.
 
-mod guarantees;
 #[doc(hidden)]
-pub(crate) mod pairs;
+pub(crate) mod cross_shard;
+mod guarantees;
 mod table;
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, share,
+    ChartDefinition, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    TimeAxis, checked_ratio, no_note,
 };
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::{Observation, StoreCall};
@@ -42,8 +43,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "busiest_shard",
         name: "Shard load skew",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Load imbalance: the busiest shard's number of calls in the measurement window, divided by the mean over all shards that received calls, for the most unbalanced router. Writes that migrate keys between shards, and the branches of a two-phase commit, do not count towards shard load.",
         applies: has_routers,
@@ -54,8 +55,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "largest_shard",
         name: "Shard size skew",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Key imbalance: the largest shard's number of keys at the end of the run, divided by the mean over all active shards.",
         applies: has_routers,
@@ -66,8 +67,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "keys_moved",
         name: "Keys moved",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Percentage of keys that migrated to another shard at least once during the run.",
         applies: has_routers,
@@ -78,8 +79,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "rebalancing",
         name: "Rebalancing time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Total time during which keys were being migrated between shards. If a key migration never finishes, the rebalancing time is measured until the run ends.",
         applies: has_routers,
@@ -115,7 +116,7 @@ fn shards(plan: &Plan) -> Vec<usize> {
 struct MigrationWrites(SortedSet<(Instant, u32, usize)>);
 
 impl Derived for MigrationWrites {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let router_writes = |(node, router): (&NodeShape, &RouterSettings)| {
             let observations = facts.observations_of(node);
             let writes = observations.filter_map(|observation| match observation.what {
@@ -131,7 +132,10 @@ impl Derived for MigrationWrites {
 }
 
 /// The calls to a shard, excluding migration writes.
-fn client_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
+fn client_calls<'a>(
+    facts: &EvaluationContext<'a>,
+    shard: usize,
+) -> impl Iterator<Item = &'a StoreCall> {
     let migration_writes = facts.get::<MigrationWrites>();
     let calls = facts.calls_of(shard).into_iter();
     calls.filter(move |call| {
@@ -140,7 +144,7 @@ fn client_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a
     })
 }
 
-fn load_skew(facts: &Facts<'_>) -> Option<f64> {
+fn load_skew(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let count = |route: &u16| {
         let calls = client_calls(facts, facts.plan.shape.routes[*route as usize].to as usize);
@@ -161,7 +165,7 @@ fn max_over_mean(counts: impl Iterator<Item = u32>) -> Option<f64> {
 }
 
 /// The size of the largest shard as a multiple of the mean, for the most unbalanced router.
-fn size_skew(facts: &Facts<'_>) -> Option<f64> {
+fn size_skew(facts: &EvaluationContext<'_>) -> Option<f64> {
     let router_skew = |(node, router): (&NodeShape, &RouterSettings)| {
         let mut counts = vec![0; router.routes.len()];
         for observation in facts.observations_of(node) {
@@ -184,7 +188,7 @@ fn final_active_shards(plan: &Plan, router: &NodeShape) -> f64 {
     settings.map_or(1.0, |settings| settings.in_use.len() as f64)
 }
 
-fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
+fn moved_key_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let mut moved_keys = 0;
     let mut total = 0;
     for (node, router) in routers(facts.plan) {
@@ -198,11 +202,11 @@ fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
         moved_keys += keys.len() as u64;
         total += u64::from(router.keys);
     }
-    share(moved_keys, total)
+    checked_ratio(moved_keys, total)
 }
 
 /// The total rebalancing time of the slowest router.
-fn rebalancing_time(facts: &Facts<'_>) -> Span {
+fn rebalancing_time(facts: &EvaluationContext<'_>) -> Span {
     let router_duration = |(node, _): (&NodeShape, &RouterSettings)| {
         let mut started_at = None;
         let mut sum = Span::ZERO;
@@ -223,8 +227,8 @@ fn rebalancing_time(facts: &Facts<'_>) -> Span {
     durations.max().unwrap_or(Span::ZERO)
 }
 
-fn shard_load_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn shard_load_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let line = |shard: usize| {
         let calls = client_calls(facts, shard).map(|call| call.invoked);
         let label = &facts.plan.shape.topology.nodes[shard].label;
@@ -234,7 +238,7 @@ fn shard_load_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// The log line for the end of a rebalancing.
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
     let observations = &facts.recording.observations;
     let migration_count = || {

@@ -4,13 +4,13 @@ use std::sync::Arc;
 
 use netsplit_base::internal::collect_map;
 use netsplit_base::params::{Issues, Path, shorten, unknown};
-use netsplit_engine::driver::Reach;
-use netsplit_engine::plan::{NodeSettings, Op, Program, Traits};
+use netsplit_engine::driver::FanOut;
+use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::params::{Division, Router};
 use super::settings::{RouterSettings, region};
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::Deed;
 use crate::stores::counted;
 
@@ -18,14 +18,14 @@ use crate::stores::counted;
 const MAX_SHARDS: usize = 50;
 
 impl NodeKind for Router {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             is_store: true,
             is_router: true,
             keeps_writes: true,
             pairs_keys: !self.pairs.is_empty(),
             cannot_compare: Some("routers do not support compare-and-set; call a store directly"),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -52,7 +52,7 @@ impl NodeKind for Router {
         &[MessageKind::Prepare, MessageKind::Acknowledge, MessageKind::Commit]
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         self.shards.clone()
     }
 
@@ -60,7 +60,7 @@ impl NodeKind for Router {
         &self.shards
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         self.check_transactions(site, path, issues);
         self.check_shards(site, &path.child("shards"), issues);
         self.check_ranges(path, issues);
@@ -90,14 +90,14 @@ impl NodeKind for Router {
             let routes = settings.routes.clone();
             Program::of(vec![Op::Pass { routes, reach }])
         };
-        let scatter_gathers = self.everywhere.iter().map(|name| (name, Reach::All));
-        let scan_reach = if self.by == Division::Range { Reach::One } else { Reach::All };
+        let scatter_gathers = self.everywhere.iter().map(|name| (name, FanOut::All));
+        let scan_reach = if self.by == Division::Range { FanOut::One } else { FanOut::All };
         let range_scans = self.neighbours.iter().map(|name| (name, scan_reach));
-        let transactions = self.pairs.iter().map(|name| (name, Reach::Two));
+        let transactions = self.pairs.iter().map(|name| (name, FanOut::Two));
         let types = scatter_gathers.chain(range_scans).chain(transactions);
         let types = types.map(|(name, reach)| (resolver.kind_of(name), forwarding_program(reach)));
         Ok(NodeSettings {
-            handlers: NodeSettings::handled_by(&forwarding_program(Reach::One))
+            handlers: NodeSettings::handled_by(&forwarding_program(FanOut::One))
                 .with_types(collect_map(types)),
             machine: Some(Arc::new(settings.clone())),
             fsync: Some(self.fsync.sampler()),
@@ -146,7 +146,7 @@ impl Router {
         self.by == Division::Range && !self.borders.is_empty()
     }
 
-    fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_shards(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let shard_count = self.shards.len();
         if shard_count == 0 || shard_count > MAX_SHARDS {
             issues.add(path, format!("expected 1 to {MAX_SHARDS} stores, found {shard_count}"));
@@ -231,7 +231,7 @@ impl Router {
         }
     }
 
-    fn check_supports_cas(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_supports_cas(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         for (index, name) in self.shards.iter().enumerate() {
             if site.traits_of(name).is_some_and(|traits| traits.cannot_compare.is_some()) {
                 let problem = format!(
@@ -243,7 +243,7 @@ impl Router {
         }
     }
 
-    fn has_local_shard(&self, site: Site<'_>) -> bool {
+    fn has_local_shard(&self, site: NodeContext<'_>) -> bool {
         let home_region = self.region();
         let mut shards = self.shards.iter().take(self.active_shard_count());
         shards.any(|name| {
@@ -254,7 +254,7 @@ impl Router {
 }
 
 /// Reports unknown request types.
-fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+fn check_types(site: NodeContext<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     for name in names.iter().filter(|name| !types.contains_key(*name)) {
         issues.add(path, unknown("request type", name, types.keys().map(String::as_str)));
@@ -262,7 +262,7 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
 }
 
 /// Reports request types that write, since scatter-gather supports only reads.
-fn check_read_only(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
+fn check_read_only(site: NodeContext<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     let is_write = |name: &&String| {
         types.get(*name).is_some_and(|request_type| request_type.does != Deed::Read)

@@ -2,8 +2,8 @@
 
 use std::any::Any;
 
-use netsplit_base::luck::{Draw, DrawKey, Purpose};
 use netsplit_base::params::{Bytes, Rate};
+use netsplit_base::random::{Draw, DrawKey, Purpose};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::{Driver, MachineSettings};

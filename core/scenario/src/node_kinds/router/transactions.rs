@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issues, Path, shorten};
 
 use super::params::Router;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::{FaultKind, Kind};
 
 /// The fields that decide which shard owns a key.
@@ -11,7 +11,12 @@ const PLACEMENT_FIELDS: [&str; 5] = ["active", "by", "points", "bound", "borders
 
 impl Router {
     /// Reports the settings that a router does not support when it forwards transactions.
-    pub(super) fn check_transactions(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    pub(super) fn check_transactions(
+        &self,
+        site: NodeContext<'_>,
+        path: &Path,
+        issues: &mut Issues,
+    ) {
         let in_saga = site.scenario.nodes.values().any(|node| {
             matches!(&node.kind, Kind::Orchestrator(orchestrator) if orchestrator.steps.iter().any(|step| step.is_transaction_at(site.name)))
         });

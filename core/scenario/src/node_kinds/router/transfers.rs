@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::time::Span;
 use netsplit_engine::driver::{Runtime, TimerKey};
-use netsplit_machines::traffic::Move;
+use netsplit_machines::traffic::Migration;
 
 use super::timer::Timer;
 
@@ -12,13 +12,18 @@ use super::timer::Timer;
 #[derive(Default)]
 pub(super) struct Transfers {
     /// The queued migrations with their values. The migration at the front is in transit.
-    queue: VecDeque<(Move, u32)>,
+    queue: VecDeque<(Migration, u32)>,
     /// The number of transfers started, across restarts.
     started_count: u32,
 }
 
 impl Transfers {
-    pub(super) fn enqueue(&mut self, data: (Move, u32), duration: Span, run: &mut dyn Runtime) {
+    pub(super) fn enqueue(
+        &mut self,
+        data: (Migration, u32),
+        duration: Span,
+        run: &mut dyn Runtime,
+    ) {
         self.queue.push_back(data);
         if self.queue.len() == 1 {
             self.begin(duration, run);
@@ -31,7 +36,7 @@ impl Transfers {
         key: TimerKey,
         duration: Span,
         run: &mut dyn Runtime,
-    ) -> Option<(Move, u32)> {
+    ) -> Option<(Migration, u32)> {
         if key != Timer::Transfer.key(self.started_count) {
             return None;
         }

@@ -15,4 +15,9 @@ mod plan;
 pub(super) mod settings;
 mod steps;
 
-pub use netsplit_engine::protocols::saga::{OrchestratorSettings, OrderPlan, ParticipantSettings};
+pub use netsplit_engine::protocols::saga::{
+    OrchestratorSettings, ParticipantSettings, SagaStepPlan,
+};
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::node_kinds_saga::*;

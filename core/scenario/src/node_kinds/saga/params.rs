@@ -1,11 +1,14 @@
 //! Parameters of saga orchestrators, participants and steps.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Param, Share, choices, declare, one_entry};
+use netsplit_base::params::{Param, Ratio, choices, declare, one_entry};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
-pub use netsplit_engine::protocols::saga::Moves;
+pub use netsplit_engine::protocols::saga::BalanceChange;
 
 use crate::node_kinds::shared::node;
+
+#[doc(hidden)]
+pub use crate::deprecated::renamed::saga_params::*;
 
 node! {
     /// A saga orchestrator or two-phase commit (2PC) coordinator. Each write starts a
@@ -63,7 +66,7 @@ node! {
         /// Initial balance of each account, in dollars. A debit that would overdraw the account is rejected.
         balance: u32 = 1_000_000, in 0.0..=1e9, @fixed;
         /// Percentage of transaction steps that the participant rejects even if the account has enough money.
-        refuse: Share = Share(0.0), in 0.0..=1.0;
+        refuse: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// The participant's processing time per command, before the disk write.
         work: Distribution = Distribution::Constant(Span::from_millis(1));
         /// A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the
@@ -176,11 +179,11 @@ impl SagaStep {
     }
 
     /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
-    pub fn moves(&self) -> Moves {
+    pub fn moves(&self) -> BalanceChange {
         match self {
-            Self::Debit(_) => Moves::Debit,
-            Self::Credit(_) => Moves::Credit,
-            Self::Action(_) | Self::Call(_) | Self::Transaction(_) => Moves::Nothing,
+            Self::Debit(_) => BalanceChange::Debit,
+            Self::Credit(_) => BalanceChange::Credit,
+            Self::Action(_) | Self::Call(_) | Self::Transaction(_) => BalanceChange::Nothing,
         }
     }
 }

@@ -3,15 +3,15 @@
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
+use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_engine::driver::replicated_log;
-use netsplit_engine::plan::{NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::transactions::saga::SagaSettings;
 
-use super::params::{Moves, Orchestrator, Participant, Protocol, SagaStep};
+use super::params::{BalanceChange, Orchestrator, Participant, Protocol, SagaStep};
 use super::settings;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::node_kinds::two_phase::{self, CoordinatorSettings};
 use crate::scenario::{Kind, Scenario};
 
@@ -27,13 +27,13 @@ const PEER_POLICY_REASON: &str =
     "participants run the termination protocol using the coordinator's timeout";
 
 impl NodeKind for Orchestrator {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             keeps_writes: true,
             // A retry joins the saga of its first attempt.
             remembers_requests: true,
             is_led: true,
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -62,7 +62,7 @@ impl NodeKind for Orchestrator {
         }
     }
 
-    fn callees(&self, site: Site<'_>) -> Vec<String> {
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
         let compensators = self.steps.iter().filter_map(SagaStep::compensator);
         self.participants()
             .chain(self.routed_shards(site))
@@ -75,7 +75,7 @@ impl NodeKind for Orchestrator {
         self.steps.iter().flat_map(SagaStep::endpoint_calls).collect()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         self.check_steps(site, &path.child("steps"), issues);
         self.check_replicas(path, issues);
         self.check_attempts(path, issues);
@@ -100,7 +100,7 @@ impl NodeKind for Orchestrator {
         }
     }
 
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         self.self_deadlock_notice(site, path).into_iter().collect()
     }
 
@@ -122,10 +122,10 @@ impl NodeKind for Orchestrator {
 }
 
 impl NodeKind for Participant {
-    fn traits(&self) -> Traits {
-        Traits {
+    fn traits(&self) -> Capabilities {
+        Capabilities {
             refuses_calls: Some("a participant accepts commands only from orchestrators"),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -154,12 +154,12 @@ impl NodeKind for Participant {
         ]
     }
 
-    fn callees(&self, site: Site<'_>) -> Vec<String> {
+    fn callees(&self, site: NodeContext<'_>) -> Vec<String> {
         let dependencies = self.call.iter().chain(&self.store).map(String::as_str);
         peers(site).chain(dependencies).map(str::to_owned).collect()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         for peer in peers(site) {
             site.check_no_policies(peer, PEER_POLICY_REASON, issues);
         }
@@ -206,13 +206,13 @@ impl Orchestrator {
     }
 
     /// The shards behind the routers that 2PC steps name. A saga has none, because its calls go through the router.
-    fn routed_shards<'a>(&'a self, site: Site<'a>) -> impl Iterator<Item = &'a str> {
+    fn routed_shards<'a>(&'a self, site: NodeContext<'a>) -> impl Iterator<Item = &'a str> {
         let steps = self.steps.iter().filter(|_| self.protocol != Protocol::Saga);
         let kinds = steps.filter_map(move |step| site.kind_of(step.participant()));
         kinds.flat_map(NodeKind::shards).map(String::as_str)
     }
 
-    fn check_steps(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_steps(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let steps = &self.steps;
         if steps.is_empty() || steps.len() > MAX_STEPS {
             let step_count = steps.len();
@@ -224,8 +224,8 @@ impl Orchestrator {
             step.check(site, self, &path, issues);
         }
         let count = |moves| steps.iter().filter(|step| step.moves() == moves).count();
-        let debits = count(Moves::Debit);
-        let credits = count(Moves::Credit);
+        let debits = count(BalanceChange::Debit);
+        let credits = count(BalanceChange::Credit);
         if debits != credits {
             issues.add(
             path,
@@ -269,7 +269,7 @@ impl Orchestrator {
         }
     }
 
-    fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_shards(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if self.shards.is_empty() {
             return;
         }
@@ -298,7 +298,13 @@ impl Orchestrator {
     }
 
     /// Checks that a participant serves only one protocol, since different protocols would not see each other's locks.
-    fn check_protocol(&self, site: Site<'_>, participant: &str, path: &Path, issues: &mut Issues) {
+    fn check_protocol(
+        &self,
+        site: NodeContext<'_>,
+        participant: &str,
+        path: &Path,
+        issues: &mut Issues,
+    ) {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
         if let Some((other_name, _)) = others.next() {
@@ -314,7 +320,7 @@ impl Orchestrator {
 }
 
 /// A participant's peers in the termination protocol. Each pair shares one route, which starts at the participant whose name sorts first.
-fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
+fn peers(site: NodeContext<'_>) -> impl Iterator<Item = &str> {
     let coordinators = orchestrators(site.scenario, site.name);
     let peer_coordinators =
         coordinators.filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
@@ -324,7 +330,7 @@ fn peers(site: Site<'_>) -> impl Iterator<Item = &str> {
 }
 
 /// Reports a participant's `call` that names no service, or that would never be made.
-fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_call(site: NodeContext<'_>, name: &str, path: &Path, issues: &mut Issues) {
     check_kind(site.scenario, name, "service", path, issues);
     if orchestrators(site.scenario, site.name)
         .any(|(_, orchestrator)| orchestrator.protocol == Protocol::Saga)
@@ -335,7 +341,7 @@ fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 }
 
 /// Reports other callers of a participant's store, which would overwrite its log.
-fn check_exclusive_store(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
+fn check_exclusive_store(site: NodeContext<'_>, store: &str, path: &Path, issues: &mut Issues) {
     if let Some(other_caller) = site.callers_of(store).find(|name| *name != site.name) {
         let store_name = shorten(store);
         let other_caller = shorten(other_caller);
@@ -374,7 +380,7 @@ pub(super) fn check_kind(
     let expectation = if valid_names.is_empty() {
         format!("expected a {kind} (the scenario has none)")
     } else {
-        format!("expected a {kind} ({})", listed(valid_names.iter().copied()))
+        format!("expected a {kind} ({})", join_names(valid_names.iter().copied()))
     };
     let node_name = shorten(name);
     match scenario.nodes.get(name) {

@@ -1,7 +1,7 @@
 //! Resolves the parameters of saga orchestrators and participants to their settings.
 
 use netsplit_engine::internal::SagaWithUndoPolicy;
-use netsplit_engine::protocols::saga::{OrchestratorSettings, OrderPlan, ParticipantSettings};
+use netsplit_engine::protocols::saga::{OrchestratorSettings, ParticipantSettings, SagaStepPlan};
 use netsplit_machines::transactions::saga;
 
 use super::params::{Orchestrator, Participant, SagaStep};
@@ -39,14 +39,14 @@ pub(super) fn orchestrator_settings(
 pub(in crate::node_kinds) fn command_plan(
     resolver: &Resolver<'_>,
     step: &SagaStep,
-) -> Option<OrderPlan> {
+) -> Option<SagaStepPlan> {
     let name = step.participant();
     let accounts = match &resolver.scenario.nodes.get(name)?.kind {
         Kind::Participant(participant) => participant.accounts,
         // Services and databases get the request's key as it is.
         _ => u32::MAX,
     };
-    Some(OrderPlan {
+    Some(SagaStepPlan {
         route: resolver.shape.route(resolver.node, name)?,
         moves: step.moves(),
         accounts,

@@ -9,7 +9,7 @@ use netsplit_engine::protocols::saga::{CallStep, CallTarget};
 use super::params::{Orchestrator, Protocol, SagaStep, ServiceStep};
 use super::plan::check_kind;
 use crate::node_kinds;
-use crate::node_kinds::contract::{Resolver, Site};
+use crate::node_kinds::contract::{NodeContext, Resolver};
 use crate::node_kinds::endpoints::check_endpoint;
 use crate::scenario::{Call, Growth, Kind};
 
@@ -49,7 +49,7 @@ impl SagaStep {
 
     pub(super) fn check(
         &self,
-        site: Site<'_>,
+        site: NodeContext<'_>,
         node: &Orchestrator,
         path: &Path,
         issues: &mut Issues,
@@ -104,7 +104,7 @@ impl SagaStep {
     }
 
     /// The index of the step's transaction at its database, if it has one.
-    pub(in crate::node_kinds) fn transaction_index(&self, site: Site<'_>) -> Option<u32> {
+    pub(in crate::node_kinds) fn transaction_index(&self, site: NodeContext<'_>) -> Option<u32> {
         match self {
             Self::Transaction(step) => transaction_index(site, &step.at, &step.transaction),
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Call(_) => None,
@@ -141,7 +141,11 @@ impl SagaStep {
 impl Orchestrator {
     /// Warns if two 2PC steps lock the same value. The steps are separate transactions, so one waits for a lock that the other holds until the commit
     /// decision.
-    pub(super) fn self_deadlock_notice(&self, site: Site<'_>, path: &Path) -> Option<Notice> {
+    pub(super) fn self_deadlock_notice(
+        &self,
+        site: NodeContext<'_>,
+        path: &Path,
+    ) -> Option<Notice> {
         let mut locked_columns = SortedSet::new();
         let mut steps = self.steps.iter().enumerate();
         let (index, (database, column)) = steps.find_map(|(index, step)| {
@@ -161,7 +165,7 @@ impl Orchestrator {
 
 /// The database and name of each column that a step writes; `None` unless the step is a transaction at a database.
 fn written_columns<'a>(
-    site: Site<'a>,
+    site: NodeContext<'a>,
     step: &'a SagaStep,
 ) -> Option<SortedSet<(&'a str, &'a str)>> {
     let SagaStep::Transaction(step) = step else {
@@ -175,7 +179,7 @@ fn written_columns<'a>(
 }
 
 impl ServiceStep {
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let action = (Some(&self.call), "call", &self.endpoint, "endpoint");
         let compensation = (
             self.compensate.as_ref(),
@@ -198,7 +202,7 @@ impl ServiceStep {
 }
 
 /// Reports a callee that is neither a service nor a load balancer in front of services.
-fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues) {
+fn check_service(site: NodeContext<'_>, callee: &str, path: &Path, issues: &mut Issues) {
     let mut to_visit = vec![callee.to_owned()];
     let mut visited = SortedSet::new();
     while let Some(name) = to_visit.pop() {
@@ -207,14 +211,18 @@ fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues)
         }
         match site.kind_of(&name).filter(|kind| kind.traits().forwards) {
             Some(balancer) => {
-                to_visit.extend(balancer.callees(Site::new(site.scenario, &name, node_kinds::of)));
+                to_visit.extend(balancer.callees(NodeContext::new(
+                    site.scenario,
+                    &name,
+                    node_kinds::of,
+                )));
             }
             None => check_kind(site.scenario, &name, "service", path, issues),
         }
     }
 }
 
-fn transaction_index(site: Site<'_>, database: &str, name: &str) -> Option<u32> {
+fn transaction_index(site: NodeContext<'_>, database: &str, name: &str) -> Option<u32> {
     let names = site.transactions_of(site.database_behind(database))?;
     let index = names.iter().position(|candidate| *candidate == name)?;
     Some(index as u32)

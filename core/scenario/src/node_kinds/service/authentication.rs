@@ -4,13 +4,13 @@ use netsplit_base::params::Path;
 use netsplit_engine::plan::Notice;
 
 use super::params::Service;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Kind;
 
 /// Warns if a service with `authenticate` consumes a topic to which forged requests can publish events.
 pub(super) fn forged_events_notice(
     service: &Service,
-    site: Site<'_>,
+    site: NodeContext<'_>,
     path: &Path,
 ) -> Option<Notice> {
     let has_forgeries = site.scenario.requests.values().any(|request_type| request_type.forged);

@@ -1,11 +1,12 @@
 //! The CPU of a service: parameters, checks, metrics and charts.
 
 use netsplit_base::params::{Issues, Path, declare};
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, ratio, share,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
+    checked_ratio, ratio,
 };
 use netsplit_engine::plan::{CpuSettings, Plan};
 use netsplit_engine::recording::CpuUsage;
@@ -56,8 +57,8 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             id: "cpu_utilisation",
             name: "CPU utilisation",
             unit: Unit::Share,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "CPU utilisation: the CPU time used in the measurement window, as a percentage of the CPU time available to the running replicas. A replica's available CPU is its CPU limit or its number of cores, whichever is lower. If several services have `cpu` settings, the highest CPU utilisation is reported.",
             applies: has_cpu,
@@ -68,8 +69,8 @@ pub(in crate::node_kinds) const CPU: Observer = Observer {
             id: "throttled_periods",
             name: "Throttled periods",
             unit: Unit::Share,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "CPU throttling: the percentage of active CFS periods in which a replica hit its CPU limit (nr_throttled / nr_periods), in the measurement window. If several services have `cpu` settings, the highest throttling percentage is reported. A service without a CPU limit is never throttled.",
             applies: has_cpu,
@@ -117,22 +118,22 @@ fn has_limit(plan: &Plan) -> bool {
 }
 
 /// The node with the highest ratio in the measurement window. The ratio is capped at 1, because the window's edges may split a CFS period.
-fn highest_ratio(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Option<(u16, f64)> {
+fn highest_ratio(facts: &EvaluationContext<'_>, ratio_of: RatioExtractor) -> Option<(u16, f64)> {
     let values = facts.recording.cpus.iter().filter_map(|(node, series)| {
         let (numerator, denominator) = ratio_of(&series.window);
-        Some((*node, share(numerator.min(denominator), denominator)?))
+        Some((*node, checked_ratio(numerator.min(denominator), denominator)?))
     });
     values.max_by(|a, b| a.1.total_cmp(&b.1))
 }
 
-fn highest_node_note(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Option<String> {
+fn highest_node_note(facts: &EvaluationContext<'_>, ratio_of: RatioExtractor) -> Option<String> {
     let (node, _) = highest_ratio(facts, ratio_of).filter(|_| facts.recording.cpus.len() > 1)?;
     let label = &facts.plan.shape.topology.nodes[node as usize].label;
     Some(format!("Highest at {label}."))
 }
 
-fn ratio_lines(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn ratio_lines(facts: &EvaluationContext<'_>, ratio_of: RatioExtractor) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let lines = facts.recording.cpus.iter().map(|(node, series)| {
         let bin = |index: usize| series.bins.get(index).map_or((0, 0), ratio_of);
         let values = time_axis.moments().map(|moment| {

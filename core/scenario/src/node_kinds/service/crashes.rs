@@ -1,9 +1,11 @@
 //! Replicas that crash because of their requests: out-of-memory kills and poison messages.
 
 use netsplit_base::params::declare;
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, no_note};
+use netsplit_engine::observer::{
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, no_note,
+};
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CrashCause, Observed};
@@ -23,8 +25,8 @@ pub(in crate::node_kinds) const CRASHES: Observer = Observer {
             id: "oom_kills",
             name: "Out-of-memory kills",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Number of times that a replica crashed because it held more requests than `out_of_memory` allows, over the whole run.",
             applies: |plan| all_node_settings(plan).any(|node| node.max_requests.is_some()),
@@ -35,8 +37,8 @@ pub(in crate::node_kinds) const CRASHES: Observer = Observer {
             id: "poison_crashes",
             name: "Crashes on poison messages",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Number of times that a poison message (a `poison` step) crashed a replica, over the whole run.",
             applies: |plan| all_node_settings(plan).any(|node| node.handlers.has_poison()),
@@ -53,13 +55,13 @@ fn all_node_settings(plan: &Plan) -> impl Iterator<Item = &NodeSettings> {
 }
 
 /// Counts the crashes with this cause. Returns `None` for a sampled run, which keeps no observations.
-fn count_crashes(facts: &Facts<'_>, cause: CrashCause) -> Option<f64> {
+fn count_crashes(facts: &EvaluationContext<'_>, cause: CrashCause) -> Option<f64> {
     let observations = facts.recording.observations.iter();
     let crashes = observations.filter(|observation| observation.what == Observed::Killed(cause));
     (facts.recording.sampled == 0).then(|| crashes.count() as f64)
 }
 
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Killed(cause) => Some((cause.word().to_owned(), true)),
         _ => None,

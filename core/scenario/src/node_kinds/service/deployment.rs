@@ -1,6 +1,6 @@
 //! Autoscaling, graceful shutdown and rollout strategies of a service: parameters and checks.
 
-use netsplit_base::params::{Issues, Path, Share, choices, declare};
+use netsplit_base::params::{Issues, Path, Ratio, choices, declare};
 use netsplit_base::time::Span;
 use netsplit_machines::traffic::{
     self, AutoscalerSettings, RolloutSettings, ScalingRules, SelectPolicy,
@@ -18,12 +18,12 @@ declare! {
         max: u32 = 10, in 1.0..=1000.0, @fixed;
         /// The autoscaler's target utilisation, measured as CPU usage relative to `cpu.request`. For a service without `cpu` settings,
         /// utilisation is the percentage of busy threads.
-        target: Share = Share(0.8), in 0.01..=100.0, @fixed;
+        target: Ratio = Ratio(0.8), in 0.01..=100.0, @fixed;
         /// Interval between the autoscaler's scaling decisions. Each scaling decision uses the mean utilisation since the previous
         /// decision.
         period: Span = Span::from_millis(15_000), in 0.1..=3600.0, @fixed;
         /// Tolerance: the autoscaler scales only if utilisation deviates from the target by more than this percentage of the target.
-        tolerance: Share = Share(0.1), in 0.0..=1.0, @fixed;
+        tolerance: Ratio = Ratio(0.1), in 0.0..=1.0, @fixed;
         /// The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up can raise the replica count to twice the current count or to 4 replicas, whichever is higher. By default, the autoscaler waits 5 minutes before it scales down.
         behavior: Option<ScalingBehavior> = None, @fixed;
     }
@@ -49,14 +49,14 @@ declare! {
         /// Maximum number of replicas that the autoscaler may add or remove per `period`.
         pods: Option<u32> = None, in 1.0..=1000.0, @fixed;
         /// Maximum percentage of the current replicas that the autoscaler may add or remove per `period`.
-        percent: Option<Share> = None, in 0.01..=100.0, @fixed;
+        percent: Option<Ratio> = None, in 0.01..=100.0, @fixed;
         /// The time period to which the autoscaler's `pods` and `percent` limits apply.
         period: Span = Span::from_millis(15_000), in 0.1..=1800.0, @fixed;
         /// Which scaling limit applies when both `pods` and `percent` are set (`selectPolicy` in Kubernetes).
         select: ScalingSelect = ScalingSelect::Max, @fixed;
         /// How far utilisation may deviate from the target, as a percentage of the target, before the autoscaler scales up (in `behavior.up`) or down (in `behavior.down`).
         /// Defaults to `autoscale.tolerance`.
-        tolerance: Option<Share> = None, in 0.0..=1.0, @fixed;
+        tolerance: Option<Ratio> = None, in 0.0..=1.0, @fixed;
     }
 }
 
@@ -130,7 +130,7 @@ declare! {
         checks: u32 = 1, in 1.0..=1000.0, @fixed;
         /// Rollback threshold: the rollout is rolled back if the new version's error rate exceeds this percentage. The new version's
         /// error rate includes timeouts and rejected requests.
-        max_error_rate: Share = Share(0.05), in 0.0..=1.0, @fixed;
+        max_error_rate: Ratio = Ratio(0.05), in 0.0..=1.0, @fixed;
         /// Minimum number of requests, including retries, that the new version must receive before its error rate is checked. If the
         /// new version has received too few requests, the check is postponed by one interval.
         min_requests: u32 = 1, in 1.0..=1_000_000.0, @fixed;
@@ -218,7 +218,7 @@ impl RolloutPolicy {
 
     /// Validates the rollout's extension keys. A percentage is checked by the same rules as the equivalent count.
     pub(super) fn check_extension_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
-        let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
+        let count = |ratio: Option<Ratio>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
         let counts = Self {
             max_surge: self.max_surge.or(count(keys.percentages.max_surge)),
             max_unavailable: self.max_unavailable.or(count(keys.percentages.max_unavailable)),

@@ -4,13 +4,13 @@ use std::cell::LazyCell;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, Path, Share, listed, shorten, unknown};
+use netsplit_base::params::{Issues, Path, Ratio, join_names, shorten, unknown};
 use netsplit_engine::plan::Notice;
 
 use super::params::Service;
 use crate::node_kinds::OPERATIONS;
 use crate::node_kinds::compile::status_outcome;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::node_kinds::endpoints;
 use crate::scenario::Step;
 
@@ -33,7 +33,7 @@ pub(super) fn calls_directly(step: &Step, callee: &str) -> bool {
 }
 
 /// Validates the handlers of a service.
-pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut Issues) {
+pub(super) fn check(service: &Service, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
     // In a scenario with endpoints, a handler without a caller gets a notice instead.
     let has_endpoints = LazyCell::new(|| !endpoints::names(site.scenario).is_empty());
     for (operation, steps) in &service.handlers {
@@ -85,7 +85,7 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
 }
 
 /// Reports handlers that no request can reach.
-pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
+pub(super) fn notices(service: &Service, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
     // Both lists are computed lazily, because finding the endpoints walks every step of the scenario.
     let called_endpoints = LazyCell::new(|| endpoints::names(site.scenario));
     let topics = LazyCell::new(|| site.topics());
@@ -107,7 +107,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
 /// Validates transactional publishes. The handler must consume an event from the same broker, and may publish at most `MAX_TRANSACTIONAL_PUBLISHES`
 /// events.
 fn check_transactional(
-    site: Site<'_>,
+    site: NodeContext<'_>,
     operation: &str,
     steps: &[Step],
     path: &Path,
@@ -129,7 +129,7 @@ fn check_transactional(
         let topics = site.topics_of(&event.to);
         if !topics.contains(&operation) {
             let broker = shorten(&event.to);
-            let topics = listed(topics);
+            let topics = join_names(topics);
             let problem = format!(
                 "expected a transactional publish to {broker} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
             );
@@ -146,7 +146,7 @@ fn check_length(count: usize, noun: &str, path: &Path, issues: &mut Issues) {
 
 /// Reports unknown callees, reads of nodes that are not stores, and invalid compare-and-set steps. `previous_step` is the step that precedes `steps`.
 fn check_steps<'a>(
-    site: Site<'_>,
+    site: NodeContext<'_>,
     steps: &'a [Step],
     mut previous_step: Option<&'a Step>,
     path: &Path,
@@ -178,7 +178,7 @@ fn check_steps<'a>(
 
 /// Checks one step without the steps within it.
 fn check_step(
-    site: Site<'_>,
+    site: NodeContext<'_>,
     step: &Step,
     previous_step: Option<&Step>,
     path: &Path,
@@ -274,7 +274,7 @@ fn max_executed_steps(steps: &[Step], is_repeated: bool) -> u64 {
 }
 
 /// Reports unknown statuses, and probabilities that add up to more than 100 %.
-fn check_failure_rates(rates: &BTreeMap<String, Share>, path: &Path, issues: &mut Issues) {
+fn check_failure_rates(rates: &BTreeMap<String, Ratio>, path: &Path, issues: &mut Issues) {
     for status in rates.keys() {
         if status_outcome(status).is_none() {
             issues.add(
@@ -290,12 +290,12 @@ fn check_failure_rates(rates: &BTreeMap<String, Share>, path: &Path, issues: &mu
     if total > 1.0 {
         issues.add(
             path,
-            format!("expected failure rates that add up to at most 100%, found {}", Share(total)),
+            format!("expected failure rates that add up to at most 100%, found {}", Ratio(total)),
         );
     }
 }
 
-fn check_locks(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_locks(site: NodeContext<'_>, name: &str, path: &Path, issues: &mut Issues) {
     match site.traits_of(name) {
         None => site.check_calls(&[name], path, issues),
         Some(traits) if traits.grants_locks => {}
@@ -309,7 +309,7 @@ fn check_locks(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     }
 }
 
-fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_cache(site: NodeContext<'_>, name: &str, path: &Path, issues: &mut Issues) {
     site.check_calls(&[name], path, issues);
     if let Some(node) = site.scenario.nodes.get(name)
         && !site.traits_of(name).is_some_and(|traits| traits.is_aside)
@@ -322,7 +322,7 @@ fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     }
 }
 
-fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_store(site: NodeContext<'_>, name: &str, path: &Path, issues: &mut Issues) {
     // An unknown node is reported when the call is checked.
     if let Some(node) = site.scenario.nodes.get(name)
         && !site.traits_of(name).is_some_and(|traits| traits.is_store)
@@ -351,7 +351,7 @@ fn check_preceding_read(
     }
 }
 
-fn check_supports_cas(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
+fn check_supports_cas(site: NodeContext<'_>, name: &str, path: &Path, issues: &mut Issues) {
     check_store(site, name, path, issues);
     let traits = site.traits_of(name);
     if let Some(reason) = traits.and_then(|traits| traits.cannot_compare) {

@@ -5,7 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::{LifecycleSettings, Notice, Shape};
 
 use super::params::{Autoscale, Service, Startup};
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Scenario, defaults};
 
@@ -60,7 +60,11 @@ pub(crate) fn resolve(
 }
 
 /// Warns if booting takes longer than the probe allows. A run would reveal the crash loop only if a replica starts during the run.
-pub(super) fn slow_boot_notice(service: &Service, site: Site<'_>, path: &Path) -> Option<Notice> {
+pub(super) fn slow_boot_notice(
+    service: &Service,
+    site: NodeContext<'_>,
+    path: &Path,
+) -> Option<Notice> {
     let startup = service.startup.as_ref()?;
     let path = path.child("startup");
     let startup_keys = NodeKeys::of(site.scenario, site.name).startup;

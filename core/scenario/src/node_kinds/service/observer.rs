@@ -1,11 +1,11 @@
 //! Startup metrics: startup time, ready replicas and crash loops.
 
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
-    VerdictDefinition, no_note,
+    ChartDefinition, CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition,
+    Observer, VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -40,8 +40,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "serving",
         name: "Ready at the end",
         unit: Unit::Count,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of replicas that are running and have passed their startup probe when the run ends.",
         applies: has_startup_probes,
@@ -52,8 +52,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "started",
         name: "Replicas started",
         unit: Unit::Count,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of times that a replica started and passed its startup probe, over the whole run. Replicas that were already running when the run began do not count as startups.",
         applies: has_startup_probes,
@@ -68,8 +68,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "longest_start",
         name: "Longest startup",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The longest time that a replica took to become ready, including restarts after failed startup probes. If a replica never becomes ready, its startup time is measured until the run ends.",
         applies: has_startup_probes,
@@ -80,8 +80,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "restarts",
         name: "Restarts",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of restarts caused by failed startup probes, over the whole run.",
         applies: has_startup_probes,
@@ -115,7 +115,7 @@ pub struct Starts {
 }
 
 impl Derived for Starts {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let processes = facts.plan.shape.processes.len();
         let events = startup_changes(facts)
             .map(|(observation, change)| (observation.process, observation.at, change));
@@ -180,7 +180,7 @@ fn can_be_killed(plan: &Plan) -> bool {
 }
 
 fn startup_changes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
 ) -> impl Iterator<Item = (&'a Observation, StartupChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
@@ -189,7 +189,7 @@ fn startup_changes<'a>(
     })
 }
 
-fn longest_startup(facts: &Facts<'_>) -> Option<f64> {
+fn longest_startup(facts: &EvaluationContext<'_>) -> Option<f64> {
     let starts = facts.get::<Starts>();
     let uninterrupted_starts = starts.all.iter().filter(|start| !start.is_broken_off);
     let durations =
@@ -198,7 +198,7 @@ fn longest_startup(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// Checks for crash loops. A process is in a crash loop if it was restarted twice before becoming ready, or killed twice within ten minutes.
-fn check_crash_loops(facts: &Facts<'_>) -> Judgement {
+fn check_crash_loops(facts: &EvaluationContext<'_>) -> CheckResult {
     if let Some(failure) = repeated_kill_failure(facts) {
         return failure;
     }
@@ -232,7 +232,7 @@ fn check_crash_loops(facts: &Facts<'_>) -> Judgement {
         starts.all.iter().filter(|start| start.ready.is_none() && !start.is_broken_off);
     // If replicas can be killed, the check is conclusive even when no replica started during the run.
     let cases = completed_starts.count() + usize::from(is_killable);
-    Judgement::checked(cases, "completed replica startups", summary, evidence)
+    CheckResult::checked(cases, "completed replica startups", summary, evidence)
         .unless_unfinished(unfinished_starts.count(), "startups")
 }
 
@@ -247,7 +247,7 @@ fn kill_cause(observation: &Observation) -> Option<&'static str> {
 }
 
 /// Fails if a process was killed twice within the ten minutes after which Kubernetes resets its backoff.
-fn repeated_kill_failure(facts: &Facts<'_>) -> Option<Judgement> {
+fn repeated_kill_failure(facts: &EvaluationContext<'_>) -> Option<CheckResult> {
     let mut last_kills = vec![None; facts.plan.shape.processes.len()];
     let observations = facts.recording.observations.iter();
     let mut kills =
@@ -263,10 +263,10 @@ fn repeated_kill_failure(facts: &Facts<'_>) -> Option<Judgement> {
         says: format!("The replica {cause} after an earlier restart."),
     };
     let summary = "A crash loop occurred: a replica was killed twice within 10 minutes.";
-    Some(Judgement::failed(summary.to_owned(), evidence))
+    Some(CheckResult::failed(summary.to_owned(), evidence))
 }
 
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Startup(change @ (StartupChange::Done | StartupChange::GivenUp)) => {
             Some((change.word().to_owned(), change == StartupChange::GivenUp))

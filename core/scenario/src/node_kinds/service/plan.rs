@@ -4,23 +4,23 @@ use crate::node_kinds::compile::compile;
 use std::collections::BTreeMap;
 
 use netsplit_base::internal::collect_map;
-use netsplit_base::params::{Issues, Path, Share};
+use netsplit_base::params::{Issues, Path, Ratio};
 use netsplit_base::time::Span;
-use netsplit_engine::plan::{Handlers, NodeSettings, Notice, StartupSettings, Traits};
+use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Notice, StartupSettings};
 use netsplit_engine::vocabulary::Verb;
 use netsplit_machines::resilience::ProbeSettings;
-use netsplit_machines::traffic::Pace;
+use netsplit_machines::traffic::SlowdownModel;
 
 use super::params::{Autoscale, Cpu, Service, Startup};
 use super::{
     authentication, handlers, lifecycle, registration, repeated_transactions, unused_limits,
 };
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, slots};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, slots};
 use crate::node_kinds::{endpoints, health};
 use crate::scenario::{Deed, RequestType, Step};
 
 impl Service {
-    fn check_probes(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check_probes(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         for (field, probe) in [("readiness", &self.readiness), ("liveness", &self.liveness)] {
             if let Some(probe) = probe {
                 let check = (probe.check, probe.endpoint.as_deref());
@@ -46,10 +46,10 @@ impl Service {
     }
 
     /// The contention and warm-up model, if either is configured.
-    fn slowdown_model(&self) -> Option<Pace> {
+    fn slowdown_model(&self) -> Option<SlowdownModel> {
         let contention_params = self.strain.as_ref();
         let warm_up_params = self.warm_up.as_ref();
-        (contention_params.is_some() || warm_up_params.is_some()).then(|| Pace {
+        (contention_params.is_some() || warm_up_params.is_some()).then(|| SlowdownModel {
             linear: contention_params.map_or(0.0, |contention| contention.linear),
             quadratic: contention_params.map_or(0.0, |contention| contention.quadratic),
             warm_up: warm_up_params.map_or(Span::ZERO, |warm_up| warm_up.lasts),
@@ -73,7 +73,7 @@ impl Service {
     /// The steps for a request type, or `None` if the type uses its operation's default handler.
     fn steps_of_type(&self, name: &str, request: &RequestType) -> Option<Vec<Step>> {
         if request.forged && self.authenticate.is_some() {
-            let rejection = Step::Fail(BTreeMap::from([("401".to_owned(), Share(1.0))]));
+            let rejection = Step::Fail(BTreeMap::from([("401".to_owned(), Ratio(1.0))]));
             return Some(self.with_authentication(&[rejection]));
         }
         Some(self.with_authentication(self.handlers.get(name)?))
@@ -94,8 +94,8 @@ fn startup_settings(params: &Startup) -> StartupSettings {
 }
 
 impl NodeKind for Service {
-    fn traits(&self) -> Traits {
-        Traits { takes_events: true, ..Traits::default() }
+    fn traits(&self) -> Capabilities {
+        Capabilities { takes_events: true, ..Capabilities::default() }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -114,7 +114,7 @@ impl NodeKind for Service {
         format!("{processes}{}{suffix}", slots(self.concurrency))
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         let steps = self.handlers.values().flatten();
         let callees = steps.flat_map(Step::callees);
         callees.chain(self.registers_at()).map(str::to_owned).collect()
@@ -124,7 +124,7 @@ impl NodeKind for Service {
         Some(&self.handlers)
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         handlers::check(self, site, path, issues);
         self.check_deployment(path, issues);
         if let Some(cpu) = &self.cpu {
@@ -136,7 +136,7 @@ impl NodeKind for Service {
         }
     }
 
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let mut notices = handlers::notices(self, site, path);
         notices.extend(authentication::forged_events_notice(self, site, path));
         notices.extend(lifecycle::slow_boot_notice(self, site, path));
@@ -154,7 +154,7 @@ impl NodeKind for Service {
         self.registers.as_ref().map(|registers| registers.at.as_str())
     }
 
-    fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
+    fn writes_to(&self, site: NodeContext<'_>, callee: &str) -> bool {
         let top_level_steps = self.handlers.values().flatten();
         let mut all_steps = top_level_steps.flat_map(Step::with_descendants);
         // An endpoint runs for reads and writes alike.

@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::time::Span;
-use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
+use netsplit_engine::driver::{Driver, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::plan::Notice;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 
 use super::params::Registers;
-use crate::node_kinds::contract::{Resolver, Site};
+use crate::node_kinds::contract::{NodeContext, Resolver};
 use crate::scenario::Kind;
 
 /// The resolved settings of a service that registers.
@@ -31,7 +31,7 @@ struct Registration {
 }
 
 /// Reports a target that is neither a registry nor a broker with consumer groups.
-pub(super) fn check(params: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
+pub(super) fn check(params: &Registers, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
     if !site.traits_of(&params.at).is_some_and(|traits| traits.is_registry || traits.has_groups) {
         let target = shorten(&params.at);
         let problem =
@@ -43,7 +43,7 @@ pub(super) fn check(params: &Registers, site: Site<'_>, path: &Path, issues: &mu
 /// Warns if a healthy consumer's session expires between two heartbeats. `path` is the service's path.
 pub(super) fn session_expiry_notice(
     params: &Registers,
-    site: Site<'_>,
+    site: NodeContext<'_>,
     path: &Path,
 ) -> Option<Notice> {
     let Kind::Broker(broker) = &site.scenario.nodes.get(&params.at)?.kind else {
@@ -98,7 +98,7 @@ impl HeartbeatDriver {
     /// Sends a heartbeat or a deregistration.
     fn send(&mut self, payload: Payload, run: &mut dyn Runtime) {
         self.heartbeat_count += 1;
-        let call = Errand {
+        let call = OutboundCall {
             number: self.heartbeat_count,
             route: self.settings.route,
             task: None,
@@ -111,7 +111,7 @@ impl HeartbeatDriver {
     }
 
     /// Records the process's actual state, so that observers can compare it with the registry's view.
-    fn observe_own_state(&self, opinion: Opinion, run: &mut dyn Runtime) {
+    fn observe_own_state(&self, opinion: MemberStatus, run: &mut dyn Runtime) {
         let process = self.process;
         run.observe(Observed::Thinks { of: process, opinion });
     }
@@ -129,7 +129,7 @@ impl Driver for HeartbeatDriver {
 
     /// Registers at once.
     fn ready(&mut self, run: &mut dyn Runtime) {
-        self.observe_own_state(Opinion::Up, run);
+        self.observe_own_state(MemberStatus::Up, run);
         self.schedule_heartbeat(Span::ZERO, Span::ZERO, run);
     }
 
@@ -153,7 +153,7 @@ impl Driver for HeartbeatDriver {
         run.reply(task, Outcome::Error, 0);
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if key.timer != self.life || self.has_left {
@@ -173,7 +173,7 @@ impl Driver for HeartbeatDriver {
     fn crash(&mut self, run: &mut dyn Runtime) {
         self.life += 1;
         self.has_left = false;
-        self.observe_own_state(Opinion::Failed, run);
+        self.observe_own_state(MemberStatus::Failed, run);
     }
 
     fn lose_disk(&mut self) {}

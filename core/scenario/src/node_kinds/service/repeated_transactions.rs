@@ -5,14 +5,14 @@ use netsplit_base::params::{Path, shorten};
 use netsplit_engine::plan::Notice;
 
 use super::params::Service;
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Step;
 
 /// The number of executions of each transaction, by its database and name.
 type ExecutionCounts<'a> = SortedMap<(&'a str, &'a str), u32>;
 
 /// One notice per handler and repeated transaction.
-pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
+pub(super) fn notices(service: &Service, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (handler, steps) in &service.handlers {
         let counts = max_executions(steps).into_iter();
@@ -31,7 +31,7 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
     notices
 }
 
-fn deduplicates(site: Site<'_>, node: &str, transaction: &str) -> bool {
+fn deduplicates(site: NodeContext<'_>, node: &str, transaction: &str) -> bool {
     let database = site.kind_of(site.database_behind(node));
     database.is_some_and(|kind| kind.traits().remembers_requests && !kind.is_read_only(transaction))
 }

@@ -4,11 +4,11 @@ use netsplit_base::params::Path;
 use netsplit_engine::plan::Notice;
 
 use super::params::{Cpu, Service, Startup};
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::{FaultKind, defaults};
 
 /// Returns one notice per unreachable limit. Returns none if a `set` fault changes the service, because the change may make a limit reachable.
-pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
+pub(super) fn notices(service: &Service, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
     let prefix = format!("nodes.{}.", site.name);
     let mut faults = site.scenario.faults.iter();
     if faults

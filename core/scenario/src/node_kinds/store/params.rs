@@ -1,6 +1,6 @@
 //! Parameters of a store.
 
-use netsplit_base::luck::Distribution;
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;

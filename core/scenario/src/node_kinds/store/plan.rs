@@ -1,14 +1,14 @@
 //! Validates and plans a store.
 
-use netsplit_base::luck::Distribution;
 use netsplit_base::params::{Issues, Path};
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Job;
-use netsplit_engine::plan::{Handlers, NodeSettings, Notice, Op, Program, Traits};
+use netsplit_engine::plan::{Capabilities, Handlers, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::params::Store;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site, Weakness, slots};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, Weakness, slots};
 use crate::scenario::Replication;
 use crate::stores::leader_follower::params::Acknowledge;
 use crate::stores::{self, ReplicaWork, with_min_in_sync};
@@ -73,15 +73,15 @@ impl Store {
 }
 
 impl NodeKind for Store {
-    fn traits(&self) -> Traits {
+    fn traits(&self) -> Capabilities {
         let mode = stores::of(&self.replication);
-        Traits {
+        Capabilities {
             is_store: true,
             keeps_writes: true,
             remembers_requests: mode.remembers_requests(),
             spreads_reads: mode.spreads_reads(),
             cannot_compare: mode.cannot_compare(),
-            ..Traits::default()
+            ..Capabilities::default()
         }
     }
 
@@ -115,7 +115,7 @@ impl NodeKind for Store {
         stores::of(&self.replication).messages()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let mode = stores::of(&self.replication);
         let path = path.child("replication");
         mode.check(&path, issues);
@@ -124,7 +124,7 @@ impl NodeKind for Store {
     }
 
     /// Warns if the replication lag is longer than the run.
-    fn notices(&self, site: Site<'_>, path: &Path) -> Vec<Notice> {
+    fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let duration = site.scenario.duration;
         let lag = stores::of(&self.replication).lag();
         let notice = |lag| {

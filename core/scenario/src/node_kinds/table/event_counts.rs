@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::writer_of;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::{Op, Program};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange};
 use netsplit_machines::events::EventChange;
@@ -36,7 +36,7 @@ struct TopicCounts {
 }
 
 impl Derived for EventCounts {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let outboxes: Vec<_> = outboxes(facts.plan).collect();
         let mut counts: SortedMap<(u32, RequestKind), TopicCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
@@ -79,7 +79,12 @@ impl Derived for EventCounts {
 
 impl EventCounts {
     /// True if the request has no event in a topic to which every handler that calls `table` always publishes.
-    pub(super) fn lacks_topic(&self, facts: &Facts<'_>, request: u32, table: u16) -> bool {
+    pub(super) fn lacks_topic(
+        &self,
+        facts: &EvaluationContext<'_>,
+        request: u32,
+        table: u16,
+    ) -> bool {
         let shape = &facts.plan.shape;
         if shape.topics.len() < 2 {
             return false;

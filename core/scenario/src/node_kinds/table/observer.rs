@@ -1,13 +1,14 @@
 //! Checks for dual-write anomalies: rows without an event, and events without a row.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::summary::{Evidence, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{
-    Derived, Facts, Judgement, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
@@ -27,8 +28,8 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
             id: "rows_untold",
             name: "Unpublished rows",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Number of requests in the measurement window that committed a database row but never published the matching event.",
             applies: has_rows_and_topics,
@@ -43,8 +44,8 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
             id: "events_phantom",
             name: "Phantom events",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Number of write requests in the measurement window that published an event but never committed the matching database row.",
             applies: has_rows_and_topics,
@@ -57,8 +58,8 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
             id: "events_repeated",
             name: "Rows published twice",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: None,
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_rows_and_topics,
@@ -119,7 +120,7 @@ impl DualWrites {
 }
 
 impl Derived for DualWrites {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let (_, to) = facts.window();
         let operations = &facts.recording.operations;
         let is_checked = |request: u32| {
@@ -174,7 +175,10 @@ impl Derived for DualWrites {
 
 impl DualWrites {
     /// Drops the incomplete writes of unfinished requests, and counts them as pending.
-    fn without_pending(facts: &Facts<'_>, mut writes: SortedMap<u32, DualWrite>) -> Self {
+    fn without_pending(
+        facts: &EvaluationContext<'_>,
+        mut writes: SortedMap<u32, DualWrite>,
+    ) -> Self {
         let (from, _) = facts.window();
         let operations = &facts.recording.operations;
         let counts = facts.get::<EventCounts>();
@@ -197,15 +201,18 @@ impl DualWrites {
     }
 }
 
-pub(crate) fn unpublished_rows(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn unpublished_rows(facts: &EvaluationContext<'_>) -> Vec<Part> {
     attribute_writes(facts, DualWrite::is_unpublished)
 }
 
-pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn phantom_events(facts: &EvaluationContext<'_>) -> Vec<Part> {
     attribute_writes(facts, DualWrite::is_phantom)
 }
 
-fn attribute_writes(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
+fn attribute_writes(
+    facts: &EvaluationContext<'_>,
+    is_affected: fn(&DualWrite) -> bool,
+) -> Vec<Part> {
     let writes = facts.get::<DualWrites>();
     let table = nodes_with_rows(facts.plan).next();
     let affected_writes =
@@ -222,7 +229,7 @@ fn attribute_writes(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> V
 }
 
 /// The requests that have a row without an event (true), or an event without a row (false).
-pub fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
+pub fn torn_writes(facts: &EvaluationContext<'_>) -> Vec<(u32, bool)> {
     if !has_rows_and_topics(facts.plan) {
         return Vec::new();
     }
@@ -232,7 +239,7 @@ pub fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
     anomalies.map(|(request, write)| (*request, write.is_unpublished())).collect()
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let writes = facts.get::<DualWrites>();
     let all_writes = writes.0.iter();
     let anomalies = all_writes.filter(|(_, write)| write.is_unpublished() || write.is_phantom());
@@ -264,11 +271,11 @@ fn check(facts: &Facts<'_>) -> Judgement {
     if let (None, Some(request)) =
         (&evidence, facts.get::<EventCounts>().ambiguous_requests.first())
     {
-        return Judgement::inconclusive(format!(
+        return CheckResult::inconclusive(format!(
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
         ));
     }
-    Judgement::checked(writes.0.len(), "rows or events", summary, evidence)
+    CheckResult::checked(writes.0.len(), "rows or events", summary, evidence)
         .unless_unfinished(writes.1, "writes")
         .of_final_state(facts)
 }

@@ -1,13 +1,14 @@
 //! Outbox delay: the time from the commit of a row until a broker stores its event.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{
-    Course, Derived, Facts, MetricDefinition, Shown, levels, no_note, quantiles,
+    Derived, DisplayPriority, EvaluationContext, MetricDefinition, TimeAxis, levels, no_note,
+    quantiles,
 };
 use netsplit_engine::vocabulary::{Observed, RequestKind};
 use netsplit_machines::events::EventChange;
@@ -19,8 +20,8 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
     id: "outbox_p99",
     name: "p99 outbox delay",
     unit: Unit::Seconds,
-    better: Better::Lower,
-    shown: Shown::First,
+    better: Polarity::Lower,
+    shown: DisplayPriority::First,
     line: None,
     text: "Outbox delay (p99): the time from a request's first database commit until a broker stored the request's event, for commits in the measurement window. If an event never leaves the outbox, its outbox delay is measured until the run ends. The delivery latency from the broker to the subscriber is reported separately, as the metric `event_p99`.",
     applies: |plan| outboxes(plan).next().is_some(),
@@ -28,7 +29,7 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
     note: no_note,
 };
 
-fn p99(facts: &Facts<'_>) -> Option<f64> {
+fn p99(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
     let periods = facts.get::<OutboxPeriods>();
@@ -41,7 +42,7 @@ fn p99(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The note for latency metrics that start when a broker stores an event, and so exclude the outbox delay.
-pub(in crate::node_kinds) fn excluded_delay_note(facts: &Facts<'_>) -> Option<String> {
+pub(in crate::node_kinds) fn excluded_delay_note(facts: &EvaluationContext<'_>) -> Option<String> {
     outboxes(facts.plan).next()?;
     let delay = Unit::Seconds.print(p99(facts)?);
     Some(format!("This excludes the time in the outbox, which is {delay} at p99 (`outbox_p99`)."))
@@ -49,7 +50,7 @@ pub(in crate::node_kinds) fn excluded_delay_note(facts: &Facts<'_>) -> Option<St
 
 /// The time by which all events that were in an outbox at time `at` had been published, or `None` if some event never was.
 pub(in crate::node_kinds) fn outboxes_flushed_at(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     at: Instant,
 ) -> Option<Instant> {
     let periods = facts.get::<OutboxPeriods>();
@@ -63,7 +64,7 @@ pub(in crate::node_kinds) fn outboxes_flushed_at(
 struct OutboxPeriods(Vec<(Instant, Instant)>);
 
 impl Derived for OutboxPeriods {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let periods =
             outboxes(facts.plan).flat_map(|(node, topic)| outbox_periods(facts, node, topic));
         Self(periods.collect())
@@ -71,8 +72,8 @@ impl Derived for OutboxPeriods {
 }
 
 /// The number of events in outboxes at each sample point; empty if there never are any.
-pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
-    let course = Course::of(facts.recording);
+pub(crate) fn outbox_backlog(facts: &EvaluationContext<'_>) -> Vec<f64> {
+    let course = TimeAxis::of(facts.recording);
     let periods = facts.get::<OutboxPeriods>();
     if periods.0.is_empty() {
         return Vec::new();
@@ -86,7 +87,7 @@ pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
 }
 
 fn outbox_periods(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     node: &NodeShape,
     topic: RequestKind,
 ) -> Vec<(Instant, Instant)> {

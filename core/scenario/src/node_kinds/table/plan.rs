@@ -1,16 +1,21 @@
 //! Validates and plans a table.
 
 use netsplit_base::params::{Issues, Path};
-use netsplit_engine::plan::{NodeSettings, Traits};
+use netsplit_engine::plan::{Capabilities, NodeSettings};
 
 use super::params::Table;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver, Site};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::node_kinds::database::params::Database;
 use crate::scenario::defaults;
 
 impl NodeKind for Table {
-    fn traits(&self) -> Traits {
-        Traits { keeps_writes: true, returns_values: true, calls_later: true, ..Traits::default() }
+    fn traits(&self) -> Capabilities {
+        Capabilities {
+            keeps_writes: true,
+            returns_values: true,
+            calls_later: true,
+            ..Capabilities::default()
+        }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -30,7 +35,7 @@ impl NodeKind for Table {
         format!("table, {variant}")
     }
 
-    fn callees(&self, _: Site<'_>) -> Vec<String> {
+    fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
         self.outbox.iter().map(|outbox| outbox.to.clone()).collect()
     }
 
@@ -39,7 +44,7 @@ impl NodeKind for Table {
         outbox.map(|outbox| outbox.publish.as_str()).collect()
     }
 
-    fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         if let Some(outbox) = &self.outbox {
             site.check_event(&outbox.publish, &outbox.to, &path.child("outbox"), issues);
         }

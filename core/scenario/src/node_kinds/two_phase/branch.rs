@@ -4,15 +4,17 @@ use netsplit_base::internal::SortedMap;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed};
-use netsplit_machines::transactions::two_phase::{Answer, Key, Patience, Turn};
+use netsplit_machines::transactions::two_phase::{
+    BranchId, BranchState, ParticipantReply, Timeouts,
+};
 
-use super::settings::patience;
+use super::settings::timeouts;
 use crate::node_kinds::contract::Resolver;
 use crate::scenario::Kind;
 
 /// The replica count and timeouts of each orchestrator that sends commands to a node, keyed by route.
 #[derive(Clone, Debug)]
-pub(in crate::node_kinds) struct Coordinators(SortedMap<u16, (u32, Patience)>);
+pub(in crate::node_kinds) struct Coordinators(SortedMap<u16, (u32, Timeouts)>);
 
 impl Coordinators {
     pub(in crate::node_kinds) fn new(resolver: &Resolver<'_>) -> Self {
@@ -24,7 +26,7 @@ impl Coordinators {
                 return None;
             };
             let route = shape.route(caller, resolver.name)?;
-            Some((route, (shape.replicas(caller), patience(orchestrator))))
+            Some((route, (shape.replicas(caller), timeouts(orchestrator))))
         });
         Self(coordinators.collect())
     }
@@ -34,7 +36,7 @@ impl Coordinators {
     }
 
     /// The timeouts with which a branch asks a coordinator for its decision.
-    pub(in crate::node_kinds) fn timeouts(&self, coordinator: Sender) -> Option<Patience> {
+    pub(in crate::node_kinds) fn timeouts(&self, coordinator: Sender) -> Option<Timeouts> {
         self.0.get(&coordinator.route).map(|(_, timeouts)| *timeouts)
     }
 
@@ -43,14 +45,14 @@ impl Coordinators {
     pub(in crate::node_kinds) fn send_response(
         &self,
         to: Sender,
-        answer: Answer,
+        answer: ParticipantReply,
         run: &mut dyn Runtime,
     ) {
         let kind = match answer {
-            Answer::Yes(_) => MessageKind::Promise,
-            Answer::No(_) => MessageKind::Refused,
-            Answer::Done(_) | Answer::Ready(_) => MessageKind::Acknowledge,
-            Answer::Ask(_) => MessageKind::Inquiry,
+            ParticipantReply::Yes(_) => MessageKind::Promise,
+            ParticipantReply::No(_) => MessageKind::Refused,
+            ParticipantReply::Done(_) | ParticipantReply::Ready(_) => MessageKind::Acknowledge,
+            ParticipantReply::Ask(_) => MessageKind::Inquiry,
         };
         let replicas = self.0.get(&to.route).filter(|_| kind == MessageKind::Inquiry);
         for process in replicas.map_or(to.process..to.process + 1, |(count, _)| 0..*count) {
@@ -60,7 +62,7 @@ impl Coordinators {
 }
 
 /// The observation that a branch has durably reached a state.
-pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Observed {
+pub(in crate::node_kinds) fn state_observation(branch: BranchId, turn: BranchState) -> Observed {
     let incarnation = branch.life as u16;
     let part = branch.part as u16;
     Observed::Commitment {
@@ -70,7 +72,7 @@ pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Obser
 }
 
 /// The observation that a replicated log has lost a record of a branch.
-pub(in crate::node_kinds) fn loss_observation(branch: Key) -> Observed {
+pub(in crate::node_kinds) fn loss_observation(branch: BranchId) -> Observed {
     let incarnation = branch.life as u16;
     let part = branch.part as u16;
     Observed::Commitment {

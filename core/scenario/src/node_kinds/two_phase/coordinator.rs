@@ -5,19 +5,19 @@ use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
-use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey, Way};
+use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use netsplit_engine::internal::BranchAccess;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
-use netsplit_engine::protocols::saga::alarms::Alarms;
-use netsplit_engine::protocols::saga::commands::Unanswered;
+use netsplit_engine::payload_store::PayloadHandle;
+use netsplit_engine::protocols::saga::commands::PendingCommands;
+use netsplit_engine::protocols::saga::keyed_timers::KeyedTimers;
 use netsplit_engine::protocols::saga::log::{Archive, LogEvent, TransactionLog};
 use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, Outcome, ReportName};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{
-    Answer, Coordinator, CoordinatorInput, CoordinatorOutput, CoordinatorRecord, Decision, Key,
-    Order, Phase,
+    BranchId, Coordinator, CoordinatorInput, CoordinatorOutput, CoordinatorRecord,
+    CoordinatorRequest, Decision, ParticipantReply, Phase,
 };
 
 use super::settings::CoordinatorSettings;
@@ -34,10 +34,10 @@ pub(super) struct CoordinatorDriver {
     archive: Archive<CoordinatorRecord<Command>>,
     /// The incarnation or Raft term in which the coordinator last recovered.
     incarnation: u32,
-    timers: Alarms<u64>,
+    timers: KeyedTimers<u64>,
     /// The requests that await a response.
     pending_requests: BTreeSet<TaskId>,
-    in_flight_commands: Unanswered<Key>,
+    in_flight_commands: PendingCommands<BranchId>,
     under_way: BTreeSet<u64>,
     /// The route to each key's shard, keyed by the route to the shard router.
     shard_directories: SortedMap<u16, Vec<u16>>,
@@ -53,16 +53,19 @@ fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runt
 }
 
 /// Converts a command for a database participant. The account of a database step is the key of the client's request.
-fn database_command(order: Order<Command>, transaction: u32) -> Order<PreparedTransaction> {
+fn database_command(
+    order: CoordinatorRequest<Command>,
+    transaction: u32,
+) -> CoordinatorRequest<PreparedTransaction> {
     match order {
-        Order::Prepare { key, command, peers } => {
+        CoordinatorRequest::Prepare { key, command, peers } => {
             let command = PreparedTransaction { transaction, key: command.change().0 };
-            Order::Prepare { key, command, peers }
+            CoordinatorRequest::Prepare { key, command, peers }
         }
-        Order::Commit(key) => Order::Commit(key),
-        Order::Abort(key) => Order::Abort(key),
-        Order::PreCommit(key) => Order::PreCommit(key),
-        Order::Inquire(key) => Order::Inquire(key),
+        CoordinatorRequest::Commit(key) => CoordinatorRequest::Commit(key),
+        CoordinatorRequest::Abort(key) => CoordinatorRequest::Abort(key),
+        CoordinatorRequest::PreCommit(key) => CoordinatorRequest::PreCommit(key),
+        CoordinatorRequest::Inquire(key) => CoordinatorRequest::Inquire(key),
     }
 }
 
@@ -79,8 +82,8 @@ impl CoordinatorDriver {
             pending_requests: BTreeSet::new(),
             machine: Coordinator::recover(settings.timeouts, 0, &[], &mut Vec::new()),
             settings,
-            timers: Alarms::new(timer),
-            in_flight_commands: Unanswered::default(),
+            timers: KeyedTimers::new(timer),
+            in_flight_commands: PendingCommands::default(),
             under_way: BTreeSet::new(),
             shard_directories: SortedMap::new(),
         }
@@ -130,7 +133,7 @@ impl CoordinatorDriver {
             Phase::Committing => CommitmentChange::Decided(Decision::Committed),
             Phase::Ended(Decision::Aborted) => {
                 for part in 0..self.settings.parts.len() as u32 {
-                    let branch = Key { transaction, life: incarnation, part };
+                    let branch = BranchId { transaction, life: incarnation, part };
                     run.note_branch(branch, BranchAccess::Aborted);
                 }
                 CommitmentChange::Decided(Decision::Aborted)
@@ -189,25 +192,30 @@ impl CoordinatorDriver {
         }
     }
 
-    fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
+    fn send_command(
+        &mut self,
+        route: u16,
+        command: CoordinatorRequest<Command>,
+        run: &mut dyn Runtime,
+    ) {
         let key = command.key();
         let is_retry = self.in_flight_commands.end(key, Outcome::Timeout, run);
         let kind = match command {
-            Order::Prepare { .. } => MessageKind::Prepare,
-            Order::Commit(_) => MessageKind::Commit,
-            Order::Abort(_) => MessageKind::Abort,
-            Order::PreCommit(_) => MessageKind::PreCommit,
-            Order::Inquire(_) => MessageKind::Inquiry,
+            CoordinatorRequest::Prepare { .. } => MessageKind::Prepare,
+            CoordinatorRequest::Commit(_) => MessageKind::Commit,
+            CoordinatorRequest::Abort(_) => MessageKind::Abort,
+            CoordinatorRequest::PreCommit(_) => MessageKind::PreCommit,
+            CoordinatorRequest::Inquire(_) => MessageKind::Inquiry,
         };
         // Under presumed abort, participants do not acknowledge an abort.
         if kind != MessageKind::Abort {
             self.in_flight_commands.start(key, route, !is_retry, run);
         }
-        let address = Way { route, back: false, caller: self.replica_number };
+        let address = Address { route, back: false, caller: self.replica_number };
         let payload = match self.settings.transactions.get(key.part as usize) {
             Some(&Some(transaction)) => {
                 let command = database_command(command, transaction);
-                if let Order::Prepare { key: branch, command, .. } = command {
+                if let CoordinatorRequest::Prepare { key: branch, command, .. } = command {
                     // The step may name a router, whose history has the write too.
                     for route in [self.settings.parts[branch.part as usize].route, route] {
                         let change =
@@ -327,8 +335,14 @@ impl Driver for CoordinatorDriver {
     }
 
     /// Handles a message from a participant, or from another replica of the log.
-    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
-        let Some(answer) = run.letters().open::<Answer>(payload) else {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
+        let Some(answer) = run.letters().open::<ParticipantReply>(payload) else {
             self.log.receive(from, packet, payload, run);
             return self.follow_log(run);
         };
@@ -337,19 +351,19 @@ impl Driver for CoordinatorDriver {
         }
         let key = answer.key();
         match answer {
-            Answer::Yes(_) | Answer::Done(_) | Answer::Ready(_) => {
+            ParticipantReply::Yes(_) | ParticipantReply::Done(_) | ParticipantReply::Ready(_) => {
                 self.in_flight_commands.end(key, Outcome::Success, run)
             }
-            Answer::No(_) => self.in_flight_commands.end(key, Outcome::Error, run),
-            Answer::Ask(_) => false,
+            ParticipantReply::No(_) => self.in_flight_commands.end(key, Outcome::Error, run),
+            ParticipantReply::Ask(_) => false,
         };
-        if matches!(answer, Answer::Done(_)) {
+        if matches!(answer, ParticipantReply::Done(_)) {
             run.note_branch(key, BranchAccess::Committed);
         }
-        if matches!(answer, Answer::No(_)) {
+        if matches!(answer, ParticipantReply::No(_)) {
             // One vote against the transaction ends the wait for the other votes.
             for (part, _) in (0..).zip(self.settings.parts.iter()) {
-                self.in_flight_commands.end(Key { part, ..key }, Outcome::Cancelled, run);
+                self.in_flight_commands.end(BranchId { part, ..key }, Outcome::Cancelled, run);
             }
         }
         let from = u32::from(run.route_of(packet));

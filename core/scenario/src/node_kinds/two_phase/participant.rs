@@ -5,20 +5,20 @@ use std::collections::VecDeque;
 use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
-use netsplit_engine::driver::{Driver, Errand, MachineSettings, Runtime, TaskId, TimerKey};
+use netsplit_engine::driver::{Driver, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey};
 use netsplit_engine::kernel::Disk;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
-use netsplit_engine::protocols::saga::alarms::Alarms;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::protocols::saga::commands::{InService, Sender, accepts};
+use netsplit_engine::protocols::saga::keyed_timers::KeyedTimers;
 use netsplit_engine::protocols::saga::stored::{AGAIN, Completed, StoredLog};
-use netsplit_engine::protocols::saga::waiting::{Waiting, next_output, part};
+use netsplit_engine::protocols::saga::waiting::{DeferredEffect, next_output, split_outputs};
 use netsplit_engine::vocabulary::{MessageKind, Outcome, ReportName, Verb, written_by};
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{
-    BranchRecord, Decision, Key, Order, Participant, ParticipantInput, ParticipantMessage,
-    ParticipantOutput, PeerMessage, PeerWord,
+    BranchId, BranchRecord, CoordinatorRequest, Decision, Participant, ParticipantInput,
+    ParticipantMessage, ParticipantOutput, PeerMessage, TerminationMessage,
 };
 
 use super::branch::{loss_observation, state_observation};
@@ -31,14 +31,14 @@ const INQUIRY_TIMER: u32 = 1;
 pub(super) struct ParticipantDriver {
     settings: ParticipantSettings,
     machine: Participant,
-    disk: Disk<BranchRecord, Waiting<ParticipantOutput>>,
+    disk: Disk<BranchRecord, DeferredEffect<ParticipantOutput>>,
     /// The participant's log, if a remote store holds it.
     remote_log: Option<StoredLog>,
     /// True while recovery reads the log from the remote store.
     is_reading: bool,
     /// The inquiry timers of the branches in doubt.
-    inquiry_timers: Alarms<Key>,
-    commands_in_progress: InService<(Sender, Order<Command>)>,
+    inquiry_timers: KeyedTimers<BranchId>,
+    commands_in_progress: InService<(Sender, CoordinatorRequest<Command>)>,
     /// Messages between two branches of a transaction at this participant.
     loopback: VecDeque<PeerMessage>,
 }
@@ -68,7 +68,7 @@ impl ParticipantDriver {
             settings,
             machine: Participant::default(),
             disk: Disk::default(),
-            inquiry_timers: Alarms::new(INQUIRY_TIMER),
+            inquiry_timers: KeyedTimers::new(INQUIRY_TIMER),
             commands_in_progress: InService::default(),
             loopback: VecDeque::new(),
         }
@@ -107,8 +107,8 @@ impl ParticipantDriver {
     /// Continues a command after its service time, by calling the participant's service if it has one.
     fn finish_work(&mut self, number: u32, run: &mut dyn Runtime) {
         match (self.settings.service_route, self.commands_in_progress.get(number)) {
-            (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
-                let call = Errand {
+            (Some(route), Some((_, CoordinatorRequest::Prepare { key, command, .. }))) => {
+                let call = OutboundCall {
                     number,
                     route,
                     task: None,
@@ -133,7 +133,7 @@ impl ParticipantDriver {
     fn handle_command(
         &mut self,
         from: Sender,
-        order: Order<Command>,
+        order: CoordinatorRequest<Command>,
         work_succeeded: bool,
         run: &mut dyn Runtime,
     ) {
@@ -164,7 +164,7 @@ impl ParticipantDriver {
     fn execute_outputs(&mut self, outputs: Vec<ParticipantOutput>, run: &mut dyn Runtime) {
         let observation_of =
             |record: &BranchRecord| Some(state_observation(record.branch.key, record.turn));
-        for output in part(&mut self.disk, outputs, observation_of) {
+        for output in split_outputs(&mut self.disk, outputs, observation_of) {
             self.execute_output(&output, run);
         }
         self.start_sync(run);
@@ -201,12 +201,12 @@ impl ParticipantDriver {
             return self.loopback.push_back(message);
         };
         let kind = match message.word {
-            PeerWord::Follow { ready: true, .. } => MessageKind::PreCommit,
-            PeerWord::Follow { ready: false, .. } => MessageKind::Prepare,
-            PeerWord::Follows => MessageKind::Acknowledge,
-            PeerWord::Decided(Decision::Committed) => MessageKind::Commit,
-            PeerWord::Decided(Decision::Aborted) => MessageKind::Abort,
-            PeerWord::Asks => MessageKind::Inquiry,
+            TerminationMessage::Follow { ready: true, .. } => MessageKind::PreCommit,
+            TerminationMessage::Follow { ready: false, .. } => MessageKind::Prepare,
+            TerminationMessage::Follows => MessageKind::Acknowledge,
+            TerminationMessage::Decided(Decision::Committed) => MessageKind::Commit,
+            TerminationMessage::Decided(Decision::Aborted) => MessageKind::Abort,
+            TerminationMessage::Asks => MessageKind::Inquiry,
         };
         let payload = run.letters().post(message);
         run.converse(message.key.transaction, *address, kind, payload);
@@ -227,24 +227,33 @@ impl Driver for ParticipantDriver {
     }
 
     /// Handles a command or a peer message. Only a prepare takes service time.
-    fn receive(&mut self, process: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        process: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         if self.is_reading {
             return run.letters().discard(payload);
         }
         if let Some(message) = run.letters().open::<PeerMessage>(payload) {
             return self.step(ParticipantInput::Heard(message), run);
         }
-        let Some(command) = run.letters().open::<Order<Command>>(payload) else {
+        let Some(command) = run.letters().open::<CoordinatorRequest<Command>>(payload) else {
             return;
         };
         let Some(from) = Sender::of(process, packet, run) else {
             return;
         };
         match command {
-            Order::Commit(_) | Order::Abort(_) | Order::PreCommit(_) | Order::Inquire(_) => {
+            CoordinatorRequest::Commit(_)
+            | CoordinatorRequest::Abort(_)
+            | CoordinatorRequest::PreCommit(_)
+            | CoordinatorRequest::Inquire(_) => {
                 self.handle_command(from, command, true, run);
             }
-            Order::Prepare { .. } => {
+            CoordinatorRequest::Prepare { .. } => {
                 let work = &self.settings.base.work;
                 self.commands_in_progress.start((from, command), packet, work, run);
             }

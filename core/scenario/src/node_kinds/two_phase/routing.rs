@@ -1,6 +1,6 @@
 //! 2PC steps at a shard router. The coordinator uses the router's key placement, and sends its messages directly to the shards.
 
-use netsplit_base::luck::mixed;
+use netsplit_base::random::mix64;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;
 
@@ -52,7 +52,7 @@ pub(super) fn step_route_and_key(
 ) -> Option<(u16, u32)> {
     directory.get(request.key as usize)?;
     let key_count = directory.len() as u64;
-    let stride = 1 + mixed(request.fortune.as_u64()) % (key_count - 1).max(1);
+    let stride = 1 + mix64(request.fortune.as_u64()) % (key_count - 1).max(1);
     let key = (u64::from(request.key) + earlier_steps * stride) % key_count;
     Some((directory[key as usize], key as u32))
 }

@@ -4,12 +4,12 @@ use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::mixed;
-use netsplit_engine::driver::{Driver, MachineSettings, Way};
+use netsplit_base::random::mix64;
+use netsplit_engine::driver::{Address, Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_machines::transactions::saga::Command;
-use netsplit_machines::transactions::two_phase::{Patience, Phases};
+use netsplit_machines::transactions::two_phase::{CommitProtocol, Timeouts};
 
 use super::branch::Coordinators;
 use super::coordinator::CoordinatorDriver;
@@ -18,22 +18,22 @@ use super::routing::{ShardRouting, step_route_and_key};
 use crate::node_kinds::contract::Resolver;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
 use crate::node_kinds::saga::settings::{command_plan, participant_settings};
-use crate::node_kinds::saga::{self, OrderPlan};
+use crate::node_kinds::saga::{self, SagaStepPlan};
 
 /// The resolved settings of a coordinator.
 #[derive(Clone, Debug)]
 pub struct CoordinatorSettings {
     /// The index of the coordinator's node, which forms the upper 32 bits of its transaction IDs.
     pub(super) node: u16,
-    pub(super) timeouts: Patience,
+    pub(super) timeouts: Timeouts,
     /// The protocol variant.
-    pub phases: Phases,
+    pub phases: CommitProtocol,
     /// The branches of each transaction.
-    pub parts: Vec<OrderPlan>,
+    pub parts: Vec<SagaStepPlan>,
     /// For each part at a database, the index of its named transaction.
     pub(super) transactions: Vec<Option<u32>>,
     /// Participants among which accounts are divided.
-    pub(super) shards: Vec<OrderPlan>,
+    pub(super) shards: Vec<SagaStepPlan>,
     /// The shard routers that the transaction's steps name.
     pub(super) routers: Vec<ShardRouting>,
     /// The amount that each branch debits or credits.
@@ -45,7 +45,7 @@ pub struct CoordinatorSettings {
 /// The resolved settings of a participant.
 #[derive(Clone, Debug)]
 pub(in crate::node_kinds) struct ParticipantSettings {
-    pub(super) timeouts: Patience,
+    pub(super) timeouts: Timeouts,
     /// Accounts, refusals and service time, as in a saga.
     pub(super) base: saga::ParticipantSettings,
     /// The route to the service that the participant calls before voting.
@@ -54,11 +54,11 @@ pub(in crate::node_kinds) struct ParticipantSettings {
     pub(super) store_route: Option<u16>,
     pub(super) coordinators: Coordinators,
     /// The address of each branch's participant, keyed by coordinator node, for the termination protocol. `None` stands for this participant.
-    pub(super) peer_addresses: SortedMap<u16, Vec<Option<Way>>>,
+    pub(super) peer_addresses: SortedMap<u16, Vec<Option<Address>>>,
 }
 
-pub(super) fn patience(node: &Orchestrator) -> Patience {
-    Patience { timeout: node.timeout, longest: node.longest, attempts: node.attempts }
+pub(super) fn timeouts(node: &Orchestrator) -> Timeouts {
+    Timeouts { timeout: node.timeout, longest: node.longest, attempts: node.attempts }
 }
 
 impl CoordinatorSettings {
@@ -67,11 +67,11 @@ impl CoordinatorSettings {
         let shard = |name: &String| command_plan(resolver, &SagaStep::Action(name.clone()));
         Self {
             node: resolver.node,
-            timeouts: patience(node),
+            timeouts: timeouts(node),
             phases: match node.protocol {
-                Protocol::Saga | Protocol::TwoPhase => Phases::Two,
-                Protocol::ThreePhase => Phases::Three,
-                Protocol::Cooperative => Phases::Cooperative,
+                Protocol::Saga | Protocol::TwoPhase => CommitProtocol::Two,
+                Protocol::ThreePhase => CommitProtocol::Three,
+                Protocol::Cooperative => CommitProtocol::Cooperative,
             },
             parts: parts.filter_map(|step| command_plan(resolver, step)).collect(),
             transactions: node
@@ -97,12 +97,12 @@ impl CoordinatorSettings {
         request: &Request,
         directories: &SortedMap<u16, Vec<u16>>,
     ) -> Option<Arc<[(u32, Command)]>> {
-        let part = |(order, index): (&OrderPlan, u64)| {
+        let part = |(order, index): (&SagaStepPlan, u64)| {
             let (order, key) = if let Some(directory) = directories.get(&order.route) {
                 let earlier_parts = self.parts[..index as usize].iter();
                 let earlier_count = earlier_parts.filter(|part| part.route == order.route).count();
                 let (route, key) = step_route_and_key(directory, request, earlier_count as u64)?;
-                (OrderPlan { route, ..*order }, key)
+                (SagaStepPlan { route, ..*order }, key)
             } else {
                 let shard_target = self.route_to_shard(*order, request, index);
                 shard_target.unwrap_or((*order, request.key))
@@ -120,27 +120,27 @@ impl CoordinatorSettings {
     /// Routes a branch to the shard that owns its account, and returns the local account number; `None` if the branch is not sharded.
     fn route_to_shard(
         &self,
-        order: OrderPlan,
+        order: SagaStepPlan,
         request: &Request,
         index: u64,
-    ) -> Option<(OrderPlan, u32)> {
+    ) -> Option<(SagaStepPlan, u32)> {
         self.shards.iter().find(|shard| shard.route == order.route)?;
         // The hash depends only on the request, so every coordinator replica picks the same accounts.
-        let hash = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
+        let hash = mix64(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
         let account = if index == 0 { request.key } else { hash as u32 };
         let shard_count = self.shards.len() as u32;
         let shard = self.shards[(account % shard_count) as usize];
         let moves = order.moves;
-        Some((OrderPlan { moves, ..shard }, account / shard_count))
+        Some((SagaStepPlan { moves, ..shard }, account / shard_count))
     }
 }
 
 /// The address from one participant to another, over their shared route, which may point in either direction.
-fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Way> {
+fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Address> {
     let name = &shape.topology.nodes[from as usize].name;
     let forward = shape.route(from, to);
     let route = forward.or_else(|| shape.route(shape.node(to)?, name))?;
-    Some(Way { route, back: forward.is_none(), caller: 0 })
+    Some(Address { route, back: forward.is_none(), caller: 0 })
 }
 
 impl ParticipantSettings {
@@ -165,7 +165,7 @@ impl ParticipantSettings {
             store_route: node.store.as_deref().and_then(route),
             coordinators: Coordinators::new(resolver),
             peer_addresses: peers.collect(),
-            timeouts: patience(coordinator),
+            timeouts: timeouts(coordinator),
             base: participant_settings(node),
         }
     }
@@ -180,8 +180,8 @@ impl MachineSettings for CoordinatorSettings {
     /// fsync per branch. Each additional replica adds two log entries, with an fsync and a response.
     fn expected_events(&self) -> f64 {
         let (per_transaction, per_branch) = match self.phases {
-            Phases::Two | Phases::Cooperative => (3.0, 7.0),
-            Phases::Three => (4.0, 10.0),
+            CommitProtocol::Two | CommitProtocol::Cooperative => (3.0, 7.0),
+            CommitProtocol::Three => (4.0, 10.0),
         };
         per_transaction + per_branch * self.parts.len() as f64 + 6.0 * f64::from(self.replicas - 1)
     }

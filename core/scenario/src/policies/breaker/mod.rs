@@ -6,9 +6,11 @@ pub mod params;
 
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, Share};
+use netsplit_base::params::{Issues, Path, Ratio};
 use netsplit_engine::gate::GateSettings;
-use netsplit_machines::resilience::{BreakerSettings, Slow, Trial, Trip, Window};
+use netsplit_machines::resilience::{
+    BreakerSettings, HalfOpenPolicy, SlowCallPolicy, TripCondition, Window,
+};
 
 use crate::scenario::Call;
 use params::{Breaker, Counted};
@@ -41,10 +43,10 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
 fn settings(breaker: &Breaker) -> BreakerSettings {
     let has_slow_call_rate = breaker.rate.as_ref().is_some_and(|rate| rate.slow.is_some());
     BreakerSettings {
-        trip: breaker.rate.as_ref().map_or(Trip::consecutive(breaker.failures), |rate| {
-            Trip::Rate {
+        trip: breaker.rate.as_ref().map_or(TripCondition::consecutive(breaker.failures), |rate| {
+            TripCondition::Rate {
                 failures: rate.failures.thousandths(),
-                slow: rate.slow.map(Share::thousandths),
+                slow: rate.slow.map(Ratio::thousandths),
                 minimum_calls: rate.minimum,
                 window: rate.calls.map_or(Window::Time(rate.window), Window::Calls),
             }
@@ -52,13 +54,13 @@ fn settings(breaker: &Breaker) -> BreakerSettings {
         open_for: breaker.open,
         growth: (breaker.growth * 1000.0) as u32,
         longest: breaker.longest,
-        trial: Trial {
+        trial: HalfOpenPolicy {
             probes: breaker.probes,
             successes: breaker.successes,
             failures: breaker.failed_probes,
         },
         slow: breaker
             .slow
-            .map(|threshold| Slow { longer_than: threshold, fails: !has_slow_call_rate }),
+            .map(|threshold| SlowCallPolicy { longer_than: threshold, fails: !has_slow_call_rate }),
     }
 }

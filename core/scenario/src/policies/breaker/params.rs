@@ -1,6 +1,6 @@
 //! Parameters of a breaker.
 
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
@@ -37,9 +37,9 @@ declare! {
     /// The failure rate that opens a circuit breaker.
     pub struct FailureRate {
         /// Failure rate threshold: the percentage of failed calls at which the breaker opens.
-        failures: Share = Share(0.5), in 0.001..=1.0;
+        failures: Ratio = Ratio(0.5), in 0.001..=1.0;
         /// Slow call rate threshold: the percentage of slow calls at which the circuit breaker opens. If a slow call rate threshold is set, a slow but successful call counts only towards the slow call rate, not the failure rate.
-        slow: Option<Share> = None, in 0.001..=1.0;
+        slow: Option<Ratio> = None, in 0.001..=1.0;
         /// Minimum number of calls in the sliding window before the circuit breaker can open. A full window of `calls` is always enough.
         minimum: u32 = 20, in 1.0..=100_000.0;
         /// Length of the sliding time window over which the circuit breaker computes the failure rate.

@@ -7,10 +7,10 @@ use std::any::Any;
 use std::sync::Arc;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::gate::{Admission, Caller, Gate, GatePermit, GateSettings};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_machines::resilience::{Bulkhead, BulkheadSettings, Entry};
+use netsplit_machines::resilience::{Bulkhead, BulkheadAdmission, BulkheadSettings};
 
 pub(crate) use super::resolved::ResolvedBulkhead as Settings;
 use crate::scenario::Call;
@@ -37,7 +37,7 @@ impl GateSettings for Settings {
 }
 
 /// Permits are interchangeable, so all tickets are the same.
-const PERMIT: Ticket = Ticket(0);
+const PERMIT: GatePermit = GatePermit(0);
 
 struct BulkheadGate(Bulkhead<CallId>);
 
@@ -50,17 +50,17 @@ impl Gate for BulkheadGate {
 
     fn admit(&mut self, call: CallId, _: &mut dyn Caller) -> Admission {
         match self.0.enter(call) {
-            Entry::Entered => Admission::Passes(PERMIT),
-            Entry::Queued(wait) => Admission::Waits(wait),
-            Entry::Full => Admission::Refused(Outcome::BulkheadFull),
+            BulkheadAdmission::Entered => Admission::Passes(PERMIT),
+            BulkheadAdmission::Queued(wait) => Admission::Waits(wait),
+            BulkheadAdmission::Full => Admission::Refused(Outcome::BulkheadFull),
         }
     }
 
-    fn ended(&mut self, _: Ticket, _: Outcome, _: &mut dyn Caller) {
+    fn ended(&mut self, _: GatePermit, _: Outcome, _: &mut dyn Caller) {
         self.0.leave();
     }
 
-    fn next(&mut self) -> Option<(CallId, Ticket)> {
+    fn next(&mut self) -> Option<(CallId, GatePermit)> {
         self.0.enter_next().map(|call| (call, PERMIT))
     }
 

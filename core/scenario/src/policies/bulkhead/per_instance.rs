@@ -8,7 +8,7 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 
 use netsplit_base::time::Instant;
-use netsplit_engine::gate::{Admission, Assignment, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::gate::{Admission, Assignment, Caller, Gate, GatePermit, GateSettings};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::BulkheadSettings;
@@ -51,7 +51,7 @@ impl GateSettings for Limits {
 }
 
 /// The ticket of an attempt that has no usable instance, and so fails after admission. All other tickets are instance numbers.
-const UNASSIGNED: Ticket = Ticket(u32::MAX - 1);
+const UNASSIGNED: GatePermit = GatePermit(u32::MAX - 1);
 
 struct InstanceGate {
     total: BulkheadSettings,
@@ -60,7 +60,7 @@ struct InstanceGate {
     /// The calls that wait for any instance.
     shared_queue: VecDeque<CallId>,
     /// The calls that have been given a permit after waiting.
-    admitted_calls: VecDeque<(CallId, Ticket)>,
+    admitted_calls: VecDeque<(CallId, GatePermit)>,
 }
 
 #[derive(Default)]
@@ -89,7 +89,7 @@ impl InstanceGate {
     }
 
     /// Takes a permit, or returns the queue to wait in.
-    fn acquire(&mut self, assignment: Assignment) -> Result<Ticket, &mut VecDeque<CallId>> {
+    fn acquire(&mut self, assignment: Assignment) -> Result<GatePermit, &mut VecDeque<CallId>> {
         match assignment {
             Assignment::Unavailable => Ok(UNASSIGNED),
             Assignment::Saturated => Err(&mut self.shared_queue),
@@ -98,7 +98,7 @@ impl InstanceGate {
             }
             Assignment::Instance(instance) => {
                 self.instances[instance as usize].in_flight += 1;
-                Ok(Ticket(instance))
+                Ok(GatePermit(instance))
             }
         }
     }
@@ -139,7 +139,7 @@ impl Gate for InstanceGate {
         }
     }
 
-    fn ended(&mut self, ticket: Ticket, _: Outcome, run: &mut dyn Caller) {
+    fn ended(&mut self, ticket: GatePermit, _: Outcome, run: &mut dyn Caller) {
         if let Some(instance) = self.instances.get_mut(ticket.0 as usize) {
             match instance.queue.pop_front() {
                 Some(call) => self.admitted_calls.push_back((call, ticket)),
@@ -149,7 +149,7 @@ impl Gate for InstanceGate {
         self.dispatch_shared(run);
     }
 
-    fn next(&mut self) -> Option<(CallId, Ticket)> {
+    fn next(&mut self) -> Option<(CallId, GatePermit)> {
         self.admitted_calls.pop_front()
     }
 
@@ -164,7 +164,7 @@ impl Gate for InstanceGate {
         })
     }
 
-    fn bound_to(&self, ticket: Ticket) -> Option<u32> {
+    fn bound_to(&self, ticket: GatePermit) -> Option<u32> {
         (ticket != UNASSIGNED).then_some(ticket.0)
     }
 }

@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
-use netsplit_engine::gate::{Admission, Caller, Connection, Gate, GateSettings, Notes, Ticket};
+use netsplit_engine::gate::{Admission, Caller, Connection, Gate, GatePermit, GateSettings, Slab};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Lease;
@@ -30,11 +30,11 @@ pub(super) struct PoolGate {
     expiries: SortedSet<(Instant, CallId)>,
     /// The instances that load balancing leaves out, in ascending order.
     excluded_instances: Vec<u32>,
-    leases: Notes<AttemptLease>,
+    leases: Slab<AttemptLease>,
     /// Connections that are being opened for a particular call, with that call.
     reserved_connections: SortedMap<CallId, CallId>,
     /// The calls that may proceed without passing through a pool's queue.
-    admitted_calls: VecDeque<(CallId, Ticket)>,
+    admitted_calls: VecDeque<(CallId, GatePermit)>,
     /// The time of the next scheduled wake-up.
     wakes_at: Option<Instant>,
     /// The generation of the wake-up timer. Earlier generations are ignored.
@@ -71,7 +71,7 @@ impl PoolGate {
             open_connections: SortedMap::new(),
             expiries: SortedSet::new(),
             excluded_instances: Vec::new(),
-            leases: Notes::default(),
+            leases: Slab::default(),
             reserved_connections: SortedMap::new(),
             admitted_calls: VecDeque::new(),
             wakes_at: None,
@@ -227,7 +227,7 @@ impl PoolGate {
     }
 
     /// The ticket of an attempt that has leased a connection.
-    fn issue_ticket(&mut self, connection: CallId) -> Ticket {
+    fn issue_ticket(&mut self, connection: CallId) -> GatePermit {
         let (pool, callee) = self.open_connections.get_mut(&connection).map_or((0, 0), |state| {
             state.in_flight += 1;
             (state.pool, state.callee)
@@ -237,7 +237,7 @@ impl PoolGate {
     }
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
-    fn issue_unreachable_ticket(&mut self, callee: u32) -> Ticket {
+    fn issue_unreachable_ticket(&mut self, callee: u32) -> GatePermit {
         let pool = self.pool_of(callee);
         let connection = None;
         self.leases.keep(AttemptLease { pool, callee, connection })
@@ -377,7 +377,7 @@ impl Gate for PoolGate {
         self.lease(0, call, run)
     }
 
-    fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
+    fn ended(&mut self, ticket: GatePermit, outcome: Outcome, run: &mut dyn Caller) {
         let AttemptLease { pool: index, connection, .. } = self.leases.take(ticket);
         self.refresh_pools(run);
         let Some(connection) = connection else {
@@ -397,7 +397,7 @@ impl Gate for PoolGate {
         self.maintain_pool(index, run);
     }
 
-    fn next(&mut self) -> Option<(CallId, Ticket)> {
+    fn next(&mut self) -> Option<(CallId, GatePermit)> {
         self.admitted_calls.pop_front().or_else(|| {
             let (call, connection) =
                 self.pools.get_mut(self.pool_to_dispatch)?.connections.lease_next()?;
@@ -446,15 +446,15 @@ impl Gate for PoolGate {
         needs_none || none_listed || usable_pools.any(|pool| pool.connections.is_complete())
     }
 
-    fn bound_to(&self, ticket: Ticket) -> Option<u32> {
+    fn bound_to(&self, ticket: GatePermit) -> Option<u32> {
         Some(self.leases.of(ticket).callee)
     }
 
-    fn connection_of(&self, ticket: Ticket) -> Option<CallId> {
+    fn connection_of(&self, ticket: GatePermit) -> Option<CallId> {
         self.leases.of(ticket).connection
     }
 
-    fn is_connected(&self, ticket: Ticket) -> bool {
+    fn is_connected(&self, ticket: GatePermit) -> bool {
         self.leases.of(ticket).connection.is_some()
     }
 
@@ -467,7 +467,7 @@ impl Gate for PoolGate {
         self.finish_handshake(connection, Outcome::Timeout, run);
     }
 
-    fn can_reuse(&self, ticket: Ticket, run: &mut dyn Caller) -> bool {
+    fn can_reuse(&self, ticket: GatePermit, run: &mut dyn Caller) -> bool {
         let lease = self.leases.of(ticket);
         let is_open = lease
             .connection

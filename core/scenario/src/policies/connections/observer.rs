@@ -1,10 +1,10 @@
 //! Connection metrics: connection attempts, refusals and open connections.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Facts, MetricDefinition, Observer, Shown, no_note,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -34,8 +34,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "connections_tried",
         name: "Connection attempts",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of attempts to open a connection to a ready replica in the measurement window.",
         applies: has_pools,
@@ -49,8 +49,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "connections_refused",
         name: "Connections refused",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of connection attempts in the measurement window that were refused because the server had reached its connection limit.",
         applies: has_pools,
@@ -61,8 +61,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "connections_most",
         name: "Peak connections",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The highest number of open connections to one replica of a backend, such as a database, over the whole run. Connections to a connection pooler, such as PgBouncer, are reported separately from backend connections.",
         applies: has_pools,
@@ -73,8 +73,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "pooler_connections",
         name: "Peak pooler connections",
         unit: Unit::Count,
-        better: Better::Neither,
-        shown: Shown::Later,
+        better: Polarity::Neither,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The highest number of open connections to one replica of a connection pooler, such as PgBouncer, over the whole run. Any node that accepts pooled connections and has its own connection pool counts as a pooler.",
         applies: |plan| {
@@ -100,7 +100,7 @@ fn pool_owners(plan: &Plan) -> SortedSet<u16> {
 }
 
 /// The highest number of open connections to one process, among the poolers or among the backends.
-fn peak_connections(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
+fn peak_connections(facts: &EvaluationContext<'_>, at_pooler: bool) -> Option<f64> {
     let owners = pool_owners(facts.plan);
     let processes = &facts.plan.shape.processes;
     connection_changes(facts)
@@ -118,7 +118,7 @@ fn has_pools(plan: &Plan) -> bool {
 
 /// The connection events, each with the process's connection count at that time.
 fn connection_changes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, ConnectionChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
@@ -127,7 +127,7 @@ fn connection_changes<'a>(
     })
 }
 
-fn count_changes(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
+fn count_changes(facts: &EvaluationContext<'_>, kind: ConnectionChange) -> f64 {
     let (from, to) = facts.window();
     let matches = connection_changes(facts)
         .filter(|(observation, _, change)| *change == kind && (from..to).contains(&observation.at));
@@ -135,7 +135,7 @@ fn count_changes(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
 }
 
 /// Logs refusals, and changes in a caller's view of its callee.
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Connections { open, change: ConnectionChange::Refused } => {
             Some((format!("refuses a connection: limit reached with {open} open"), true))

@@ -1,6 +1,6 @@
 //! Parameters of connection pools, reconnection and DNS caching.
 
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 
 declare! {
@@ -50,7 +50,7 @@ declare! {
         /// Backoff multiplier applied to the delay after each failed connection attempt.
         factor: f64 = 1.6, in 1.0..=100.0;
         /// Jitter: the maximum percentage by which each reconnection delay, except the first, is randomly lengthened or shortened.
-        jitter: Share = Share(0.2), in 0.0..=1.0;
+        jitter: Ratio = Ratio(0.2), in 0.0..=1.0;
         /// Connect timeout: how long a connection attempt waits for a response.
         timeout: Span = Span::from_millis(20_000), in 0.001..=3600.0;
     }

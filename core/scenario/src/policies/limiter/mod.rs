@@ -7,12 +7,12 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Notes, Ticket};
+use netsplit_engine::gate::{Admission, Caller, Gate, GatePermit, GateSettings, Slab};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{
-    AdaptiveLimit, AdaptiveSettings, AdaptiveThrottle, Counting, Grant, RateLimiter, RateSettings,
-    Search, ThrottleSettings, TokenBucketSettings, WindowSettings,
+    AdaptiveLimit, AdaptiveSettings, AdaptiveThrottle, Grant, LimitAlgorithm, RateLimiter,
+    RateSettings, ThrottleSettings, TokenBucketSettings, WindowAlgorithm, WindowSettings,
 };
 
 pub(crate) use super::resolved::ResolvedLimit as Settings;
@@ -68,11 +68,11 @@ impl Settings {
                     wait: interval(rate.0) * u64::from(*queue),
                 }))
             }
-            Limit::FixedWindow(window) => Self::window(Counting::Fixed, window),
-            Limit::SlidingLog(window) => Self::window(Counting::Log, window),
-            Limit::SlidingWindow(window) => Self::window(Counting::Sliding, window),
-            Limit::Aimd(adaptive) => Self::adaptive(Search::Aimd, adaptive),
-            Limit::Gradient(adaptive) => Self::adaptive(Search::Gradient, adaptive),
+            Limit::FixedWindow(window) => Self::window(WindowAlgorithm::Fixed, window),
+            Limit::SlidingLog(window) => Self::window(WindowAlgorithm::Log, window),
+            Limit::SlidingWindow(window) => Self::window(WindowAlgorithm::Sliding, window),
+            Limit::Aimd(adaptive) => Self::adaptive(LimitAlgorithm::Aimd, adaptive),
+            Limit::Gradient(adaptive) => Self::adaptive(LimitAlgorithm::Gradient, adaptive),
             Limit::Throttle(Throttle { multiplier, window }) => Self::Throttle(ThrottleSettings {
                 multiplier: (multiplier * 1000.0) as u32,
                 window: *window,
@@ -80,7 +80,7 @@ impl Settings {
         }
     }
 
-    fn window(counting: Counting, window: &Window) -> Self {
+    fn window(counting: WindowAlgorithm, window: &Window) -> Self {
         Self::Rate(RateSettings::Window(WindowSettings {
             counting,
             limit: window.limit,
@@ -88,7 +88,7 @@ impl Settings {
         }))
     }
 
-    fn adaptive(search: Search, adaptive: &Adaptive) -> Self {
+    fn adaptive(search: LimitAlgorithm, adaptive: &Adaptive) -> Self {
         Self::Adaptive(AdaptiveSettings {
             search,
             initial: adaptive.initial,
@@ -113,19 +113,19 @@ impl GateSettings for Settings {
 enum LimitGate {
     Rate(RateLimiter),
     /// An adaptive limit, with the start time of each admitted call.
-    Adaptive(AdaptiveLimit, Notes<Instant>),
+    Adaptive(AdaptiveLimit, Slab<Instant>),
     Throttle(AdaptiveThrottle),
 }
 
 /// The ticket of limits that keep no per-attempt state.
-const STATELESS_TICKET: Ticket = Ticket(0);
+const STATELESS_TICKET: GatePermit = GatePermit(0);
 
 impl LimitGate {
     fn new(settings: Settings) -> Self {
         match settings {
             Settings::Rate(settings) => Self::Rate(RateLimiter::new(settings)),
             Settings::Adaptive(settings) => {
-                Self::Adaptive(AdaptiveLimit::new(settings), Notes::default())
+                Self::Adaptive(AdaptiveLimit::new(settings), Slab::default())
             }
             Settings::Throttle(settings) => Self::Throttle(AdaptiveThrottle::new(settings)),
         }
@@ -183,7 +183,7 @@ impl Gate for LimitGate {
         }
     }
 
-    fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
+    fn ended(&mut self, ticket: GatePermit, outcome: Outcome, run: &mut dyn Caller) {
         match self {
             Self::Rate(_) => {}
             Self::Adaptive(limit, start_times) => {

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_engine::gate::{Admission, Caller, Gate, GateSettings, Ticket};
+use netsplit_engine::gate::{Admission, Caller, Gate, GatePermit, GateSettings};
 use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::{RateLimiter, RateSettings};
@@ -56,5 +56,5 @@ impl Gate for UserGate {
         super::admit_by_rate(limiter, run.local_now(), run.time_left())
     }
 
-    fn ended(&mut self, _: Ticket, _: Outcome, _: &mut dyn Caller) {}
+    fn ended(&mut self, _: GatePermit, _: Outcome, _: &mut dyn Caller) {}
 }

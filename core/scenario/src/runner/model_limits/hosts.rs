@@ -2,8 +2,8 @@
 
 use netsplit_engine::internal::{PlanOptions, has_idempotency_keys};
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan, PlannedFault};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, PlannedFault, Slo};
 use netsplit_engine::recording::Recording;
 
 use crate::{evaluation, node_kinds, stores};
@@ -73,11 +73,11 @@ pub(super) fn has_untested_local_reads(plan: &Plan, recording: &Recording, node:
 /// True if an SLO wants fresh reads and no read is stale, outside a lab.
 fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
     let stale_reads = || {
-        evaluation::measure_only(&Facts::new(plan, recording), Some(&["stale_reads"]))
+        evaluation::measure_only(&EvaluationContext::new(plan, recording), Some(&["stale_reads"]))
             .first()?
             .value
     };
-    let is_strict = |goal: &Goal| matches!(goal, Goal::Metric { id, bound, .. } if id == "stale_reads" && *bound <= MAX_STRICT_STALE_RATIO);
+    let is_strict = |goal: &Slo| matches!(goal, Slo::Metric { id, bound, .. } if id == "stale_reads" && *bound <= MAX_STRICT_STALE_RATIO);
     (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
         && !PlanOptions::of(&plan.settings[0]).is_lab
         && stale_reads() == Some(0.0)

@@ -8,7 +8,7 @@ use netsplit_base::params::{self, Field, declare, shorten};
 use serde_json::Value;
 
 use super::typed::input_text;
-use super::{ControlState, Document, Editor, canonical_path};
+use super::{ControlState, Document, Widget, canonical_path};
 pub(super) use validate::check_section;
 
 pub(crate) const CHALLENGE_KEY: &str = "challenge";
@@ -88,12 +88,12 @@ pub(crate) fn restrict_field(state: &mut ControlState, path: &str, rules: &[Edit
         state.optional &=
             rule.max.is_none() && rule.values.is_empty() || rule.values.contains(&Value::Null);
         match &mut state.editor {
-            Editor::Slider { kind, min, max, .. } => {
+            Widget::Slider { kind, min, max, .. } => {
                 let (low, high) = rule.numeric_range(*kind).unwrap_or((*min, *max));
                 *min = min.max(low);
                 *max = max.min(high).max(*min);
             }
-            Editor::Choice { options } | Editor::Several { options } if !rule.values.is_empty() => {
+            Widget::Choice { options } | Widget::Several { options } if !rule.values.is_empty() => {
                 options
                     .retain(|option| rule.values.iter().any(|value| input_text(value) == *option));
             }

@@ -3,7 +3,7 @@
 use std::sync::OnceLock;
 
 use netsplit_base::internal::collect_map;
-use netsplit_base::params::{self, Field, Held, Issues, Path};
+use netsplit_base::params::{self, ErasedField, Field, Issues, Path};
 use serde_json::{Map, Value};
 
 use super::owners;
@@ -19,7 +19,7 @@ pub struct Group {
     pub(super) is_percentages: bool,
     pub(super) schema: fn() -> Value,
     /// Validates the keys of one owner.
-    pub(super) parse_keys: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn Held>>,
+    pub(super) parse_keys: fn(&Value, &Path, &mut Issues) -> Option<Box<dyn ErasedField>>,
     /// The default values, cached because every read and write of a scenario needs them.
     defaults: &'static OnceLock<Map<String, Value>>,
 }
@@ -51,7 +51,7 @@ impl Group {
     }
 
     /// Returns this group's values for the object at the path `owner`.
-    pub(super) fn values_at(&self, settings: &Settings, owner: &str) -> Box<dyn Held> {
+    pub(super) fn values_at(&self, settings: &Settings, owner: &str) -> Box<dyn ErasedField> {
         let read = |keys| (self.parse_keys)(&keys, &Path::root(), &mut Issues::default());
         let values = read(self.stored_values(settings, owner)).or_else(|| read(Map::new().into()));
         values.expect("every key has a default")
@@ -77,7 +77,7 @@ impl Group {
     }
 
     /// Adds the non-default `values` to `settings`, under the path `owner`.
-    pub(super) fn encode(&self, values: &dyn Held, owner: &str, settings: &mut Settings) {
+    pub(super) fn encode(&self, values: &dyn ErasedField, owner: &str, settings: &mut Settings) {
         let values = values.written();
         for (key, default) in self.defaults() {
             if values[key] != *default {
@@ -129,7 +129,7 @@ macro_rules! groups {
             /// Returns the non-default values, keyed by their paths under the object called `name`.
             pub fn encode(&self, name: &str) -> super::storage::Settings {
                 let mut settings = super::storage::Settings::new();
-                let fields: &[&dyn netsplit_base::params::Held] = &[$( &self.$field ),+];
+                let fields: &[&dyn netsplit_base::params::ErasedField] = &[$( &self.$field ),+];
                 for (group, values) in Self::GROUPS.iter().zip(fields) {
                     group.encode(*values, &super::owners::fill_wildcard(group.owner_pattern, name), &mut settings);
                 }

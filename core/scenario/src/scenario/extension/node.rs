@@ -1,6 +1,6 @@
 //! The extension keys of a node.
 
-use netsplit_base::params::{Share, choices, declare};
+use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::LifecycleSettings;
 
@@ -54,7 +54,7 @@ declare! {
         /// The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a
         /// crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys,
         /// `capacity` and `ttl`.
-        hit_ratio: Option<Share> = None, in 0.0..=1.0, @fixed;
+        hit_ratio: Option<Ratio> = None, in 0.0..=1.0, @fixed;
     }
 }
 
@@ -80,11 +80,11 @@ declare! {
     /// The counts of a rollout that are given as percentages of the desired replicas.
     pub struct RolloutPercentages {
         /// Extra replicas, rounded up.
-        max_surge: Option<Share> = None, in 0.0..=10.0, @fixed;
+        max_surge: Option<Ratio> = None, in 0.0..=10.0, @fixed;
         /// Unavailable replicas, rounded down.
-        max_unavailable: Option<Share> = None, in 0.0..=1.0, @fixed;
+        max_unavailable: Option<Ratio> = None, in 0.0..=1.0, @fixed;
         /// Canary replicas, rounded up.
-        canary: Option<Share> = None, in 0.000_1..=1.0, @fixed;
+        canary: Option<Ratio> = None, in 0.000_1..=1.0, @fixed;
     }
 }
 

@@ -1,7 +1,7 @@
 //! Steps for control flow and timing: named endpoints, branches, loops, concurrent step lists and correlated durations.
 
-use netsplit_base::luck::Distribution;
-use netsplit_base::params::{Field, Issues, Kind, Param, Path, Share, declare};
+use netsplit_base::params::{Field, Issues, Kind, Param, Path, Ratio, declare};
+use netsplit_base::random::Distribution;
 use serde_json::{Value, json};
 
 use super::Steps;
@@ -61,7 +61,7 @@ declare! {
         work: Distribution;
         /// Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler
         /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile.
-        correlation: Share, in 0.0..=1.0;
+        correlation: Ratio, in 0.0..=1.0;
     }
 }
 
@@ -72,7 +72,7 @@ declare! {
         wait: Distribution;
         /// Correlation between this step's duration and the durations of other steps in the same client request (Gaussian copula). All handler
         /// steps that set `correlation` tend to be slow for the same requests, even in different services. At a correlation of 100%, all correlated steps of a request take their durations from the same latency percentile.
-        correlation: Share, in 0.0..=1.0;
+        correlation: Ratio, in 0.0..=1.0;
     }
 }
 

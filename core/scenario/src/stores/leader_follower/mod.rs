@@ -14,7 +14,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::leader_follower::{self, LeaderFollowerSettings};
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::ReplicaWork;
 use crate::stores::StoreMode;
 use params::{Acknowledge, LeaderFollower, Reads};
@@ -82,7 +82,7 @@ impl StoreMode for LeaderFollower {
                 Reads::Bounded => "followers serve reads that may be stale, up to the staleness bound",
             };
             let fix = [("replication.reads", json!("leader"))];
-            Weakness::new(Promise::Fresh, reason, &fix)
+            Weakness::new(Guarantee::Fresh, reason, &fix)
         });
         let can_lose_writes = self.acknowledge == Acknowledge::Async || !self.fencing;
         let lost_writes = can_lose_writes.then(|| {
@@ -91,7 +91,7 @@ impl StoreMode for LeaderFollower {
                 ("replication.acknowledge", json!("semi-sync")),
                 ("replication.fencing", json!(true)),
             ];
-            Weakness::new(Promise::Kept, reason, &fix)
+            Weakness::new(Guarantee::Kept, reason, &fix)
         });
         stale_reads.into_iter().chain(lost_writes).collect()
     }
@@ -100,9 +100,9 @@ impl StoreMode for LeaderFollower {
         Arc::new(LeaderFollowerSettings {
             replicas: self.replicas,
             acknowledge: match self.acknowledge {
-                Acknowledge::Async => leader_follower::Acknowledge::Async,
-                Acknowledge::SemiSync => leader_follower::Acknowledge::SemiSync,
-                Acknowledge::Sync => leader_follower::Acknowledge::Sync,
+                Acknowledge::Async => leader_follower::AckMode::Async,
+                Acknowledge::SemiSync => leader_follower::AckMode::SemiSync,
+                Acknowledge::Sync => leader_follower::AckMode::Sync,
             },
             lag: self.lag,
             reads: match self.reads {

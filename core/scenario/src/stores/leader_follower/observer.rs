@@ -1,11 +1,12 @@
 //! How far the followers of a store are behind its leader.
 
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, quantiles,
+    ChartDefinition, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    TimeAxis, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -20,8 +21,8 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
         id: "replication_lag",
         name: "Replication lag",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("lag", "longest")),
         text: "Replication lag (p99): the time from the leader applying a log entry until a follower applies it, in the measurement window. With semi-synchronous or synchronous replication, writes wait for the followers, so network delay appears as write latency rather than replication lag. If a follower applies a log entry before the leader does, the replication lag for that entry counts as 0. If a follower never applies a log entry, that entry's replication lag is measured until the run ends. Log entries written while a follower was down do not count towards that follower's replication lag.",
         applies: has_leader_follower_store,
@@ -82,7 +83,7 @@ impl Lag {
 struct Lags(Vec<Lag>);
 
 impl Derived for Lags {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut lags = Vec::new();
         for store in leader_follower_stores(facts.plan) {
             let mut tracker = LagTracker::new(store);
@@ -211,8 +212,8 @@ impl LagTracker {
 }
 
 /// The maximum lag of the entries that followers applied in each window.
-fn lag_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn lag_chart_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let course = TimeAxis::of(facts.recording);
     let lags = facts.get::<Lags>();
     let mut max_lag_by_bin = vec![None; course.bins()];
     for lag in &lags.0 {

@@ -6,15 +6,15 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::plan::NodeSettings;
 use netsplit_engine::protocols::StrictLeaderFollower;
-use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings, Reads};
+use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings, Reads};
 
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::extension::NodeKeys;
 
 /// Adds a node's `min_in_sync_replicas` to the settings of its store, if its mode has that key.
 pub(crate) fn with_min_in_sync(
     machine: Arc<dyn MachineSettings>,
-    site: Site<'_>,
+    site: NodeContext<'_>,
 ) -> Arc<dyn MachineSettings> {
     let Some(settings) = machine.as_any().downcast_ref() else {
         return machine;
@@ -40,7 +40,7 @@ pub(crate) fn check_followers(
     if min > replicas {
         let problem = format!("expected at most the number of replicas ({replicas}), found {min}");
         issues.add(&path.child("min_in_sync_replicas"), problem);
-    } else if min > 1 && mode.acknowledge == Acknowledge::Async {
+    } else if min > 1 && mode.acknowledge == AckMode::Async {
         let problem = format!(
             "expected 1 with asynchronous replication, found {min}; set `acknowledge` to sync or semi-sync"
         );

@@ -14,7 +14,7 @@ use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::observer::{Derived, Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 
 use super::invariants::{Finding, InvariantChecker};
@@ -55,7 +55,7 @@ fn has_consensus_groups(plan: &Plan) -> bool {
 struct CheckedGroups(Vec<(u32, String, InvariantChecker)>);
 
 impl Derived for CheckedGroups {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let groups = consensus_groups(facts.plan).map(|group| {
             let observations = facts.observations_of(group);
             let checker = InvariantChecker::of(group.first, group.replicas, observations);
@@ -66,7 +66,7 @@ impl Derived for CheckedGroups {
 }
 
 /// The first process of each group that has violated a safety property, and the time of its first violation.
-pub(in crate::stores) fn first_violations(facts: &Facts<'_>) -> Vec<(u32, Instant)> {
+pub(in crate::stores) fn first_violations(facts: &EvaluationContext<'_>) -> Vec<(u32, Instant)> {
     let first_violation = |(first, _, checker): &(u32, String, InvariantChecker)| {
         let findings = [
             checker.election_safety(),
@@ -83,10 +83,10 @@ pub(in crate::stores) fn first_violations(facts: &Facts<'_>) -> Vec<(u32, Instan
 
 /// Checks a safety property in every group for whose first process `applies` is true. Returns a violation if any group has one.
 pub(in crate::stores) fn check_property(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     applies: fn(&Plan, u32) -> bool,
     property: fn(&InvariantChecker) -> Finding,
-) -> Judgement {
+) -> CheckResult {
     let groups = facts.get::<CheckedGroups>();
     let all_groups = groups.0.iter();
     let selected_groups =
@@ -95,12 +95,12 @@ pub(in crate::stores) fn check_property(
     let worst_finding =
         findings.min_by_key(|(_, finding)| (finding.broken.is_none(), finding.cases.0 == 0));
     match worst_finding {
-        Some((label, finding)) => finding_to_judgement(facts.plan, label, finding),
-        None => Judgement::empty("consensus groups"),
+        Some((label, finding)) => finding_to_result(facts.plan, label, finding),
+        None => CheckResult::empty("consensus groups"),
     }
 }
 
-fn finding_to_judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
+fn finding_to_result(plan: &Plan, label: &str, finding: Finding) -> CheckResult {
     let evidence = finding.broken.map(|violation| {
         let names: Vec<_> =
             violation.processes.iter().map(|process| plan.process_label(*process)).collect();
@@ -116,5 +116,5 @@ fn finding_to_judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement
         None => format!("{label}: {}", finding.says),
     };
     let (count, cases) = finding.cases;
-    Judgement::checked(count, cases, summary, evidence)
+    CheckResult::checked(count, cases, summary, evidence)
 }

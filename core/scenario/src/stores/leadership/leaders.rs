@@ -5,7 +5,7 @@ use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, T
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::{Change, Plan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
@@ -46,7 +46,7 @@ impl LeaderlessPeriods {
 struct LeaderlessByStore(Vec<LeaderlessPeriods>);
 
 impl Derived for LeaderlessByStore {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let leaderless_periods = |(group, leadership)| LeaderlessPeriods {
             window_start: facts.plan.window.0,
             time_ranges: leaderless_ranges(facts, group, leadership),
@@ -57,7 +57,7 @@ impl Derived for LeaderlessByStore {
 
 /// The maximum of `time` over all stores, in seconds; `None` without a store.
 pub(super) fn max_leaderless_secs(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     time: fn(&LeaderlessPeriods) -> Span,
 ) -> Option<f64> {
     let groups = facts.get::<LeaderlessByStore>();
@@ -65,7 +65,7 @@ pub(super) fn max_leaderless_secs(
 }
 
 /// The number of terms that the stores began.
-pub(super) fn count_terms(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn count_terms(facts: &EvaluationContext<'_>) -> Option<f64> {
     let term_count = |(group, leadership)| {
         let replica_states =
             facts.observations_of(group).filter_map(ReplicaState::after_observation);
@@ -102,7 +102,7 @@ pub(super) struct GroupState<'a> {
 
 impl<'a> GroupState<'a> {
     fn new(
-        Facts { plan, recording, .. }: &Facts<'a>,
+        EvaluationContext { plan, recording, .. }: &EvaluationContext<'a>,
         group: &'a NodeShape,
         leadership: Leadership,
     ) -> Self {
@@ -198,7 +198,7 @@ impl<'a> GroupState<'a> {
 
 /// The periods of the measured window in which a group had no working leader.
 fn leaderless_ranges(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     group: &NodeShape,
     leadership: Leadership,
 ) -> Vec<(Instant, Instant)> {
@@ -213,7 +213,7 @@ fn leaderless_ranges(
 
 /// Visits each period in which a group had no working leader and its state was constant.
 pub(super) fn visit_leaderless_periods(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     group: &NodeShape,
     leadership: Leadership,
     visit: &mut dyn FnMut(&GroupState<'_>, Instant, Instant),
@@ -257,7 +257,7 @@ fn push_merged_range(time_ranges: &mut Vec<(Instant, Instant)>, from: Instant, t
 }
 
 /// State timelines of the leaders and candidates of each store.
-pub(super) fn role_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub(super) fn role_timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let groups: Vec<_> = facts.plan.led_stores().map(|(group, _)| group).collect();
     let has_several_groups = groups.len() > 1;
     let group_timeline = |group: &&NodeShape| {
@@ -280,7 +280,7 @@ pub(super) fn role_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     groups.iter().map(group_timeline).collect()
 }
 
-fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+fn timeline_rows(facts: &EvaluationContext<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let mut rows: Vec<_> = group
         .member_processes()
         .map(|process| StateTimelineRow {

@@ -1,13 +1,13 @@
 //! Log lines for the role changes of replicas, and the leader's badge.
 
 use netsplit_base::panel::{Mark, Tone};
-use netsplit_engine::observer::{Facts, Moment};
+use netsplit_engine::observer::{EvaluationContext, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, ReportName, Status};
 
 /// The badge of a leader.
-pub(super) fn leader_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+pub(super) fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let is_leader = moment.report(process, ReportName::Role) == Some(ReplicaRole::Leader as u64);
     let term = moment.report(process, ReportName::Term).unwrap_or_default();
     (is_leader && moment.status(process) == Status::Up).then(|| Mark {
@@ -25,7 +25,10 @@ pub(super) fn epoch_name(plan: &Plan, process: u32) -> &'static str {
 }
 
 /// The log line for a role change, a truncation or an installed snapshot.
-pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     match observation.what {
         Observed::Became { role, term } => {
             let term_name = epoch_name(facts.plan, observation.process);

@@ -4,7 +4,7 @@
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, Status};
@@ -244,7 +244,7 @@ impl Group {
     }
 
     /// The visible part of each log at an instant.
-    pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
+    pub fn visible(&self, moment: &RunSnapshot<'_>) -> VisibleLogs {
         let recording = moment.recording;
         let at = moment.at;
         let progress_of = |replica| self.log_progress(recording, replica, at);
@@ -279,7 +279,7 @@ impl LogSuffix {
 }
 
 impl NodeTable for Group {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let recording = moment.recording;
         let at = moment.at;
         let replicas = 0..self.observation_indices.len();

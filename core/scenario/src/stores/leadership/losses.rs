@@ -5,12 +5,12 @@ use std::rc::Rc;
 use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::stored_commits;
-use netsplit_engine::observer::{Derived, Facts, Judgement, Loss};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, TransactionChange};
@@ -18,7 +18,7 @@ use netsplit_engine::vocabulary::{Observed, ReplicaRole, TransactionChange};
 use super::ReplicaLogs;
 
 /// The losses of all stores with a leader.
-pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
+pub(super) fn find_losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     let stores = facts.plan.led_stores();
     stores.flat_map(|(store, _)| store_losses(facts, store)).collect()
 }
@@ -36,7 +36,7 @@ struct FinalLog {
 struct FinalLogs(SortedMap<u32, FinalLog>);
 
 impl Derived for FinalLogs {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let final_log_of = |(store, leadership): (&NodeShape, Leadership)| {
             Some((store.first, rebuild_final_log(facts, store, leadership)?))
         };
@@ -45,13 +45,16 @@ impl Derived for FinalLogs {
 }
 
 /// The log of a store's last leader, if it ever had a leader.
-pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
+pub(crate) fn final_log(
+    facts: &EvaluationContext<'_>,
+    store: &NodeShape,
+) -> Option<Rc<[LogEntry]>> {
     let final_logs = facts.get::<FinalLogs>();
     final_logs.0.get(&store.first).map(|log| Rc::clone(&log.entries))
 }
 
 fn rebuild_final_log(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: &NodeShape,
     leadership: Leadership,
 ) -> Option<FinalLog> {
@@ -105,7 +108,11 @@ fn rebuild_final_log(
 }
 
 /// The replicas that could lead at the end of the run. They must be running, and a failover monitor prefers replicas that it can reach.
-fn eligible_leaders(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
+fn eligible_leaders(
+    facts: &EvaluationContext<'_>,
+    store: &NodeShape,
+    has_monitor: bool,
+) -> Vec<u32> {
     let plan = facts.plan;
     let recording = facts.recording;
     let monitor = store.first + store.members();
@@ -132,7 +139,7 @@ fn eligible_leaders(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> 
 
 /// Clears the entries whose commit is not in the primary's WAL. A database's log entry only points to a WAL record, so it represents no write without
 /// that record.
-fn erase_superseded(facts: &Facts<'_>, store: &NodeShape, entries: &mut [LogEntry]) {
+fn erase_superseded(facts: &EvaluationContext<'_>, store: &NodeShape, entries: &mut [LogEntry]) {
     let Some(commits) = stored_commits(facts.recording, node_of(facts, store)) else {
         return;
     };
@@ -148,18 +155,18 @@ fn erase_superseded(facts: &Facts<'_>, store: &NodeShape, entries: &mut [LogEntr
     }
 }
 
-fn node_of(facts: &Facts<'_>, store: &NodeShape) -> u16 {
+fn node_of(facts: &EvaluationContext<'_>, store: &NodeShape) -> u16 {
     facts.plan.shape.processes[store.first as usize].node
 }
 
-fn acknowledged_writes<'a>(facts: &Facts<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
+fn acknowledged_writes<'a>(facts: &EvaluationContext<'a>, store: &NodeShape) -> Vec<&'a StoreCall> {
     let mut calls = facts.calls_of(node_of(facts, store).into());
     calls.retain(|call| is_acknowledged_write(call));
     calls
 }
 
 /// The number of acknowledged writes that exist only on replicas that are down or unreachable at the end of the run.
-pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
     let final_logs = facts.get::<FinalLogs>();
     let count_stranded = |(store, _): (&NodeShape, _)| {
         let log = final_logs.0.get(&store.first)?;
@@ -173,19 +180,22 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
 }
 
 /// Makes a passing check of the final data inconclusive if a pending failover may still discard commits.
-pub(crate) fn inconclusive_during_failover(facts: &Facts<'_>, result: Judgement) -> Judgement {
+pub(crate) fn inconclusive_during_failover(
+    facts: &EvaluationContext<'_>,
+    result: CheckResult,
+) -> CheckResult {
     let is_at_risk = |log: &FinalLog| log.is_lossy && log.safe_length < log.entries.len();
-    if result.holds != Holds::Yes || !facts.get::<FinalLogs>().0.values().any(is_at_risk) {
+    if result.holds != CheckOutcome::Yes || !facts.get::<FinalLogs>().0.values().any(is_at_risk) {
         return result;
     }
-    Judgement::inconclusive(
+    CheckResult::inconclusive(
         "No violation was found, but some commits exist only on a leader that is down or unreachable at the end of the run, and a failover would lose them. Raise `duration`."
             .to_owned(),
     )
 }
 
 /// The acknowledged writes that are not in the last leader's log.
-fn store_losses(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+fn store_losses(facts: &EvaluationContext<'_>, store: &NodeShape) -> Vec<Loss> {
     let Some(log) = final_log(facts, store) else {
         return Vec::new();
     };
@@ -201,7 +211,7 @@ fn store_losses(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
 /// Finds lost commits that are hidden by another commit of the same request. All transactions of a request log the same value, so the number of
 /// occurrences is compared.
 fn masked_losses(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: &NodeShape,
     writes: &[&StoreCall],
     log: &[LogEntry],
@@ -241,7 +251,7 @@ fn masked_losses(
 
 /// Assigns each loss the time at which the first leader without the write took over.
 fn timestamp_losses(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: &NodeShape,
     mut lost_writes: Vec<&StoreCall>,
 ) -> Vec<Loss> {

@@ -20,10 +20,10 @@ pub(crate) use losses::{final_log, inconclusive_during_failover, stranded_writes
 pub use netsplit_engine::protocols::LogEntry;
 pub use replica_log::{ReplicaLog, ReplicaLogs};
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    LossDefinition, MetricDefinition, Observer, Shown, TimelineDefinition, no_note,
+    DisplayPriority, LossDefinition, MetricDefinition, Observer, TimelineDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 
@@ -46,8 +46,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "leaderless",
         name: "Time without a leader",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Total time in the measurement window during which a store had no working leader. A leader counts as working only while it is running and, under consensus, can reach a quorum. An isolated leader of a leader-follower store counts as working until it is replaced. If there are several stores, the longest time without a leader is reported.",
         applies: has_leader,
@@ -58,8 +58,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "first_leader",
         name: "Time to first leader",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Time from the start of the measurement window until a store first has a leader. If the store never elects a leader, the whole length of the measurement window is reported. If there are several stores, the longest wait for a first leader is reported.",
         applies: has_leader,
@@ -70,8 +70,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "terms",
         name: "Terms",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Number of leader terms (ballots in Multi-Paxos) started during the run. A new term starts with each election attempt or leader appointment.",
         applies: has_leader,

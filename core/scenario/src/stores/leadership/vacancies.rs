@@ -1,13 +1,13 @@
 //! Splits the time without a leader by its reason.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::Sampler;
+use netsplit_base::random::Sampler;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::driver::replicated_log::ELECTION_TIMEOUT;
 use netsplit_engine::internal::settings_at;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, ReplicaRole};
 use netsplit_machines::consensus::{multi_paxos, raft};
 
@@ -26,7 +26,7 @@ pub struct VacantPeriod {
 }
 
 /// Each store's first process and its leaderless periods over the whole run, in time order. Replicated orchestrators follow the stores.
-pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
+pub fn vacancies(facts: &EvaluationContext<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     let store_periods = |(group, leadership): (&NodeShape, Leadership)| {
         let elections = Elections::of(facts, group);
         let mut periods = Vec::<VacantPeriod>::new();
@@ -60,7 +60,7 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
 }
 
 /// The leaderless periods in the measurement window, for the store that is without a leader the longest.
-pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn attribute_leaderless_time(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (start, end) = facts.window();
     let store_parts = |(store, periods): (u32, Vec<VacantPeriod>)| -> Vec<Part> {
         let measured_periods =
@@ -79,7 +79,7 @@ pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// Attributes each term of each store to the reason for its election.
-pub(crate) fn attribute_elections(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn attribute_elections(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for ((group, leadership), (_, periods)) in facts.plan.led_stores().zip(vacancies(facts)) {
         let mut previous_term = 0;
@@ -111,7 +111,7 @@ pub(crate) fn attribute_elections(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The reason for an election against a working leader.
-fn disruption_reason(facts: &Facts<'_>, group: &NodeShape, at: Instant) -> Vacancy {
+fn disruption_reason(facts: &EvaluationContext<'_>, group: &NodeShape, at: Instant) -> Vacancy {
     let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
     let parameters = settings_at(facts.plan, at).nodes[node].machine_as::<raft::Parameters>();
     if parameters.is_some_and(|raft| raft.election_min < raft.heartbeat) {
@@ -141,7 +141,7 @@ struct Elections {
 }
 
 impl Elections {
-    fn of(facts: &Facts<'_>, group: &NodeShape) -> Self {
+    fn of(facts: &EvaluationContext<'_>, group: &NodeShape) -> Self {
         let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
         let settings = &facts.plan.settings[0].nodes[node];
         let is_appointed = settings.machine.as_ref().and_then(|machine| machine.leadership())
@@ -235,7 +235,12 @@ impl Elections {
 }
 
 /// The mean time that a vote from a candidate's nearest peer takes, including the voter's disk sync, in seconds.
-fn vote_round_trip_secs(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant) -> f64 {
+fn vote_round_trip_secs(
+    facts: &EvaluationContext<'_>,
+    group: &NodeShape,
+    candidate: u32,
+    at: Instant,
+) -> f64 {
     let plan = facts.plan;
     let shape = &facts.plan.shape;
     let node = usize::from(shape.processes[group.first as usize].node);

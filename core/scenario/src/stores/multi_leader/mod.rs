@@ -5,14 +5,14 @@ pub mod params;
 
 use std::sync::Arc;
 
-use netsplit_base::params::{Issues, Path, listed};
+use netsplit_base::params::{Issues, Path, join_names};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::multi_leader::{self, MultiLeaderSettings};
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::ReplicaWork;
 use crate::stores::StoreMode;
 use params::{Conflicts, Data, MultiLeader};
@@ -45,7 +45,7 @@ impl StoreMode for MultiLeader {
         if !strategies.contains(&self.conflicts) {
             let strategy = self.conflicts.word();
             let data = self.data.word();
-            let strategy_list = listed(strategies.map(Conflicts::word));
+            let strategy_list = join_names(strategies.map(Conflicts::word));
             let problem = format!("expected one of {strategy_list} for a {data}, found {strategy}");
             issues.add(&path.child("conflicts"), problem);
         }
@@ -56,7 +56,7 @@ impl StoreMode for MultiLeader {
         let odd_replicas = (self.replicas | 1).max(3);
         let raft_fix = [("replication", json!({ "mode": "raft", "replicas": odd_replicas }))];
         let reason = "each replica serves reads locally, so a read can miss recent writes from other replicas";
-        let stale_reads = Weakness::new(Promise::Fresh, reason, &raft_fix);
+        let stale_reads = Weakness::new(Guarantee::Fresh, reason, &raft_fix);
         let can_lose_writes = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);
         let lost_writes = can_lose_writes.then(|| {
             let reason = "conflict resolution can silently discard one of two concurrent writes";
@@ -65,7 +65,7 @@ impl StoreMode for MultiLeader {
                 Data::Counter | Data::Set => Conflicts::Crdt,
             };
             let fix = [("replication.conflicts", json!(safe_strategy.word()))];
-            Weakness::new(Promise::Kept, reason, &fix)
+            Weakness::new(Guarantee::Kept, reason, &fix)
         });
         [stale_reads].into_iter().chain(lost_writes).collect()
     }

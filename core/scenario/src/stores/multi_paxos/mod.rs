@@ -11,7 +11,7 @@ use netsplit_machines::consensus::multi_paxos::Parameters;
 use netsplit_machines::consensus::quorum::majority;
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::{StoreMode, even_replica_weakness};
 use params::{MultiPaxos, Reads};
 
@@ -56,7 +56,7 @@ impl StoreMode for MultiPaxos {
         let stale_reads = (self.reads == Reads::Causal).then(|| {
             let reason = "causal reads reflect a client's own session, but can miss recent writes by other clients";
             let fix = [("replication.reads", json!("leader"))];
-            Weakness::new(Promise::Fresh, reason, &fix)
+            Weakness::new(Guarantee::Fresh, reason, &fix)
         });
         let uses_majorities = self.commit_quorum.is_none() && self.election_quorum.is_none();
         let wasted_replica = even_replica_weakness(self.replicas).filter(|_| uses_majorities);

@@ -15,7 +15,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::quorum::{QuorumSettings, Regions, Ring};
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::ReplicaWork;
 use crate::stores::{StoreMode, even_replica_warning, majority};
 use params::Quorum;
@@ -154,12 +154,12 @@ impl Quorum {
         if self.spares > 0 && w + r > n {
             let reason = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
             let fix = [("replication.spares", json!(0))];
-            return Some(Weakness::new(Promise::Fresh, reason, &fix));
+            return Some(Weakness::new(Guarantee::Fresh, reason, &fix));
         }
         if self.local {
             let reason = "a local quorum can miss writes that another region has just acknowledged";
             let fix = [("replication.local", json!(false))];
-            return Some(Weakness::new(Promise::Fresh, reason, &fix));
+            return Some(Weakness::new(Guarantee::Fresh, reason, &fix));
         }
         (w + r <= n).then(|| {
             let reason = format!(
@@ -172,7 +172,7 @@ impl Quorum {
                 ("replication.write", json!(write_quorum)),
                 ("replication.read", json!(n + 1 - write_quorum)),
             ];
-            Weakness::new(Promise::Fresh, reason, &fix)
+            Weakness::new(Guarantee::Fresh, reason, &fix)
         })
     }
 
@@ -184,7 +184,7 @@ impl Quorum {
                 ("replication.write_back", json!(true)),
                 ("replication.read_before_write", json!(true)),
             ];
-            Weakness::new(Promise::InOrder, reason, &fix)
+            Weakness::new(Guarantee::InOrder, reason, &fix)
         })
     }
 
@@ -205,7 +205,7 @@ impl Quorum {
                 ("replication.write", json!(majority(odd_replicas))),
                 ("replication.read", json!(majority(odd_replicas))),
             ];
-            Weakness::new(Promise::Spare, reason, &fix)
+            Weakness::new(Guarantee::Spare, reason, &fix)
         })
     }
 }

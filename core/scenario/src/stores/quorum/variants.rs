@@ -9,7 +9,7 @@ use netsplit_engine::plan::Notice;
 use netsplit_machines::replication::quorum::{QuorumVariants, ReadRouting, Ring};
 
 use super::{MAX_PROCESSES, process_regions};
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Replication;
 use crate::scenario::extension::NodeKeys;
 use crate::scenario::needs::is_variable;
@@ -17,7 +17,7 @@ use crate::scenario::needs::is_variable;
 /// Adds a node's quorum variants to its store's settings, if the store uses quorums.
 pub(crate) fn with_quorum_variants(
     machine: Arc<dyn MachineSettings>,
-    site: Site<'_>,
+    site: NodeContext<'_>,
 ) -> Arc<dyn MachineSettings> {
     let Some(&settings) = machine.as_any().downcast_ref() else {
         return machine;
@@ -37,7 +37,7 @@ pub(crate) fn with_quorum_variants(
 /// Reports variants that conflict with the other keys of the `replication` at `path`.
 pub(crate) fn check_quorum_variants(
     replication: &Replication,
-    site: Site<'_>,
+    site: NodeContext<'_>,
     path: &Path,
     issues: &mut Issues,
 ) {
@@ -73,7 +73,7 @@ pub(crate) fn check_quorum_variants(
 /// Warns about read routing settings that have no effect because of the quorum size or the timeout. `path` is the node's path.
 pub(crate) fn unused_read_routing(
     replication: &Replication,
-    site: Site<'_>,
+    site: NodeContext<'_>,
     path: &Path,
 ) -> Option<Notice> {
     let Replication::Quorum(mode) = replication else {

@@ -11,7 +11,7 @@ use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, T
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{GroupMembers, NO_REQUEST, Observed};
@@ -54,7 +54,7 @@ struct QuorumSplit {
 struct QuorumSplits(Vec<QuorumSplit>);
 
 impl Derived for QuorumSplits {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let splits = reconfigured_groups(facts.plan).flat_map(|group| find_splits(facts, group));
         Self(splits.collect())
     }
@@ -94,7 +94,7 @@ impl MembershipViews {
     }
 }
 
-fn find_splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<QuorumSplit> {
+fn find_splits(facts: &EvaluationContext<'_>, group: &NodeShape) -> Vec<QuorumSplit> {
     let mut views = MembershipViews::initial(group);
     let mut splits: Vec<QuorumSplit> = Vec::new();
     let mut is_split = false;
@@ -122,14 +122,14 @@ fn find_splits(facts: &Facts<'_>, group: &NodeShape) -> Vec<QuorumSplit> {
 }
 
 /// The total time during which two majorities could commit independently, in seconds.
-pub(super) fn split_time(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn split_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let splits = facts.get::<QuorumSplits>();
     let lengths = splits.0.iter().map(|split| split.to - split.from);
     let time = lengths.fold(Span::ZERO, |sum, length| sum + length);
     has_changing_membership(facts.plan).then(|| time.as_secs())
 }
 
-pub(crate) fn attribute_splits(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn attribute_splits(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |split: &QuorumSplit| {
         Mechanism::DisjointMajorities
             .at(split.first_process)
@@ -140,7 +140,7 @@ pub(crate) fn attribute_splits(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// Checks that any two majorities have a replica in common.
-pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_quorum_overlap(facts: &EvaluationContext<'_>) -> CheckResult {
     let splits = facts.get::<QuorumSplits>();
     let Some(split) = splits.0.first() else {
         let summary = "Throughout the run, any two Raft quorums (majorities) overlapped in at least one replica.";
@@ -149,7 +149,12 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
         let changes = observations.filter(|observation| {
             observation.at > Instant::ZERO && matches!(observation.what, Observed::Configured(_))
         });
-        return Judgement::checked(changes.count(), "membership changes", summary.to_owned(), None);
+        return CheckResult::checked(
+            changes.count(),
+            "membership changes",
+            summary.to_owned(),
+            None,
+        );
     };
     let processes_of = |side: u16| {
         let is_on_side = move |replica: &u32| side >> replica & 1 == 1;
@@ -173,11 +178,11 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
         says: description.clone(),
         processes: split.sides.iter().flat_map(|(_, side)| processes_of(*side)).collect(),
     };
-    Judgement::failed(description, evidence)
+    CheckResult::failed(description, evidence)
 }
 
 /// Builds one timeline per group, which shows each replica's view of the membership.
-pub(super) fn membership_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub(super) fn membership_timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let group_timeline = |group: &NodeShape| {
         StateTimeline {
         id: format!("members-{}", group.name),
@@ -190,7 +195,7 @@ pub(super) fn membership_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     reconfigured_groups(facts.plan).map(group_timeline).collect()
 }
 
-fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
+fn timeline_rows(facts: &EvaluationContext<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
     let processes = &facts.plan.shape.topology.processes;
     let mut views = MembershipViews::initial(group);
     let mut view_start_times = vec![Instant::ZERO; views.0.len()];

@@ -13,10 +13,10 @@ use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::RaftWithLease;
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Transition};
+use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Reconfiguration};
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::{StoreMode, even_replica_weakness};
 use params::{Change, Raft, Reads};
 
@@ -76,7 +76,7 @@ impl StoreMode for Raft {
         };
         let stale_reads = stale_reason.map(|reason| {
             let fix = [("replication.reads", json!("read-index"))];
-            Weakness::new(Promise::Fresh, reason, &fix)
+            Weakness::new(Guarantee::Fresh, reason, &fix)
         });
         // With an explicit member list, adding a replica adds no voter.
         let all_vote = self.members.is_empty();
@@ -118,9 +118,9 @@ impl StoreMode for Raft {
             },
             members: Some(self.members()),
             transition: match self.transition {
-                Change::Joint => Transition::Joint,
-                Change::OneByOne => Transition::OneByOne,
-                Change::Direct => Transition::Direct,
+                Change::Joint => Reconfiguration::Joint,
+                Change::OneByOne => Reconfiguration::OneByOne,
+                Change::Direct => Reconfiguration::Direct,
             },
             own_entry_first: true,
             learners: self.learners,

@@ -1,9 +1,10 @@
 //! Raft-specific verdicts: log matching, and quorum overlap during membership changes.
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Facts, MetricDefinition, Observer, Shown, TimelineDefinition, VerdictDefinition, no_note,
+    DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimelineDefinition,
+    VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
@@ -19,8 +20,8 @@ pub(in crate::stores) const RAFT: Observer = Observer {
             id: "two_majorities",
             name: "Split-brain time",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: None,
             text: "Total time during which a Raft membership change allowed two majorities with no replica in common. Two disjoint majorities can each elect a leader and commit writes (split brain).",
             applies: majorities::has_changing_membership,
@@ -31,8 +32,8 @@ pub(in crate::stores) const RAFT: Observer = Observer {
             id: "snapshots_installed",
             name: "Snapshots installed",
             unit: Unit::Count,
-            better: Better::Neither,
-            shown: Shown::Later,
+            better: Polarity::Neither,
+            shown: DisplayPriority::Later,
             line: None,
             text: "Number of snapshots that Raft followers installed during the run. A leader sends a snapshot when it has already compacted the log entries that a follower is missing.",
             applies: takes_snapshots,
@@ -66,7 +67,7 @@ fn takes_snapshots(plan: &Plan) -> bool {
     groups.any(|(_, parameters)| parameters.snapshot_after.is_some())
 }
 
-fn snapshots_installed(facts: &Facts<'_>) -> usize {
+fn snapshots_installed(facts: &EvaluationContext<'_>) -> usize {
     raft_groups(facts.plan)
         .flat_map(|group| facts.observations_of(group))
         .filter(|observation| matches!(observation.what, Observed::Installed { .. }))

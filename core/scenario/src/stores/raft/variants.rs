@@ -12,7 +12,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
 use netsplit_machines::consensus::raft::{Forwarding, Parameters, ReadMode};
 
-use crate::node_kinds::contract::Site;
+use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Scenario;
 use crate::scenario::extension::{FollowerRequests, NodeKeys};
 
@@ -22,7 +22,7 @@ const LONG_TIMEOUT: Span = Span::from_millis(500);
 /// Adds a node's Raft variants to the settings of its store, if Raft replicates it.
 pub(crate) fn with_raft_variants(
     machine: Arc<dyn MachineSettings>,
-    site: Site<'_>,
+    site: NodeContext<'_>,
 ) -> Arc<dyn MachineSettings> {
     let Some((parameters, options)) =
         machine.as_any().downcast_ref().zip(RaftOptions::of(&*machine))

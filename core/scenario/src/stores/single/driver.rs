@@ -1,13 +1,13 @@
-//! The process of a store of mode `single`, see [`netsplit_machines::replication::Single`].
+//! The process of a store of mode `single`, see [`netsplit_machines::replication::SingleNode`].
 
 use netsplit_engine::driver::{
     Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
 };
 use netsplit_engine::kernel::Disk;
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReportName, Verb, written_by};
-use netsplit_machines::replication::{Input, Output, Record, Single, SingleReply};
+use netsplit_machines::replication::{Input, Output, Record, SingleNode, SingleReply};
 
 use super::SingleSettings;
 use super::keys::Deduplicator;
@@ -15,7 +15,7 @@ use super::keys::Deduplicator;
 /// The machine and its disk.
 #[derive(Default)]
 pub(super) struct SingleDriver {
-    machine: Single,
+    machine: SingleNode,
     disk: Disk<Record, PendingReply>,
     checkpoint: Checkpoint<u32, Record>,
     /// The writes of an erased disk, until they are observed as lost.
@@ -104,7 +104,7 @@ impl Driver for SingleDriver {
         let log = self.checkpoint.compact(self.disk.durable(), |latest, record| {
             latest.insert(record.key, record);
         });
-        self.machine = Single::recover(&log);
+        self.machine = SingleNode::recover(&log);
         self.report_gauges(run);
     }
 
@@ -125,7 +125,7 @@ impl Driver for SingleDriver {
         self.step(input, run);
     }
 
-    fn receive(&mut self, _: u32, _: &Packet, _: Letter, _: &mut dyn Runtime) {}
+    fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}
 
     fn timer(&mut self, _: TimerKey, _: &mut dyn Runtime) {}
 
@@ -147,7 +147,7 @@ impl Driver for SingleDriver {
         if let Some(keys) = &mut self.idempotency_keys {
             keys.crash(self.disk.durable());
         }
-        self.machine = Single::default();
+        self.machine = SingleNode::default();
         self.report_gauges(run);
     }
 

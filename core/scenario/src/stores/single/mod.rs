@@ -10,7 +10,7 @@ use std::sync::Arc;
 use netsplit_engine::driver::{Driver, MachineSettings};
 use serde_json::json;
 
-use crate::node_kinds::contract::{Promise, Weakness};
+use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::stores::StoreMode;
 use driver::SingleDriver;
 use params::{Durability, Idempotency, Single};
@@ -37,7 +37,7 @@ impl StoreMode for Single {
         let can_lose_writes = self.durability == Durability::Memory;
         let reason = "writes are acknowledged before they reach the disk, so a crash can lose them";
         let fix = [("replication.durability", json!("fsync"))];
-        can_lose_writes.then(|| Weakness::new(Promise::Kept, reason, &fix)).into_iter().collect()
+        can_lose_writes.then(|| Weakness::new(Guarantee::Kept, reason, &fix)).into_iter().collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -1,6 +1,6 @@
 //! Tests of the result cache, prefetching and early frames.
 
-use netsplit_base::panel::Sought;
+use netsplit_base::panel::LogFilter;
 use netsplit_formats::run_export::Format;
 use netsplit_model::presets;
 
@@ -12,8 +12,8 @@ fn lab_text() -> String {
     presets::first().document().text()
 }
 
-fn set_rate(rate: &str) -> Intention {
-    Intention::Set("rate".to_owned(), rate.to_owned())
+fn set_rate(rate: &str) -> EditCommand {
+    EditCommand::Set("rate".to_owned(), rate.to_owned())
 }
 
 fn hint(rates: &[&str]) -> Hint {
@@ -37,13 +37,13 @@ fn drain_replies(session: &mut Session) -> Vec<Reply> {
 
 /// Moves the slider and requests the run, as the page does.
 fn move_slider(session: &mut Session, run: u32, rate: &str) {
-    session.ask(Request::Read(Reading::Amend {
+    session.ask(Request::Read(ScenarioRequest::Amend {
         intention: set_rate(rate),
         scenario: lab_text(),
         original: lab_text(),
         seed: 1,
     }));
-    let Response::Amended(Amended::Changed(design)) = next_response(session) else {
+    let Response::Amended(EditResult::Changed(design)) = next_response(session) else {
         panic!("the rate is valid");
     };
     session.ask(Request::Run { run, scenario: design.text().to_owned(), seed: 1, at: CURSOR_SECS });
@@ -60,7 +60,7 @@ fn transcript(session: &mut Session) -> String {
         Request::Frames { run, at: vec![at] },
         Request::Step { run, at, forward },
         Request::Inspect { run, at, node: 2 },
-        Request::Log { run, at, lines: 20, sought: Sought::default() },
+        Request::Log { run, at, lines: 20, sought: LogFilter::default() },
         Request::Figure { run, at, id: "queue:app".to_owned() },
         Request::Write { run, format: Format::Edn },
         breakdown_request(run),

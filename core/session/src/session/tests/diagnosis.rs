@@ -3,11 +3,11 @@
 use netsplit_analysis::experiment;
 use netsplit_analysis::guidance::Job;
 use netsplit_analysis::internal::{Answer, Diagnosis};
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::scenario::Document;
 use serde_json::{Value, json};
 
-use crate::internal::{Brief, Finding, apply_fix, trigger_and_cause};
+use crate::internal::{Finding, FindingOptions, apply_fix, trigger_and_cause};
 
 /// A design in which one of two servers crashes, with the entries of `changes` replaced.
 fn design(changes: &[(&str, Value)]) -> Document {
@@ -58,7 +58,7 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
         assert_eq!(parts.iter().map(|(label, _)| *label).collect::<Vec<_>>(), labels);
         assert_eq!(parts, Answer { fix: None, ..full_answer(&document, seed) }.parts());
         let run = experiment::run(&document, seed).unwrap();
-        let finding = Finding::of(&document, &run, &Brief::default()).unwrap();
+        let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
         assert_eq!(finding.has_symptoms, !labels.is_empty());
     }
 }
@@ -69,7 +69,7 @@ fn an_applied_fix_passes_and_gets_the_first_control() {
     let document = design(&[("controls", json!([rate]))]);
     let fixed = apply_fix(&document, &full_answer(&document, 1).fix.unwrap().set).unwrap();
     let summary = experiment::run(&fixed, 1).unwrap().summary;
-    assert!(summary.objectives.iter().all(|slo| slo.holds == Holds::Yes));
+    assert!(summary.objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes));
     let path = fixed.value()["controls"][0]["path"].as_str().unwrap();
     assert_ne!(fixed.get(path), document.get(path));
     assert_eq!(fixed.value()["controls"][1], rate);

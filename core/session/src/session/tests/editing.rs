@@ -31,19 +31,19 @@ fn scenario_with(path: &str, value: Value) -> Value {
     document.value().clone()
 }
 
-fn edited_design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
+fn edited_design(before: &Value, intention: &EditCommand) -> Result<Design, Issues> {
     let text = before.to_string();
     let amended =
         intention.execute(&text, &text, 1, &Documents::default(), &RunStore::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 
-fn apply_edit(before: &Value, intention: &Intention) -> Value {
+fn apply_edit(before: &Value, intention: &EditCommand) -> Value {
     edited_design(before, intention).unwrap().text().parse().unwrap()
 }
 
-fn set(name: &str, text: &str) -> Intention {
-    Intention::Set(name.to_owned(), text.to_owned())
+fn set(name: &str, text: &str) -> EditCommand {
+    EditCommand::Set(name.to_owned(), text.to_owned())
 }
 
 #[test]
@@ -114,8 +114,8 @@ fn links_carry_positions() {
 #[test]
 fn tidying_and_removing_drop_positions() {
     let before = scenario_with("positions", json!({ "app": [1, 2], "db": [3, 4] }));
-    assert_eq!(apply_edit(&before, &Intention::Edit(Edit::Tidy)), minimal_scenario());
-    let without_db = apply_edit(&before, &Intention::Edit(Edit::Remove("db".to_owned())));
+    assert_eq!(apply_edit(&before, &EditCommand::Edit(Edit::Tidy)), minimal_scenario());
+    let without_db = apply_edit(&before, &EditCommand::Edit(Edit::Remove("db".to_owned())));
     assert_eq!(without_db["positions"], json!({ "app": [1, 2] }));
 }
 
@@ -160,7 +160,7 @@ fn an_edit_and_its_inverse_leave_no_trace() {
         [Edit::Duplicate("mail".to_owned()), remove("mail2")],
         [control.clone(), control],
     ] {
-        let [edit, inverse] = edits.map(Intention::Edit);
+        let [edit, inverse] = edits.map(EditCommand::Edit);
         assert_eq!(
             apply_edit(&apply_edit(&minimal_scenario(), &edit), &inverse),
             minimal_scenario(),
@@ -171,7 +171,7 @@ fn an_edit_and_its_inverse_leave_no_trace() {
 
 #[test]
 fn an_edit_drops_only_the_parts_that_it_invalidates() {
-    let insert = Intention::Edit(Edit::Add {
+    let insert = EditCommand::Edit(Edit::Add {
         kind: "balancer".to_owned(),
         at: Some("app->mail".to_owned()),
     });

@@ -6,13 +6,13 @@ use netsplit_model::scenario::Document;
 
 use super::*;
 use crate::internal::{
-    Brief, Finder, Finding, FindingKey, FindingRequest, Move, PageSession, Point, Update,
-    WantedPoints,
+    CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move, PageSession,
+    Point, Update,
 };
 use crate::session::curves::evaluate_document;
 
-fn set_rate(rate: &str) -> Intention {
-    Intention::Set("rate".to_owned(), rate.to_owned())
+fn set_rate(rate: &str) -> EditCommand {
+    EditCommand::Set("rate".to_owned(), rate.to_owned())
 }
 
 fn lab_with_rate(rate: &str) -> Document {
@@ -21,7 +21,7 @@ fn lab_with_rate(rate: &str) -> Document {
 
 fn move_slider(session: &mut Session, from: &str, to: &str) {
     session.make_move(&Move {
-        edit: Reading::Amend {
+        edit: ScenarioRequest::Amend {
             intention: set_rate(to),
             scenario: lab_with_rate(from).text(),
             original: lab_with_rate(from).text(),
@@ -91,7 +91,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             changes: [set_rate(rates[0])].into(),
             ..Hint::default()
         };
-        session.hint_curves(hint, WantedPoints { run, changes: vec![set_rate(rates[1])] });
+        session.hint_curves(hint, CurveQuery { run, changes: vec![set_rate(rates[1])] });
         let expected = rates.map(|rate| Update::Point {
             run,
             control: "rate".to_owned(),
@@ -126,7 +126,7 @@ fn show_rate(
             run,
             before: before.map(|_| run - 1),
             variant: None,
-            brief: Brief::default(),
+            brief: FindingOptions::default(),
         },
         run: (text(rate), 1),
         before: before.map(|rate| (text(rate), 1)),
@@ -138,7 +138,7 @@ fn show_rate(
     let neighbours = [rate + 1, rate + 2, rate + 3].map(|rate| set_rate(&format!("{rate}/s")));
     let hint =
         Hint { scenario: text(rate), seed: 1, changes: neighbours.into(), ..Hint::default() };
-    session.hint_curves(hint, WantedPoints { run, changes: Vec::new() });
+    session.hint_curves(hint, CurveQuery { run, changes: Vec::new() });
     drain_updates(session);
     (found.1, [until_finding, session.simulation_count() - first_count])
 }
@@ -154,7 +154,8 @@ fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
         assert_eq!(total, 12);
         let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
         let fresh_run = experiment::run(&after, 1).unwrap();
-        let brief = Brief { metrics: finding.metrics.clone(), ..Brief::default() };
+        let brief =
+            FindingOptions { metrics: finding.metrics.clone(), ..FindingOptions::default() };
         let fresh = Finder::default().find(&after, &fresh_run, Some(&before), &brief).unwrap();
         assert_eq!(finding.says, fresh.says);
     }
@@ -166,7 +167,8 @@ fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
     let run = (lab_with_rate("20/s").text(), 1);
     session.ask(crate::session::Request::Run { run: 2, scenario: run.0.clone(), seed: 1, at: 0.0 });
-    let key = FindingKey { run: 2, before: Some(1), variant: None, brief: Brief::default() };
+    let key =
+        FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };
     while session.work(u32::MAX).is_none() {}
     session.find(FindingRequest { key: key.clone(), before: Some(run.clone()), run });
     let [Update::Found(finding)] = &drain_updates(&mut session)[..] else {

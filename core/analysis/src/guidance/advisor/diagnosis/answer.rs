@@ -1,9 +1,9 @@
 //! The diagnosis of one run: for each failed SLO, its trigger, its cause and a tested fix. Any of the three may be unknown.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::{Holds, Summary};
-use netsplit_engine::observer::Facts;
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_model::internal::cause::Cause;
 use netsplit_model::internal::{
@@ -84,7 +84,7 @@ impl Diagnosis {
         max_events: f64,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Self {
-        let facts = Facts::new(&run.plan, &run.recording);
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
         let symptoms = symptom_ids(&facts, &run.summary);
         let has_symptoms = !symptoms.is_empty();
         let profile = has_symptoms
@@ -114,7 +114,7 @@ impl Diagnosis {
 
     /// The cause of a check that failed, or of the worst symptom if the check is inconclusive.
     pub(super) fn cause_of(&self, check: &Check, summary: &Summary) -> Option<CauseChain> {
-        if check.outcome(summary) == Some(Holds::No) {
+        if check.outcome(summary) == Some(CheckOutcome::No) {
             self.profile.as_ref()?.explain(check.id())
         } else {
             self.answers.first()?.cause.clone()
@@ -169,7 +169,8 @@ impl Diagnosis {
 }
 
 fn failed_slos(summary: &Summary) -> impl Iterator<Item = usize> {
-    (0..summary.objectives.len()).filter(|index| summary.objectives[*index].holds == Holds::No)
+    (0..summary.objectives.len())
+        .filter(|index| summary.objectives[*index].holds == CheckOutcome::No)
 }
 
 impl Answer {
@@ -230,8 +231,8 @@ impl Fix {
             set_arguments([&baseline.document, &fixed.document], &candidate.change.settings);
         Design::with(&baseline.document, &settings).ok()?;
         let result = match check.goal {
-            Goal::Metric { .. } => format!("{}, and the SLO", check.result_clause(&fixed.runs[0])),
-            Goal::Verdict(_) => check.name.clone(),
+            Slo::Metric { .. } => format!("{}, and the SLO", check.result_clause(&fixed.runs[0])),
+            Slo::Verdict(_) => check.name.clone(),
         };
         let costs = MeasuredEffect::from_samples(baseline, &fixed, &[]).costs;
         Some(Self {
@@ -268,7 +269,7 @@ pub fn default_caveats(run: &Run, seed: u32) -> Vec<Caveat> {
 /// Like [`default_caveats`], for a run that has been traced.
 pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
     default_notices(
-        &Facts::new(profile.plan(), recording),
+        &EvaluationContext::new(profile.plan(), recording),
         profile.summary(),
         &|id| profile.diagnose(id),
         replan,

@@ -1,8 +1,8 @@
 //! An objective or verdict under diagnosis, and how far a run is from passing it.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Comparison, Goal, Plan};
+use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_model::internal::cause::Family;
 
 use super::Failure;
@@ -21,7 +21,7 @@ pub(super) struct Check {
     pub(super) name: String,
     /// The index among the SLOs; `None` for a verdict.
     pub(super) slo_index: Option<usize>,
-    pub(super) goal: Goal,
+    pub(super) goal: Slo,
 }
 
 impl Check {
@@ -36,18 +36,18 @@ impl Check {
         let goals = &sample.plan.goals;
         // Truncation makes every verdict inconclusive, so report only one inconclusive check.
         let is_redundant = |holds, unmet: &[Self]| {
-            holds == Holds::Undecided && sample.is_truncated() && !unmet.is_empty()
+            holds == CheckOutcome::Undecided && sample.is_truncated() && !unmet.is_empty()
         };
         for (name, holds, _) in sample.runs.iter().flat_map(|run| check_results(run)) {
             let slo_index = goals.iter().position(|(want, _)| want == name);
             let is_listed = unmet_checks.iter().any(|check| check.name == name);
-            if holds == Holds::Yes
+            if holds == CheckOutcome::Yes
                 || is_listed
                 || slo_index.is_none() && is_redundant(holds, &unmet_checks)
             {
                 continue;
             }
-            let verdict = || Goal::Verdict(name.to_owned());
+            let verdict = || Slo::Verdict(name.to_owned());
             unmet_checks.push(Self {
                 name: name.to_owned(),
                 slo_index,
@@ -60,32 +60,32 @@ impl Check {
 
     /// A placeholder check for a degradation that violates no SLO.
     pub(super) fn placeholder() -> Self {
-        Self { name: String::new(), slo_index: None, goal: Goal::Verdict("contained".to_owned()) }
+        Self { name: String::new(), slo_index: None, goal: Slo::Verdict("contained".to_owned()) }
     }
 
     /// The id of the checked metric or verdict.
     pub(super) fn id(&self) -> &str {
-        let (Goal::Metric { id, .. } | Goal::Verdict(id)) = &self.goal;
+        let (Slo::Metric { id, .. } | Slo::Verdict(id)) = &self.goal;
         id
     }
 
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         match &self.goal {
-            Goal::Metric { id, .. } => Family::of(id).is_about_data(),
-            Goal::Verdict(id) => Family::of(id) != Family::Resilience,
+            Slo::Metric { id, .. } => Family::of(id).is_about_data(),
+            Slo::Verdict(id) => Family::of(id) != Family::Resilience,
         }
     }
 
     /// The threshold in seconds, if the check limits a duration.
     pub(super) fn time_limit(&self, run: &Summary) -> Option<f64> {
-        let Goal::Metric { id, bound, .. } = &self.goal else {
+        let Slo::Metric { id, bound, .. } = &self.goal else {
             return None;
         };
         (run.metric(id)?.unit == Unit::Seconds).then_some(*bound)
     }
 
-    pub(super) fn outcome(&self, run: &Summary) -> Option<Holds> {
+    pub(super) fn outcome(&self, run: &Summary) -> Option<CheckOutcome> {
         let check = check_results(run).find(|(name, ..)| *name == self.name);
         check.map(|(_, holds, _)| holds)
     }
@@ -97,16 +97,18 @@ impl Check {
         }
         let outcome = self.outcome(run);
         match self.gain(run, other) {
-            Some(gain) if outcome == Some(Holds::Yes) => gain >= CLEAR_GAIN_WITH_PASS,
+            Some(gain) if outcome == Some(CheckOutcome::Yes) => gain >= CLEAR_GAIN_WITH_PASS,
             Some(gain) => gain >= CLEAR_GAIN,
-            None if self.outcome(other) == Some(Holds::No) => outcome != Some(Holds::No),
-            None => outcome == Some(Holds::Yes),
+            None if self.outcome(other) == Some(CheckOutcome::No) => {
+                outcome != Some(CheckOutcome::No)
+            }
+            None => outcome == Some(CheckOutcome::Yes),
         }
     }
 
     /// The fraction of the metric's harm in `other` that is gone in `run`; `None` for a verdict or a missing value.
     fn gain(&self, run: &Summary, other: &Summary) -> Option<f64> {
-        let Goal::Metric { id, comparison, .. } = &self.goal else {
+        let Slo::Metric { id, comparison, .. } = &self.goal else {
             return None;
         };
         let metric = other.metric(id)?;
@@ -122,9 +124,11 @@ impl Check {
     /// True if this check is worse in `after` than in `before`: it no longer passes, newly fails, or fails by clearly more.
     pub(super) fn has_regressed(&self, before: &Summary, after: &Summary) -> bool {
         match (self.outcome(before), self.outcome(after)) {
-            (_, Some(Holds::Yes) | None)
-            | (Some(Holds::Undecided) | None, Some(Holds::Undecided)) => false,
-            (Some(Holds::No), _) => self.gain(before, after).is_some_and(|gain| gain >= CLEAR_GAIN),
+            (_, Some(CheckOutcome::Yes) | None)
+            | (Some(CheckOutcome::Undecided) | None, Some(CheckOutcome::Undecided)) => false,
+            (Some(CheckOutcome::No), _) => {
+                self.gain(before, after).is_some_and(|gain| gain >= CLEAR_GAIN)
+            }
             _ => true,
         }
     }
@@ -134,7 +138,7 @@ impl Check {
         let value = run.metric(self.id()).and_then(|metric| Some(metric.unit.print(metric.value?)));
         match (value, self.outcome(run)) {
             (Some(value), _) => format!("{} is {value}", self.id()),
-            (None, Some(Holds::Yes)) => format!("{} passes", self.name),
+            (None, Some(CheckOutcome::Yes)) => format!("{} passes", self.name),
             (None, _) => format!("{} does not fail", self.name),
         }
     }
@@ -142,8 +146,8 @@ impl Check {
     /// The distance of a run from passing: 0 if it passes.
     pub(super) fn gap_to_passing(&self, run: &Summary) -> f64 {
         match (&self.goal, self.outcome(run)) {
-            (_, Some(Holds::Yes)) => 0.0,
-            (Goal::Metric { id, bound, .. }, Some(Holds::No)) => {
+            (_, Some(CheckOutcome::Yes)) => 0.0,
+            (Slo::Metric { id, bound, .. }, Some(CheckOutcome::No)) => {
                 let value = run.metric(id).and_then(|metric| metric.value);
                 value.map_or(UNMEASURED_GAP, |value| (value - bound).abs().max(f64::MIN_POSITIVE))
             }
@@ -153,9 +157,10 @@ impl Check {
 
     /// The first seed on which the check fails, or else the first on which it is inconclusive.
     pub(super) fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
-        let first_failure = sample.runs.iter().find(|run| self.outcome(run) == Some(Holds::No));
+        let first_failure =
+            sample.runs.iter().find(|run| self.outcome(run) == Some(CheckOutcome::No));
         let first_not_passed =
-            || sample.runs.iter().find(|run| self.outcome(run) != Some(Holds::Yes));
+            || sample.runs.iter().find(|run| self.outcome(run) != Some(CheckOutcome::Yes));
         first_failure.or_else(first_not_passed).map(|run| run.seed)
     }
 
@@ -164,17 +169,23 @@ impl Check {
         let name = &self.name;
         let run = sample.run(seed);
         let check = check_results(run).find(|(check_name, ..)| check_name == name);
-        let (_, holds, message) =
-            check.unwrap_or((name, Holds::Undecided, "This SLO or verdict was not evaluated"));
+        let (_, holds, message) = check.unwrap_or((
+            name,
+            CheckOutcome::Undecided,
+            "This SLO or verdict was not evaluated",
+        ));
         let (rule, verb) = match (holds, self.slo_index) {
-            (Holds::No, Some(_)) => ("slo-failed", "failed"),
-            (Holds::No, None) => ("verdict-failed", "failed"),
-            (Holds::Undecided | Holds::Yes, _) => ("inconclusive", "was inconclusive"),
+            (CheckOutcome::No, Some(_)) => ("slo-failed", "failed"),
+            (CheckOutcome::No, None) => ("verdict-failed", "failed"),
+            (CheckOutcome::Undecided | CheckOutcome::Yes, _) => {
+                ("inconclusive", "was inconclusive")
+            }
         };
-        let truncation = run.truncated.as_deref().filter(|_| holds != Holds::No);
+        let truncation = run.truncated.as_deref().filter(|_| holds != CheckOutcome::No);
         let message = truncation.unwrap_or(message).trim_end_matches('.');
         let outcomes = sample.runs.iter().map(|run| self.outcome(run));
-        let same_outcomes = outcomes.filter(|other| other.unwrap_or(Holds::Undecided) == holds);
+        let same_outcomes =
+            outcomes.filter(|other| other.unwrap_or(CheckOutcome::Undecided) == holds);
         let count = same_outcomes.count();
         let seeds = sample.runs.len();
         let path = match self.slo_index {

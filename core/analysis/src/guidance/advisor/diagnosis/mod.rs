@@ -11,7 +11,7 @@ pub(crate) mod triggers;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
-use netsplit_base::summary::Holds;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
@@ -36,8 +36,8 @@ pub struct Failure {
     pub path: String,
     /// The SLO as written in the scenario, or the id of the built-in check.
     pub check: String,
-    /// [`Holds::No`] if the check failed on any seed; otherwise [`Holds::Undecided`] (inconclusive).
-    pub holds: Holds,
+    /// [`CheckOutcome::No`] if the check failed on any seed; otherwise [`CheckOutcome::Undecided`] (inconclusive).
+    pub holds: CheckOutcome,
     /// A message that says on how many seeds the check did not pass, and what was measured.
     pub problem: String,
     /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
@@ -119,7 +119,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             continue;
         }
         let mut leads = Leads::default();
-        if failure.holds == Holds::No || check.slo_index.is_some() {
+        if failure.holds == CheckOutcome::No || check.slo_index.is_some() {
             if !diagnoses.contains_key(&seed) {
                 let run = experiment::run(document, seed)?;
                 diagnoses
@@ -130,7 +130,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         if baseline.is_truncated() {
             let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
-        } else if failure.holds == Holds::No || check.slo_index.is_some() {
+        } else if failure.holds == CheckOutcome::No || check.slo_index.is_some() {
             let result = FixSearch::new(&check, &baseline, leads, simulator).run(&known_fixes);
             let candidate = result.best_fix.as_ref().map(|steps| {
                 assess(document, &failure.advice(steps.change.clone(), steps.lab), simulator)

@@ -1,6 +1,6 @@
 //! Finds the faults and load changes that a failure needs, by repeating the run without them.
 
-use netsplit_base::summary::{Holds, Summary};
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::plan::Plan;
 use netsplit_model::internal::fault_sentence;
 use netsplit_model::scenario::{Document, Open, Workload};
@@ -129,7 +129,7 @@ impl TriggerSearch<'_> {
         let helps_on_seed = |offset| {
             let seed = self.seed.wrapping_add(offset);
             let before = (self.rerun)(self.document, seed)
-                .filter(|run| self.check.outcome(run) == Some(Holds::No))?;
+                .filter(|run| self.check.outcome(run) == Some(CheckOutcome::No))?;
             Some(self.check.is_clearly_better(&self.run_without(removed, seed)?, &before))
         };
         let mut results = (1..=CONFIRMATION_SEEDS).filter_map(helps_on_seed).peekable();

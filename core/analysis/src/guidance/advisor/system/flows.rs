@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_engine::driver::Reach;
+use netsplit_engine::driver::FanOut;
 use netsplit_engine::plan::{Load, MixSettings, Op};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
@@ -46,9 +46,9 @@ impl System<'_> {
                     next_flows.extend(self.subscriber_flows(*topic).map(|flow| (flow, usage.mean)));
                     (*topic, Verb::Event, 1.0)
                 }
-                Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, route_weight),
+                Op::Pass { reach, .. } if *reach == FanOut::One => (kind, verb, route_weight),
                 // A cross-shard write reads both keys before writing them, which makes four requests.
-                Op::Pass { reach, .. } if *reach == Reach::Two => {
+                Op::Pass { reach, .. } if *reach == FanOut::Two => {
                     (kind, verb, route_weight * if verb.mutates() { 4.0 } else { 2.0 })
                 }
                 Op::Calls(_)

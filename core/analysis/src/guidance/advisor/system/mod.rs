@@ -10,10 +10,10 @@ use netsplit_base::params::{Field, Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::{Op, Plan, Program, RouteSettings, Traits, Usage};
+use netsplit_engine::plan::{Capabilities, Op, Plan, Program, RouteSettings, Usage};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 use netsplit_model::node_kinds;
-use netsplit_model::node_kinds::contract::{NodeKind, Site};
+use netsplit_model::node_kinds::contract::{NodeContext, NodeKind};
 use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
@@ -175,7 +175,7 @@ impl<'a> System<'a> {
         }
     }
 
-    pub(super) fn traits(&self, node: u16) -> &Traits {
+    pub(super) fn traits(&self, node: u16) -> &Capabilities {
         &self.plan.shape.traits[node as usize]
     }
 
@@ -225,7 +225,7 @@ impl<'a> System<'a> {
             return repeats;
         }
         let Some(handlers) = self.handlers(call.from) else {
-            let site = Site::new(&self.scenario, &self.node(call.from).name, node_kinds::of);
+            let site = NodeContext::new(&self.scenario, &self.node(call.from).name, node_kinds::of);
             let mut incoming = self.inbound_flows(call.to).peekable();
             let may_write =
                 incoming.peek().is_none() || incoming.any(|((.., verb), _)| verb.mutates());

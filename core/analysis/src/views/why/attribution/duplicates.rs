@@ -4,16 +4,16 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
 
 use super::reaches_processes;
-use crate::views::why::circumstances::{node_of, outage_delay};
-use crate::views::why::critical::TracedRun;
-use crate::views::why::journey::{Attempt, Call, Journey};
+use crate::views::why::call_tree::{Attempt, Call, CallTree};
+use crate::views::why::conditions::{node_of, outage_delay};
+use crate::views::why::critical_path::TracedRun;
 
 impl TracedRun<'_> {
     /// The reason why a write that had reached a node, or an event that led to it, was sent again.
     pub(super) fn duplicate_cause(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         executor: u32,
     ) -> Option<Cause> {
         let processes = node_of(self.plan, executor).processes();
@@ -35,7 +35,7 @@ impl TracedRun<'_> {
     }
 
     /// The reason why a background call that reached its callee was made again.
-    fn resend_cause(&self, journey: &Journey, index: usize) -> Option<Cause> {
+    fn resend_cause(&self, journey: &CallTree, index: usize) -> Option<Cause> {
         let shape = &self.plan.shape;
         let call = &journey.calls[index];
         let first_delivered =
@@ -59,7 +59,7 @@ impl TracedRun<'_> {
     pub(super) fn retry_cause(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         call: &Call,
         [first, next]: [&Attempt; 2],
     ) -> Cause {

@@ -8,14 +8,14 @@ use netsplit_engine::internal::Trigger;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase};
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
 
 use super::Place;
-use super::circumstances::{node_of, outage_delay};
-use super::critical::TracedRun;
-use super::journey::{Attempt, Call, Journey};
+use super::call_tree::{Attempt, Call, CallTree};
+use super::conditions::{node_of, outage_delay};
+use super::critical_path::TracedRun;
 
 impl TracedRun<'_> {
     pub(super) fn is_projection(&self, process: u32) -> bool {
@@ -92,7 +92,7 @@ impl TracedRun<'_> {
         harm: Harm,
         part: &Part,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
     ) -> Option<Cause> {
         let (Place::Process(process), at) = (part.cause.place, part.witness.at) else {
             return None;
@@ -117,7 +117,7 @@ impl TracedRun<'_> {
     }
 
     /// The failure that prevented the second write of a dual write.
-    fn dual_write_failure(&self, harm: Harm, request: u32, journey: &Journey) -> Option<Cause> {
+    fn dual_write_failure(&self, harm: Harm, request: u32, journey: &CallTree) -> Option<Cause> {
         let shape = &self.plan.shape;
         let is_delivery = |call: &Call| {
             shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later
@@ -132,7 +132,7 @@ impl TracedRun<'_> {
     fn failed_compensation(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         participant: u32,
         at: Instant,
     ) -> Option<Cause> {
@@ -159,7 +159,7 @@ impl TracedRun<'_> {
     /// The state of the task that holds a lock when its lease expires.
     fn lock_holder_stall(
         &self,
-        journey: &Journey,
+        journey: &CallTree,
         lock_service: u32,
         at: Instant,
     ) -> Option<Cause> {
@@ -182,7 +182,7 @@ impl TracedRun<'_> {
     }
 
     /// The cause of the first failed call of a request.
-    fn first_failure(&self, request: u32, journey: &Journey) -> Option<Cause> {
+    fn first_failure(&self, request: u32, journey: &CallTree) -> Option<Cause> {
         let failed = awaited_calls(journey).find(|call| call.has_failed())?;
         Some(self.call_root_cause(request, journey, failed).cause)
     }
@@ -192,7 +192,7 @@ impl TracedRun<'_> {
         &self,
         harm: Harm,
         part: &Part,
-        journey: &Journey,
+        journey: &CallTree,
         coordinator: u32,
     ) -> Vec<Part> {
         let from = part.witness.at;
@@ -243,7 +243,7 @@ impl TracedRun<'_> {
     pub(super) fn rollback_cause(
         &self,
         request: u32,
-        journey: &Journey,
+        journey: &CallTree,
         coordinator: u32,
     ) -> Option<Cause> {
         let plan = self.plan;
@@ -279,7 +279,12 @@ impl TracedRun<'_> {
     }
 
     /// The cause of the last call of a coordinator that had failed by `at`, or else of the call that its saga was still waiting for.
-    fn failed_step_cause(&self, journey: &Journey, coordinator: u32, at: Instant) -> Option<Cause> {
+    fn failed_step_cause(
+        &self,
+        journey: &CallTree,
+        coordinator: u32,
+        at: Instant,
+    ) -> Option<Cause> {
         let shape = &self.plan.shape;
         let node = shape.processes[coordinator as usize].node;
         let steps = || {
@@ -380,7 +385,10 @@ impl TracedRun<'_> {
                                 && matches!(
                                     seen.what,
                                     Observed::Commitment {
-                                        change: CommitmentChange::Part { turn: Turn::Prepared, .. },
+                                        change: CommitmentChange::Part {
+                                            turn: BranchState::Prepared,
+                                            ..
+                                        },
                                         ..
                                     }
                                 )
@@ -404,7 +412,7 @@ impl TracedRun<'_> {
     }
 
     /// The replica or cache that served a stale read. `reader` is the store, or the client if no store's read was stale.
-    fn stale_source(&self, journey: &Journey, reader: u32) -> Option<Cause> {
+    fn stale_source(&self, journey: &CallTree, reader: u32) -> Option<Cause> {
         let shape = &self.plan.shape;
         let node = |process: u32| usize::from(shape.processes[process as usize].node);
         let successful_attempts = journey
@@ -447,7 +455,7 @@ impl TracedRun<'_> {
     /// Visits each attempt below a call, with its route and the cause of the outermost retry that led to it.
     pub(super) fn visit_attempts(
         &self,
-        (request, journey): (u32, &Journey),
+        (request, journey): (u32, &CallTree),
         call: &Call,
         outer: Option<Cause>,
         visit: &mut dyn FnMut(u16, Option<Cause>),
@@ -501,7 +509,7 @@ impl TracedRun<'_> {
 
 /// True if an attempt, or a call below it, was admitted by one of these processes.
 fn reaches_processes(
-    journey: &Journey,
+    journey: &CallTree,
     attempt: &Attempt,
     processes: &std::ops::Range<u32>,
 ) -> bool {
@@ -513,7 +521,7 @@ fn reaches_processes(
 }
 
 /// The client's call, and the calls that a handler waited for.
-pub(super) fn awaited_calls(journey: &Journey) -> impl Iterator<Item = &Call> {
+pub(super) fn awaited_calls(journey: &CallTree) -> impl Iterator<Item = &Call> {
     let nested = journey.calls.iter().filter(|call| call.is_awaited);
     journey.calls.first().into_iter().chain(nested)
 }

@@ -1,7 +1,7 @@
 //! Explains one result of one run: its main cause, and the links that most of that cause's occurrences share.
 
 use netsplit_base::internal::{SortedMap, split_metric_id};
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::plan::Shape;
@@ -9,8 +9,8 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::words::Extent;
 use netsplit_model::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
 
-use super::super::circumstances::outage_delay;
-use super::super::critical::TracedRun;
+use super::super::conditions::outage_delay;
+use super::super::critical_path::TracedRun;
 use super::super::groups::stratified_sample;
 use super::super::links::{has_traced_root, is_ordinary};
 use super::super::{Place, words};
@@ -193,7 +193,7 @@ impl Profile {
                 words::effect(harm, if is_plain { Mechanism::Unknown } else { mechanism });
             let victims = victims_phrase(self, (harm, kind), main.part.cause);
             let after = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
-            sentences.push(capital(&format!("{victims} {fate}{}.", after.unwrap_or_default())));
+            sentences.push(capitalize(&format!("{victims} {fate}{}.", after.unwrap_or_default())));
             let rest =
                 1.0 - main.totals.related_total(main.part.cause, shape) / main.totals.total();
             if rest > 1.0 - DOMINANT_RATIO {
@@ -243,7 +243,7 @@ impl Profile {
             (false, true) => Extent::Process,
             (false, false) => Extent::SomeReplicas,
         };
-        Some(words::locate_extent(&capital(&phrase), cause.place, extent, shape) + ".")
+        Some(words::locate_extent(&capitalize(&phrase), cause.place, extent, shape) + ".")
     }
 }
 

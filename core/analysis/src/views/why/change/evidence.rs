@@ -2,13 +2,13 @@
 
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Holds, Metric};
+use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::Goal;
+use netsplit_engine::plan::Slo;
 use netsplit_model::evaluation;
 use netsplit_model::internal::cause::{Family, Harm};
 
-use crate::experiment::seeds::{Answers, Domain, Estimate};
+use crate::experiment::seeds::{Domain, Estimate, RunResults};
 
 /// The number of paired seeds after which an unconfirmed difference counts as chance.
 pub const MAX_SEEDS: usize = 8;
@@ -72,19 +72,19 @@ impl<'a> Subject<'a> {
         matches!(self, Self::Verdict { .. })
     }
 
-    pub(super) fn value(self, run: &Answers) -> Option<f64> {
+    pub(super) fn value(self, run: &RunResults) -> Option<f64> {
         match self {
             Self::Metric(metric) => run.value(&metric.id),
             Self::Verdict { name, .. } => match run.outcome(name)? {
-                Holds::Yes => Some(0.0),
-                Holds::No => Some(1.0),
-                Holds::Undecided => None,
+                CheckOutcome::Yes => Some(0.0),
+                CheckOutcome::No => Some(1.0),
+                CheckOutcome::Undecided => None,
             },
         }
     }
 
     /// The values before and after. An undecided check counts as passed before the change, and gives `None` after it.
-    pub(super) fn before_and_after(self, runs: [&Answers; 2]) -> Option<[f64; 2]> {
+    pub(super) fn before_and_after(self, runs: [&RunResults; 2]) -> Option<[f64; 2]> {
         let [before, after] = runs.map(|run| self.value(run));
         Some([before.or(self.is_verdict().then_some(0.0))?, after?])
     }
@@ -92,7 +92,7 @@ impl<'a> Subject<'a> {
     /// The value as an amount of harm: an availability counts by its failures.
     pub(super) fn harm_amount(self, value: f64) -> f64 {
         match self {
-            Self::Metric(Metric { unit: Unit::Share, better: Better::Higher, .. }) => 1.0 - value,
+            Self::Metric(Metric { unit: Unit::Share, better: Polarity::Higher, .. }) => 1.0 - value,
             _ => value.abs(),
         }
     }
@@ -103,7 +103,7 @@ impl<'a> Subject<'a> {
         };
         let larger = self.harm_amount(before).max(self.harm_amount(after));
         let (scale, floor) = match metric.unit {
-            Unit::Share if metric.better == Better::Higher => (larger.min(0.2), 2e-4),
+            Unit::Share if metric.better == Polarity::Higher => (larger.min(0.2), 2e-4),
             Unit::Share => (larger, 1e-3),
             // Small counts vary with any change of timing.
             Unit::Count if before.min(after) > 0.0 => (larger, 1.5),
@@ -181,8 +181,8 @@ impl Effect<'_> {
 
     pub(super) fn is_better(&self) -> Option<bool> {
         match self.subject {
-            Subject::Metric(Metric { better: Better::Neither, .. }) => None,
-            Subject::Metric(Metric { better: Better::Higher, .. }) => Some(self.has_risen()),
+            Subject::Metric(Metric { better: Polarity::Neither, .. }) => None,
+            Subject::Metric(Metric { better: Polarity::Higher, .. }) => Some(self.has_risen()),
             Subject::Metric(_) | Subject::Verdict { .. } => Some(!self.has_risen()),
         }
     }
@@ -260,12 +260,13 @@ impl Effect<'_> {
 }
 
 /// True if an SLO on a metric passes in one run and fails in the other.
-fn flips_slo(metric: &str, slos: &[(String, Goal)], runs: [&Answers; 2]) -> bool {
+fn flips_slo(metric: &str, slos: &[(String, Slo)], runs: [&RunResults; 2]) -> bool {
     slos.iter().any(|(expression, goal)| {
-        matches!(goal, Goal::Metric { id, .. } if id == metric)
+        matches!(goal, Slo::Metric { id, .. } if id == metric)
             && matches!(
                 runs.map(|run| run.outcome(expression)),
-                [Some(Holds::Yes), Some(Holds::No)] | [Some(Holds::No), Some(Holds::Yes)]
+                [Some(CheckOutcome::Yes), Some(CheckOutcome::No)]
+                    | [Some(CheckOutcome::No), Some(CheckOutcome::Yes)]
             )
     })
 }
@@ -279,10 +280,10 @@ fn means(samples: &[(usize, [f64; 2])]) -> Option<[f64; 2]> {
 
 /// The differences over the first `shown` pairs of runs, largest first. All pairs serve to confirm them.
 pub(super) fn noticeable_effects<'a>(
-    pairs: &[[&'a Answers; 2]],
+    pairs: &[[&'a RunResults; 2]],
     shown: usize,
     focus: &[String],
-    slos: &[(String, Goal)],
+    slos: &[(String, Slo)],
 ) -> Vec<Effect<'a>> {
     let verdicts = evaluation::verdicts()
         .map(|verdict| Subject::Verdict { id: verdict.id, name: verdict.name });
@@ -329,9 +330,9 @@ mod tests {
     #[test]
     fn a_flipped_slo_counts_for_its_metric_in_any_spelling() {
         for expression in ["availability >= 99%", "availability ≥ 99%", "error rate < 1%"] {
-            let goal = Goal::parse(expression, &netsplit_model::runner::catalogue()).unwrap();
+            let goal = Slo::parse(expression, &netsplit_model::runner::catalogue()).unwrap();
             let slos = [(expression.to_owned(), goal)];
-            let [passed, failed] = [Holds::Yes, Holds::No].map(|holds| Answers {
+            let [passed, failed] = [CheckOutcome::Yes, CheckOutcome::No].map(|holds| RunResults {
                 metrics: Vec::new(),
                 holds: vec![(expression.to_owned(), holds)],
             });

@@ -1,6 +1,6 @@
 //! Explains the change of a harm by the part that has grown or shrunk most.
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
@@ -181,7 +181,7 @@ fn describe(
             "more did because ",
         ),
     };
-    Some(with_reason(pair, growth, with_cause(pair, growth, &capital(&effect), link)?))
+    Some(with_reason(pair, growth, with_cause(pair, growth, &capitalize(&effect), link)?))
 }
 
 /// True for a mechanism that does not exist without its harm.

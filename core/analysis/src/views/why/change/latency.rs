@@ -1,6 +1,6 @@
 //! Explains a change of latency by the component that has grown or shrunk most.
 
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
 
@@ -108,7 +108,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     if band.request_type.is_none()
         && let Some(text) = super::mix::mix_shift_clause(pair, band)
     {
-        return Some(Clause { text: capital(&text) + ".", cause: None });
+        return Some(Clause { text: capitalize(&text) + ".", cause: None });
     }
     let good = pair.good;
     let bad = pair.bad;
@@ -157,7 +157,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     let phrase = format!(
         "{}{} spend {} {}",
         traffic_prefix.unwrap_or_default(),
-        capital(&band.requests_phrase(&[good, bad])),
+        capitalize(&band.requests_phrase(&[good, bad])),
         pair.pick_by_direction("longer", "less time"),
         spread_activity.unwrap_or(&activity)
     );

@@ -2,7 +2,7 @@
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
-use netsplit_machines::traffic::Order;
+use netsplit_machines::traffic::QueueDiscipline;
 use netsplit_model::internal::cause::{Delay, Mechanism};
 
 use super::super::{Place, words};
@@ -84,11 +84,11 @@ fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String>
     let good = order(pair.good)?;
     let bad = order(pair.bad)?;
     let phrase = match pair.pick_by_direction(bad, good) {
-        Order::Fifo => "@ serves the oldest queued request first",
-        Order::Lifo => "@ serves the newest queued request first",
-        Order::Adaptive => "@ serves a standing queue newest first",
-        Order::Priority => "@ lets requests of higher priority overtake",
-        Order::Shares => "@ shares its threads between priorities",
+        QueueDiscipline::Fifo => "@ serves the oldest queued request first",
+        QueueDiscipline::Lifo => "@ serves the newest queued request first",
+        QueueDiscipline::Adaptive => "@ serves a standing queue newest first",
+        QueueDiscipline::Priority => "@ lets requests of higher priority overtake",
+        QueueDiscipline::Shares => "@ shares its threads between priorities",
     };
     let is_queueing = matches!(
         growth.cause.mechanism,

@@ -9,8 +9,8 @@ use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::Lineage;
-use netsplit_engine::observer::{Facts, share};
-use netsplit_engine::plan::{Goal, Plan};
+use netsplit_engine::observer::{EvaluationContext, checked_ratio};
+use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
@@ -18,9 +18,9 @@ use netsplit_model::internal::cause::{Cause, Harm, Mechanism, Part, Witness};
 
 use super::super::Place;
 use super::super::attribution::awaited_calls;
-use super::super::critical::{Segment, TracedRun};
+use super::super::call_tree::Outage;
+use super::super::critical_path::{Segment, TracedRun};
 use super::super::groups::stratified_sample;
-use super::super::journey::Outage;
 use super::super::links::has_traced_root;
 use super::chain::Links;
 use super::mix::MeasuredRequest;
@@ -108,7 +108,7 @@ pub struct Profiler {
 impl Profiler {
     /// Selects requests from a finished run, and prepares its rerun. `summary` and `seed` must be that run's.
     pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
-        let facts = Facts::new(plan, recording);
+        let facts = EvaluationContext::new(plan, recording);
         let (from, to) = facts.window();
         let operations = &recording.operations;
         let count_before =
@@ -139,7 +139,7 @@ impl Profiler {
             followed.extend(untraced_witnesses(&known));
             harms.push((harm, parts, known));
         }
-        let goals = plan.goals.iter().map(|(_, Goal::Metric { id, .. } | Goal::Verdict(id))| &**id);
+        let goals = plan.goals.iter().map(|(_, Slo::Metric { id, .. } | Slo::Verdict(id))| &**id);
         let verdicts = summary.verdicts.iter().map(|verdict| &*verdict.id);
         let metrics = harms.iter().filter_map(|(harm, ..)| harm.metric()).chain(["p50", "p99"]);
         let subjects = goals.chain(verdicts).chain(metrics).map(str::to_owned).collect();
@@ -214,7 +214,7 @@ impl Profiler {
         let rerun = self.simulation.finish();
         let traced_run = TracedRun::new(plan, recording, &rerun.steps)
             .with_lineage(self.lineage, rerun.annotations());
-        let seconds = Facts::new(plan, recording).seconds().max(1e-9);
+        let seconds = EvaluationContext::new(plan, recording).seconds().max(1e-9);
         let attempt_rates = recording.routes.iter().map(|route| {
             (route.window.attempts as f64 / seconds, route.window.originals as f64 / seconds)
         });
@@ -340,8 +340,9 @@ impl TracedRun<'_> {
             return parts;
         };
         let mut routes = self.recording.routes.iter();
-        let most_amplified_route = routes
-            .position(|route| share(route.window.attempts, route.window.originals) == Some(factor));
+        let most_amplified_route = routes.position(|route| {
+            checked_ratio(route.window.attempts, route.window.originals) == Some(factor)
+        });
         for (request, journey) in
             requests.iter().filter_map(|id| Some((*id, self.request_trace(*id)?)))
         {

@@ -7,11 +7,11 @@ use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
-use netsplit_engine::plan::Goal;
+use netsplit_engine::plan::Slo;
 use netsplit_model::scenario::Document;
 
 use super::{Change, Profile, sentence, settings};
-use crate::experiment::seeds::Answers;
+use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{Detail, PlannedRun, RunStore};
 
 /// The displayed results that the explanation must match.
@@ -19,7 +19,7 @@ pub enum Scope {
     /// One run of each design, with these seeds.
     Runs([u32; 2]),
     /// The means of these runs of each design, on the seeds from 1.
-    Means([Vec<Answers>; 2]),
+    Means([Vec<RunResults>; 2]),
 }
 
 /// The index of a design in a study: 0 before the change, 1 after it, and then those with one setting undone.
@@ -40,7 +40,7 @@ pub(super) struct RequiredRun {
 /// A design, and the runs that the explanation has read, by seed. Sharing them with the store protects them from its eviction.
 struct DesignRuns {
     first_run: PlannedRun,
-    results: SortedMap<u32, Arc<Answers>>,
+    results: SortedMap<u32, Arc<RunResults>>,
     profiles: SortedMap<u32, Arc<Profile>>,
 }
 
@@ -68,7 +68,7 @@ pub struct ChangeStudy {
 
 impl ChangeStudy {
     /// The expression and goal of each SLO after the change.
-    pub(super) fn slos(&self) -> &[(String, Goal)] {
+    pub(super) fn slos(&self) -> &[(String, Slo)] {
         &self.designs[AFTER.0].first_run.plan.goals
     }
 
@@ -187,7 +187,11 @@ impl ChangeStudy {
         self.shown_run(side).key.seed.wrapping_add(index as u32)
     }
 
-    pub(super) fn results(&self, design: DesignId, index: usize) -> Result<&Answers, RequiredRun> {
+    pub(super) fn results(
+        &self,
+        design: DesignId,
+        index: usize,
+    ) -> Result<&RunResults, RequiredRun> {
         let seed = self.seed(design, index);
         // The causes of the runs on screen are nearly always needed too.
         let is_shown = index == 0 && matches!(design, BEFORE | AFTER);

@@ -5,7 +5,7 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Part};
 
-use super::super::critical::Segment;
+use super::super::critical_path::Segment;
 use super::super::{Place, words};
 
 /// A process is named if it accounts for at least this fraction of its node's amount.

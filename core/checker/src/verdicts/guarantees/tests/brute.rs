@@ -51,8 +51,8 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
             process: rng.next_below(3) as u32,
             key,
             call,
-            invoked: Moment::nanos(at),
-            completed: (!is_unknown).then_some(Moment::nanos(at + 1)),
+            invoked: Timestamp::nanos(at),
+            completed: (!is_unknown).then_some(Timestamp::nanos(at + 1)),
             outcome: if is_unknown { Completion::Unknown } else { outcome },
             source: index as u32,
         });
@@ -280,9 +280,9 @@ fn is_causal_memory(operations: &[Operation]) -> bool {
 
 fn satisfies(history: &History, guarantee: Guarantee) -> bool {
     let finding = check(history, &Options::default(), guarantee).unwrap();
-    assert_eq!(finding.violation.is_some(), finding.holds == Holds::No);
+    assert_eq!(finding.violation.is_some(), finding.holds == CheckOutcome::No);
     assert!(finding.violation.is_none_or(|violation| violation.minimal));
-    finding.holds == Holds::Yes
+    finding.holds == CheckOutcome::Yes
 }
 
 #[test]
@@ -318,7 +318,7 @@ fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
         let mut history = random_history(rng, false);
         for operation in &mut history.operations {
             let duration = [1, 1, 2, 5][rng.next_below(4)];
-            operation.completed = Some(Moment::nanos(operation.invoked.at + duration));
+            operation.completed = Some(Timestamp::nanos(operation.invoked.at + duration));
             operation.process %= 1 + seed as u32 % 3;
         }
         let operations = &history.operations;
@@ -337,7 +337,7 @@ fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
             let expected = satisfies_session_guarantee(operations, *guarantee, order);
             let finding =
                 check_with_write_order(&history, &Options::default(), *guarantee, order).unwrap();
-            assert_eq!(finding.holds == Holds::Yes, expected, "{name}, seed {seed}");
+            assert_eq!(finding.holds == CheckOutcome::Yes, expected, "{name}, seed {seed}");
             *count += u32::from(!expected && is_acyclic(&causal_order(operations)));
         }
     }

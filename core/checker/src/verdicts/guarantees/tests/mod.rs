@@ -3,7 +3,7 @@
 mod brute;
 
 use super::*;
-use crate::history::{Call, Completion, Moment, Operation, Value};
+use crate::history::{Call, Completion, Operation, Timestamp, Value};
 
 /// An operation: the client, the function, the key, and the value written or read.
 type TestOperation = (u32, &'static str, &'static str, &'static str);
@@ -26,7 +26,7 @@ fn violated_guarantees(operations: &[TestOperation]) -> Vec<&'static str> {
     let history = sequential_history(operations);
     let is_violated = |guarantee: &Guarantee| {
         let finding = check(&history, &Options::default(), *guarantee).unwrap();
-        finding.holds == Holds::No
+        finding.holds == CheckOutcome::No
     };
     let guarantees = GUARANTEES.iter().map(|(guarantee, _)| guarantee);
     guarantees
@@ -130,15 +130,15 @@ fn in_real_time_order_a_write_replaces_every_acknowledged_write() {
             .unwrap()
             .holds
     };
-    assert_eq!(holds(&history, WriteOrder::Causal), Holds::Yes);
-    assert_eq!(holds(&history, WriteOrder::RealTime), Holds::No);
+    assert_eq!(holds(&history, WriteOrder::Causal), CheckOutcome::Yes);
+    assert_eq!(holds(&history, WriteOrder::RealTime), CheckOutcome::No);
     history.operations[0].outcome = Completion::Unknown;
-    assert_eq!(holds(&history, WriteOrder::RealTime), Holds::Yes);
+    assert_eq!(holds(&history, WriteOrder::RealTime), CheckOutcome::Yes);
 }
 
 #[test]
 fn a_session_continues_in_another_process() {
-    for (session, expected) in [("", Holds::Yes), (":session 0", Holds::No)] {
+    for (session, expected) in [("", CheckOutcome::Yes), (":session 0", CheckOutcome::No)] {
         let text = format!(
             "{{:process 0, :type :invoke, :f :write, :value 1}} {{:process 0, :type :ok, :f :write, :value 1}}
             {{:process 1, :type :invoke, :f :read {session}}} {{:process 1, :type :ok, :f :read, :value nil}}"
@@ -209,10 +209,10 @@ fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
     );
     assert_eq!(
         check_operations(&duplicate_writes, Guarantee::Sequential).unwrap().holds,
-        Holds::Yes
+        CheckOutcome::Yes
     );
     let without_read = check_operations(&duplicate_writes[..2], Guarantee::Causal).unwrap();
-    assert_eq!(without_read.holds, Holds::Yes);
+    assert_eq!(without_read.holds, CheckOutcome::Yes);
     let append_error =
         check_operations(&[(0, "append", ":x", "1")], Guarantee::Causal).unwrap_err();
     let append_error = append_error.to_string();
@@ -225,9 +225,9 @@ fn failed_cas_constrains_only_total_order_models() {
         {:process 0, :type :fail, :f :cas, :value [nil 1]}";
     let history = crate::history::read(text.as_bytes()).unwrap();
     let finding_for = |guarantee| check(&history, &Options::default(), guarantee).unwrap();
-    assert_eq!(finding_for(Guarantee::Sequential).holds, Holds::No);
+    assert_eq!(finding_for(Guarantee::Sequential).holds, CheckOutcome::No);
     let causal = finding_for(Guarantee::Causal);
-    assert_eq!(causal.holds, Holds::Yes);
+    assert_eq!(causal.holds, CheckOutcome::Yes);
     assert!(causal.says.ends_with("Failed compare-and-set operations were not checked."));
 }
 
@@ -237,7 +237,7 @@ fn an_exhausted_search_is_inconclusive() {
     let write_then_read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
     let finding =
         check(&sequential_history(&write_then_read), &options, Guarantee::Sequential).unwrap();
-    assert_eq!(finding.holds, Holds::Undecided);
+    assert_eq!(finding.holds, CheckOutcome::Undecided);
     assert!(finding.violation.is_none());
 }
 
@@ -248,8 +248,8 @@ fn long_histories_of_many_clients_are_decided() {
         process,
         key: 0,
         call,
-        invoked: Moment::nanos(2 * index),
-        completed: Some(Moment::nanos(2 * index + 1)),
+        invoked: Timestamp::nanos(2 * index),
+        completed: Some(Timestamp::nanos(2 * index + 1)),
         outcome,
         source: index as u32,
     };
@@ -276,7 +276,7 @@ fn long_histories_of_many_clients_are_decided() {
         let options = Options { steps: 200_000, ..Options::default() };
         check(&history, &options, guarantee).unwrap().holds
     };
-    assert_eq!(holds(Guarantee::Linearizable), Holds::No);
-    assert_eq!(holds(Guarantee::Sequential), Holds::Yes);
-    assert_eq!(holds(Guarantee::Causal), Holds::Yes);
+    assert_eq!(holds(Guarantee::Linearizable), CheckOutcome::No);
+    assert_eq!(holds(Guarantee::Sequential), CheckOutcome::Yes);
+    assert_eq!(holds(Guarantee::Causal), CheckOutcome::Yes);
 }

@@ -8,7 +8,7 @@ mod random;
 mod zones;
 
 use super::*;
-use crate::history::{Call, Completion, Moment, Operation, Value};
+use crate::history::{Call, Completion, Operation, Timestamp, Value};
 use random::Rng;
 
 /// A single-key history of these operations.
@@ -27,23 +27,23 @@ fn operation(process: u32, call: Call, from: u64, to: u64, outcome: Completion) 
         process,
         key: 0,
         call,
-        invoked: Moment::nanos(from),
-        completed: (outcome != Completion::Unknown).then_some(Moment::nanos(to)),
+        invoked: Timestamp::nanos(from),
+        completed: (outcome != Completion::Unknown).then_some(Timestamp::nanos(to)),
         outcome,
         source: 0,
     }
 }
 
 /// The verdict of the search on a register within `steps` steps, bypassing the zone check.
-fn search_within(mut steps: u64, operations: &[Operation]) -> Holds {
+fn search_within(mut steps: u64, operations: &[Operation]) -> CheckOutcome {
     let options = Options::default();
     let operations: Vec<&Operation> = operations.iter().collect();
     let timeline = Timeline::new(&operations);
     let problem = SearchProblem::new(&options, &timeline, |_| SearchRole::Counts);
     match search(&problem, &mut steps) {
-        SearchResult::Ordered => Holds::Yes,
-        SearchResult::Stuck(_) => Holds::No,
-        SearchResult::Undecided => Holds::Undecided,
+        SearchResult::Ordered => CheckOutcome::Yes,
+        SearchResult::Stuck(_) => CheckOutcome::No,
+        SearchResult::Undecided => CheckOutcome::Undecided,
     }
 }
 
@@ -67,7 +67,7 @@ fn linearizability_matches_brute_force() {
         let history = random::history(&mut rng, &options);
         let expected = brute::is_linearizable(&history.operations, &options);
         let finding = check(&history, &options).unwrap();
-        let expected_verdict = if expected { Holds::Yes } else { Holds::No };
+        let expected_verdict = if expected { CheckOutcome::Yes } else { CheckOutcome::No };
         assert_eq!(finding.holds, expected_verdict, "seed {seed}: {options:?} {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
@@ -119,8 +119,8 @@ fn a_small_step_budget_never_gives_a_wrong_verdict() {
         let expected = check(&history, &options).unwrap().holds;
         options.steps = rng.next_below(12);
         let actual = check(&history, &options).unwrap().holds;
-        assert!(actual == expected || actual == Holds::Undecided, "seed {seed}");
-        undecided_count += u32::from(actual == Holds::Undecided);
+        assert!(actual == expected || actual == CheckOutcome::Undecided, "seed {seed}");
+        undecided_count += u32::from(actual == CheckOutcome::Undecided);
     }
     assert!(undecided_count > 500, "{undecided_count}");
 }
@@ -138,10 +138,10 @@ fn many_indeterminate_operations_fit_the_step_budget() {
         let at = 1000 + 10 * n as u64;
         operations.push(operation(500, Call::Read, at, at + 5, read_result));
     }
-    assert_eq!(search_within(2_000_000, &operations), Holds::Yes);
+    assert_eq!(search_within(2_000_000, &operations), CheckOutcome::Yes);
     let repeated_read = Completion::Returned(Value::Int(7));
     operations.push(operation(500, Call::Read, 9000, 9001, repeated_read));
-    assert_eq!(search_within(2_000_000, &operations), Holds::No);
+    assert_eq!(search_within(2_000_000, &operations), CheckOutcome::No);
 }
 
 /// Seven concurrent writes, each with a concurrent read. A client then alternates between reading two of the values.
@@ -161,7 +161,7 @@ fn alternating_reads() -> Vec<Operation> {
 /// Overwriting a value that a pending read needs is a dead end. Without this pruning, the search takes three times the steps.
 #[test]
 fn overwriting_a_needed_value_is_pruned() {
-    assert_eq!(search_within(8_000, &alternating_reads()), Holds::No);
+    assert_eq!(search_within(8_000, &alternating_reads()), CheckOutcome::No);
 }
 
 /// Only one of the exponentially many append orders gives the string that was read.
@@ -181,7 +181,7 @@ fn unobserved_append_orders_are_pruned() {
     operations.push(operation(50, Call::Read, 200, 201, returned));
     let options = Options { model: Model::KeyValue, steps: 200, ..Options::default() };
     let finding = check(&single_key_history(operations), &options).unwrap();
-    assert_eq!(finding.holds, Holds::Yes);
+    assert_eq!(finding.holds, CheckOutcome::Yes);
 }
 
 /// The search tracks only how many operations of a class took effect.
@@ -205,7 +205,7 @@ fn identical_indeterminate_operations_are_interchangeable() {
         let at = 10 * (round.cast_unsigned() + 1);
         operations.push(operation(50, Call::Read, at, at + 5, returned));
     }
-    assert_eq!(search_within(2_000, &operations), Holds::No);
+    assert_eq!(search_within(2_000, &operations), CheckOutcome::No);
 }
 
 /// Enabled reads are ordered greedily. Trying their subsets would take exponential time.
@@ -220,7 +220,7 @@ fn many_concurrent_reads_fit_the_step_budget() {
     }
     let unwritten_value = Completion::Returned(Value::Int(2));
     operations.push(operation(0, Call::Read, 200, 201, unwritten_value));
-    assert_eq!(search_within(20_000, &operations), Holds::No);
+    assert_eq!(search_within(20_000, &operations), CheckOutcome::No);
 }
 
 /// Unobserved writes go first, in a fixed order. Trying their subsets would take exponential time.
@@ -238,7 +238,7 @@ fn many_unobserved_writes_fit_the_step_budget() {
         operations.push(operation(40 + n as u32, Call::Read, 0, 100, read_result));
     }
     operations.extend(final_reads([1, 2, 1]));
-    assert_eq!(search_within(20_000, &operations), Holds::No);
+    assert_eq!(search_within(20_000, &operations), CheckOutcome::No);
 }
 
 /// Identical rounds must have different memo keys.
@@ -257,9 +257,9 @@ fn memo_distinguishes_repeated_rounds() {
     }
     let options = Options::default();
     let holds = |operations| check(&single_key_history(operations), &options).unwrap().holds;
-    assert_eq!(holds(operations.clone()), Holds::Yes);
+    assert_eq!(holds(operations.clone()), CheckOutcome::Yes);
     operations[255].outcome = Completion::Returned(Value::Int(2));
-    assert_eq!(holds(operations), Holds::No);
+    assert_eq!(holds(operations), CheckOutcome::No);
 }
 
 /// Two indeterminate operations write the same value, but only the plain write can explain the second read, so it must stay unused until then. A third
@@ -286,7 +286,7 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
     ];
     let options = Options { initial: Value::Int(0), ..Options::default() };
     let finding = check(&single_key_history(operations), &options).unwrap();
-    assert_eq!(finding.holds, Holds::Yes);
+    assert_eq!(finding.holds, CheckOutcome::Yes);
 }
 
 /// Two configurations differ only in whether one of two indeterminate writes is still unused.
@@ -311,7 +311,7 @@ fn memo_distinguishes_how_many_indeterminate_operations_remain() {
     let options = Options { initial: Value::Int(0), ..Options::default() };
     assert!(brute::is_linearizable(&operations, &options));
     let finding = check(&single_key_history(operations), &options).unwrap();
-    assert_eq!(finding.holds, Holds::Yes);
+    assert_eq!(finding.holds, CheckOutcome::Yes);
 }
 
 #[test]
@@ -326,8 +326,8 @@ fn program_order_holds_at_equal_timestamps() {
         ])
     };
     let holds = |reader| check(&history_of(reader), &Options::default()).unwrap().holds;
-    assert_eq!(holds(0), Holds::No);
-    assert_eq!(holds(1), Holds::Yes);
+    assert_eq!(holds(0), CheckOutcome::No);
+    assert_eq!(holds(1), CheckOutcome::Yes);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 use super::*;
 
 /// The verdict and message for a lock history of `(process, type, function)` events.
-fn verdict_and_message(events: &[(u32, &str, &str)]) -> (Holds, String) {
+fn verdict_and_message(events: &[(u32, &str, &str)]) -> (CheckOutcome, String) {
     let line = |(process, kind, function): &(u32, &str, &str)| {
         format!("{{:process {process}, :type :{kind}, :f :{function}, :value nil}}\n")
     };
@@ -23,7 +23,7 @@ fn mutex_verdicts_match_brute_force() {
         let history = random::history(&mut Rng::new(seed), &options);
         let expected = brute::is_linearizable(&history.operations, &options);
         let actual = check(&history, &options).unwrap().holds;
-        assert_eq!(actual == Holds::Yes, expected, "seed {seed}: {history:#?}");
+        assert_eq!(actual == CheckOutcome::Yes, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
     assert!(outcome_counts.iter().all(|count| *count > 300), "{outcome_counts:?}");
@@ -37,27 +37,27 @@ const RELEASE: [(u32, &str, &str); 2] = [(0, "invoke", "release"), (0, "ok", "re
 fn a_lock_handover_is_linearizable() {
     assert_eq!(
         verdict_and_message(&[FIRST_ACQUIRE, RELEASE, SECOND_ACQUIRE].concat()).0,
-        Holds::Yes
+        CheckOutcome::Yes
     );
     let failed_acquire = [(1, "invoke", "acquire"), (1, "fail", "acquire")];
     assert_eq!(
         verdict_and_message(&[FIRST_ACQUIRE, failed_acquire, RELEASE, SECOND_ACQUIRE].concat()).0,
-        Holds::Yes
+        CheckOutcome::Yes
     );
     // The release may take effect before its response arrives.
     let overlapping = [&FIRST_ACQUIRE[..], &RELEASE[..1], &SECOND_ACQUIRE, &RELEASE[1..]].concat();
-    assert_eq!(verdict_and_message(&overlapping).0, Holds::Yes);
+    assert_eq!(verdict_and_message(&overlapping).0, CheckOutcome::Yes);
     let indeterminate_release = [(0, "invoke", "release"), (0, "info", "release")];
     assert_eq!(
         verdict_and_message(&[FIRST_ACQUIRE, indeterminate_release, SECOND_ACQUIRE].concat()).0,
-        Holds::Yes
+        CheckOutcome::Yes
     );
 }
 
 #[test]
 fn violation_message_names_the_lock_holder() {
     let (holds, text) = verdict_and_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE].concat());
-    assert_eq!(holds, Holds::No);
+    assert_eq!(holds, CheckOutcome::No);
     assert_eq!(
         text,
         "Not linearizable: the acquire by client 1 completed on line 4, but client 0 had acquired the lock on line 2 and did not release it."
@@ -69,7 +69,7 @@ fn violation_message_names_the_lock_holder() {
 #[test]
 fn a_double_release_is_a_violation() {
     let (holds, text) = verdict_and_message(&[FIRST_ACQUIRE, RELEASE, RELEASE].concat());
-    assert_eq!(holds, Holds::No);
+    assert_eq!(holds, CheckOutcome::No);
     assert!(
         text.ends_with(
             "release by client 0 completed on line 6, but client 0 had released the lock on line 4."

@@ -52,7 +52,7 @@ fn zone_check_matches_brute_force() {
             }
         }
         let holds = check(&history, &options).unwrap().holds;
-        assert_eq!(holds == Holds::Yes, expected, "seed {seed}");
+        assert_eq!(holds == CheckOutcome::Yes, expected, "seed {seed}");
     }
     assert!(outcome_counts.iter().all(|count| *count > 500), "{outcome_counts:?}");
     assert!(undecided_count < 3000, "{undecided_count}");
@@ -128,7 +128,7 @@ fn many_concurrent_writes_need_no_search_steps() {
     operations.extend(reads);
     let options = Options { steps: 0, ..Options::default() };
     let holds = |operations| check(&single_key_history(operations), &options).unwrap().holds;
-    assert_eq!(holds(operations.clone()), Holds::Yes);
+    assert_eq!(holds(operations.clone()), CheckOutcome::Yes);
     operations.push(read(2001, 500, 900_000, 900_001));
-    assert_eq!(holds(operations), Holds::No);
+    assert_eq!(holds(operations), CheckOutcome::No);
 }

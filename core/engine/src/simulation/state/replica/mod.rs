@@ -13,7 +13,7 @@ mod probes;
 mod shutdown;
 mod startup;
 
-use netsplit_base::luck::{Entity, Luck};
+use netsplit_base::random::{Entity, Rng};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::resilience::StartupProbe;
 use netsplit_machines::traffic::Pod;
@@ -131,7 +131,7 @@ pub(crate) struct Context<'a> {
     pub(crate) active_requests: u32,
     /// See [`Driver::must_hand_over`](crate::driver::Driver::must_hand_over).
     pub(crate) must_hand_over: Option<bool>,
-    pub(crate) rng: Luck,
+    pub(crate) rng: Rng,
     pub(crate) entity: Entity,
     pub(crate) effects: &'a mut Vec<Effect>,
 }

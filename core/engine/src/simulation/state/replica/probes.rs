@@ -8,7 +8,7 @@
 //! The kubelet runs on the process's own host, so probes use no network link and are unaffected by partitions. A probe request has a loopback link
 //! number that encodes the process and the probe kind. Both probes also run during boot, unless a startup probe is configured.
 
-use netsplit_base::luck::{DrawKey, Entity, Fortune, Purpose};
+use netsplit_base::random::{DrawKey, Entity, Purpose, RandomKey};
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::detection::Probe;
 
@@ -40,7 +40,7 @@ impl ProbeId {
     /// The request of an HTTP probe.
     pub(crate) fn request(self, entity: Entity) -> Request {
         let stream_key =
-            Fortune::of_request(entity, FIRST_LOOPBACK_LINK + self.kind as u32, self.number);
+            RandomKey::of_request(entity, FIRST_LOOPBACK_LINK + self.kind as u32, self.number);
         Request {
             link: FIRST_LOOPBACK_LINK + (self.process * 2 + self.kind as u32) * 2,
             attempt: self.number as u16,

@@ -2,9 +2,9 @@
 //!
 //! The startup probe runs from the start of the process. It passes once the process has booted and opened its connections.
 
-use netsplit_base::luck::{DrawKey, Purpose};
+use netsplit_base::random::{DrawKey, Purpose};
 use netsplit_base::time::Span;
-use netsplit_machines::resilience::{ProbeSettings, Probed};
+use netsplit_machines::resilience::{ProbeAction, ProbeSettings};
 
 use super::{ContainerState, Context, Effect, Replica};
 use crate::simulation::event::{Event, ReplicaTimer};
@@ -94,12 +94,12 @@ impl Replica {
         let is_responsive =
             self.container == ContainerState::Connecting && !cx.condition.stands_still();
         match self.startup.probed(is_responsive && connected, cx.now, &settings) {
-            Probed::Serves => {
+            ProbeAction::Serves => {
                 self.finish_startup(cx);
                 self.listen(cx);
             }
-            Probed::Again(wait) => self.schedule_startup_probe(wait, cx),
-            Probed::Restart(wait) => {
+            ProbeAction::Again(wait) => self.schedule_startup_probe(wait, cx),
+            ProbeAction::Restart(wait) => {
                 record_startup(StartupChange::GivenUp, cx);
                 cx.emit(Effect::EndPauses);
                 self.restart_after(wait, cx);

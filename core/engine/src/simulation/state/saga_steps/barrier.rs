@@ -11,7 +11,7 @@
 //! ```
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::Fortune;
+use netsplit_base::random::RandomKey;
 
 use super::{SagaSteps, StepCall, StepState};
 use crate::driver::TaskId;
@@ -70,7 +70,7 @@ type ProcedureCallKey = ((CallId, u16), Procedure);
 pub(super) struct Barrier {
     writes: SortedMap<WriteId, WriteState>,
     /// The lineage (retry identity) of each distinct call, in order. A downstream retry shares the lineage of the call that it repeats.
-    lineages: SortedMap<ProcedureCallKey, Vec<Fortune>>,
+    lineages: SortedMap<ProcedureCallKey, Vec<RandomKey>>,
 }
 
 impl Barrier {
@@ -143,7 +143,7 @@ impl SagaSteps {
     /// Registers a transaction call, if it belongs to a saga step and writes data.
     pub(crate) fn register_transaction(
         &mut self,
-        (id, lineage): (CallId, Fortune),
+        (id, lineage): (CallId, RandomKey),
         procedure: Procedure,
         (plan, kind): (&Plan, RequestKind),
     ) {

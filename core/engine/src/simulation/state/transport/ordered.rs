@@ -1,7 +1,7 @@
 //! Transport for packets that share a connection. It schedules and records the deliveries and retransmissions that [`Streams`](crate::kernel::Streams)
 //! computes.
 
-use netsplit_base::luck::Purpose;
+use netsplit_base::random::Purpose;
 use netsplit_base::time::Instant;
 use slotmap::Key;
 

@@ -9,7 +9,7 @@ use netsplit_base::time::Span;
 
 use super::super::super::ClientCommand;
 use super::super::{
-    Durable, Effects, Input, Members, Parameters, RaftMessage, Record, Role, Transition,
+    Durable, Effects, Input, Members, Parameters, RaftMessage, Reconfiguration, Record, Role,
 };
 use super::super::{Term, Timer};
 use super::invariants::InvariantChecker;
@@ -333,7 +333,7 @@ fn invariants_hold_in_every_run_with_snapshots() {
 fn membership_change_bounds(
     from: &[u32],
     to: &[u32],
-    transition: Transition,
+    transition: Reconfiguration,
     limits: [u32; 5],
 ) -> Bounds {
     let members = |replicas: &[u32]| replicas.iter().copied().collect();
@@ -345,7 +345,7 @@ fn membership_change_bounds(
 }
 
 /// Searches the shortest runs that shrink three replicas to one. They suffice to show that a direct change is unsafe.
-fn search_shrink_to_one(transition: Transition) -> SearchResult {
+fn search_shrink_to_one(transition: Reconfiguration) -> SearchResult {
     let bounds = membership_change_bounds(&[0, 1, 2], &[0], transition, [3, 2, 0, 0, 0]);
     explore_states(bounds, 30_000)
 }
@@ -353,7 +353,7 @@ fn search_shrink_to_one(transition: Transition) -> SearchResult {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_while_one_replica_replaces_another() {
-    for transition in [Transition::Joint, Transition::OneByOne] {
+    for transition in [Reconfiguration::Joint, Reconfiguration::OneByOne] {
         let result = explore_states(
             membership_change_bounds(&[0], &[1], transition, [2, 3, 0, 1, 0]),
             100_000,
@@ -368,13 +368,13 @@ fn invariants_hold_while_one_replica_replaces_another() {
 #[should_panic(expected = "leader completeness")]
 #[ignore = "slow: cargo xtask test"]
 fn a_direct_membership_change_violates_leader_completeness() {
-    search_shrink_to_one(Transition::Direct);
+    search_shrink_to_one(Reconfiguration::Direct);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
-    for transition in [Transition::Joint, Transition::OneByOne] {
+    for transition in [Reconfiguration::Joint, Reconfiguration::OneByOne] {
         let result = search_shrink_to_one(transition);
         assert!(result.states_with_leader > 0 && result.max_committed >= 2, "{transition:?}");
     }

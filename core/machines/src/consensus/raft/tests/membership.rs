@@ -2,7 +2,7 @@
 
 use super::super::super::ClientCommand;
 use super::super::{
-    Configuration, Input, Members, Parameters, RaftMessage, Role, Timer, Transition,
+    Configuration, Input, Members, Parameters, RaftMessage, Reconfiguration, Role, Timer,
 };
 use super::Journal;
 use super::cluster::Cluster;
@@ -46,7 +46,7 @@ fn configuration(cluster: &Cluster, node: u32) -> Configuration {
 }
 
 /// Grows the group to five, with the leader and two new replicas partitioned from the two old followers.
-fn grow_during_partition(transition: Transition) -> Cluster {
+fn grow_during_partition(transition: Reconfiguration) -> Cluster {
     let parameters = Parameters { transition, ..Parameters::default() };
     let mut cluster = Cluster::with_members(members(&[0, 1, 2]), 5, parameters, 0);
     elect(&mut cluster, 0);
@@ -69,12 +69,12 @@ fn grow_during_partition(transition: Transition) -> Cluster {
 #[test]
 #[should_panic(expected = "leader completeness")]
 fn a_direct_change_allows_two_disjoint_majorities() {
-    grow_during_partition(Transition::Direct);
+    grow_during_partition(Reconfiguration::Direct);
 }
 
 #[test]
 fn joint_and_single_server_changes_let_only_one_side_commit() {
-    for transition in [Transition::Joint, Transition::OneByOne] {
+    for transition in [Reconfiguration::Joint, Reconfiguration::OneByOne] {
         let mut cluster = grow_during_partition(transition);
         assert!(cluster.replies.is_empty(), "{transition:?}");
         assert_eq!(cluster.leader().unwrap().commit_index(), 2);
@@ -91,7 +91,7 @@ fn joint_and_single_server_changes_let_only_one_side_commit() {
 /// Two leaders concurrently add a replica to a group of four and remove one from it (Ongaro 2015, raft-dev).
 fn join_and_leave(own_entry_first: bool) {
     let parameters = Parameters {
-        transition: Transition::OneByOne,
+        transition: Reconfiguration::OneByOne,
         own_entry_first,
         learners: false,
         ..Parameters::default()
@@ -152,7 +152,7 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
 /// A removed leader steps down once its removal is committed.
 #[test]
 fn a_leader_may_remove_itself() {
-    for transition in [Transition::Joint, Transition::OneByOne] {
+    for transition in [Reconfiguration::Joint, Reconfiguration::OneByOne] {
         let parameters = Parameters { transition, ..Parameters::default() };
         let mut cluster = Cluster::new(3, parameters, 0);
         let leader = cluster.run_until_elected();

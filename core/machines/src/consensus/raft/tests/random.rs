@@ -2,8 +2,8 @@
 
 use netsplit_base::time::Span;
 
-use super::super::super::{ClientCommand, ClientReply, Payload, Stamp};
-use super::super::{Configuration, Content, Entry, Input, Members, Parameters, Transition};
+use super::super::super::{ClientCommand, ClientReply, CommandId, Payload};
+use super::super::{Configuration, Content, Entry, Input, Members, Parameters, Reconfiguration};
 use super::cluster::Cluster;
 use super::{Replica, VARIANTS};
 use std::collections::BTreeMap;
@@ -48,7 +48,8 @@ impl Client {
 
     fn send_command(&mut self, cluster: &mut Cluster, node: u32, sequence: u64) {
         self.next_sequence = self.next_sequence.max(sequence + 1);
-        let stamp = Some(Stamp { session: 7, sequence, unanswered: self.first_unacked_sequence() });
+        let stamp =
+            Some(CommandId { session: 7, sequence, unanswered: self.first_unacked_sequence() });
         let command = ClientCommand::Execute { stamp, command: sequence as u32 };
         let request = sequence;
         cluster.feed_input(node, Input::Request { request, command });
@@ -248,7 +249,7 @@ fn invariants_hold_with_every_parameter() {
 
 #[test]
 fn invariants_hold_while_members_change_and_logs_are_compacted() {
-    for transition in [Transition::Joint, Transition::OneByOne] {
+    for transition in [Reconfiguration::Joint, Reconfiguration::OneByOne] {
         for learners in [false, true] {
             let parameters = Parameters {
                 transition,

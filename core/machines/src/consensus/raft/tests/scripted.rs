@@ -4,7 +4,7 @@ use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 
 use super::super::super::key_value::{self, Command, KeyValue};
-use super::super::super::{ClientCommand, ClientReply, Stamp};
+use super::super::super::{ClientCommand, ClientReply, CommandId};
 use super::super::{
     Appended, Durable, Input, Members, Parameters, Raft, RaftMessage, ReadMode, Role, Timer,
 };
@@ -138,7 +138,7 @@ fn a_retried_compare_and_set_gets_the_first_reply() {
     let attempt = |request| Input::Request {
         request,
         command: ClientCommand::Execute {
-            stamp: Some(Stamp { session: 1, sequence: 0, unanswered: 0 }),
+            stamp: Some(CommandId { session: 1, sequence: 0, unanswered: 0 }),
             command: Command::CompareAndSet { key: 1, expected: None, value: 5 },
         },
     };

@@ -1,6 +1,6 @@
 //! Minimal processes, disks and network, to run the machine under faults.
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::*;
 use std::cmp::Reverse;
@@ -44,7 +44,7 @@ enum Event {
 
 /// The nodes of a ring, all of which coordinate.
 pub(super) struct Cluster {
-    rng: Luck,
+    rng: Rng,
     draws: u64,
     now: Instant,
     settings: QuorumSettings,
@@ -78,7 +78,7 @@ impl Cluster {
         let node_count = variants.ring(&settings).nodes();
         let process = |me| Some(Quorum::recover(settings, me, 0, &[]).with_variants(variants));
         Self {
-            rng: Luck::new(Seed(seed)),
+            rng: Rng::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
             settings,

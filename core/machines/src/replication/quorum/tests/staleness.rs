@@ -1,15 +1,15 @@
 //! Staleness of reads with partial quorums: measured on the state machine and compared with published figures.
 
-use netsplit_base::luck::{Distribution, Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
+use netsplit_base::random::{Distribution, Draw, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
 
 use super::*;
 
-struct Rng {
-    source: Luck,
+struct Draws {
+    source: Rng,
     draws: u64,
 }
 
-impl Rng {
+impl Draws {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
@@ -24,8 +24,8 @@ impl Rng {
     }
 }
 
-fn rng() -> Rng {
-    Rng { source: Luck::new(Seed(3)), draws: 0 }
+fn rng() -> Draws {
+    Draws { source: Rng::new(Seed(3)), draws: 0 }
 }
 
 /// A store with partial quorums, whose coordinator is not one of the replicas.

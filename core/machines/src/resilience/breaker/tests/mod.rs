@@ -3,7 +3,7 @@
 mod probe_timeout;
 mod recorded;
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 
 use super::State::{Closed, HalfOpen, Open};
 use super::*;
@@ -90,7 +90,7 @@ fn a_late_result_of_an_earlier_state_is_ignored() {
 #[test]
 fn failures_outside_the_time_window_do_not_open_the_breaker() {
     let window = Window::Time(Span::from_millis(10_000));
-    let trip = Trip::Failures { count: 3, window };
+    let trip = TripCondition::Failures { count: 3, window };
     let settings = BreakerSettings { trip, ..BreakerSettings::default() };
     for (third_failure_ms, state) in [(9_000, State::Open), (10_000, State::Closed)] {
         let mut breaker = breaker(settings);
@@ -105,7 +105,7 @@ fn failures_outside_the_time_window_do_not_open_the_breaker() {
 fn slow_successes_open_the_breaker_if_they_count_as_failures() {
     for (fails, state) in [(true, State::Open), (false, State::Closed)] {
         let longer_than = Span::from_millis(1_000);
-        let slow_call_rule = Some(Slow { longer_than, fails });
+        let slow_call_rule = Some(SlowCallPolicy { longer_than, fails });
         let mut breaker =
             breaker(BreakerSettings { slow: slow_call_rule, ..BreakerSettings::default() });
         for _ in 0..5 {
@@ -120,7 +120,7 @@ fn slow_successes_open_the_breaker_if_they_count_as_failures() {
 #[test]
 fn a_slow_probe_counts_as_a_failure() {
     let longer_than = Span::from_millis(1_000);
-    let slow_call_rule = Some(Slow { longer_than, fails: false });
+    let slow_call_rule = Some(SlowCallPolicy { longer_than, fails: false });
     let mut breaker =
         breaker(BreakerSettings { slow: slow_call_rule, ..BreakerSettings::default() });
     breaker.force_open(START);
@@ -134,7 +134,7 @@ fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
     for (probes, successes, failures, expected_admitted) in
         [(1, 3, 1, 1), (5, 1, 1, 1), (5, 2, 2, 3), (2, 3, 2, 2)]
     {
-        let half_open_rule = Trial { probes, successes, failures };
+        let half_open_rule = HalfOpenPolicy { probes, successes, failures };
         let mut breaker =
             breaker(BreakerSettings { trial: half_open_rule, ..BreakerSettings::default() });
         breaker.force_open(START);
@@ -145,8 +145,8 @@ fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
 
 /// Settings that open the breaker once at least four calls have ended, and 50% failed or 75% were slow.
 fn rate_based_settings(window: Window) -> BreakerSettings {
-    let trip = Trip::Rate { failures: 500, slow: Some(750), minimum_calls: 4, window };
-    let slow_call_rule = Some(Slow { longer_than: Span::from_millis(100), fails: false });
+    let trip = TripCondition::Rate { failures: 500, slow: Some(750), minimum_calls: 4, window };
+    let slow_call_rule = Some(SlowCallPolicy { longer_than: Span::from_millis(100), fails: false });
     BreakerSettings { trip, slow: slow_call_rule, ..BreakerSettings::default() }
 }
 
@@ -208,7 +208,7 @@ fn the_slow_call_rate_opens_the_breaker_without_failures() {
 fn a_new_interval_resets_the_failure_count() {
     for (third_failure_ms, state) in [(9_999, Open), (10_000, Closed)] {
         let window = Window::Interval(Span::from_millis(10_000));
-        let trip = Trip::Failures { count: 3, window };
+        let trip = TripCondition::Failures { count: 3, window };
         let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
         for millis in [0, 5_000, third_failure_ms] {
             record_call(&mut breaker, at(millis), true);
@@ -220,7 +220,7 @@ fn a_new_interval_resets_the_failure_count() {
 #[test]
 fn a_zero_interval_never_resets_the_counts() {
     let window = Window::Interval(Span::ZERO);
-    let trip = Trip::Failures { count: 3, window };
+    let trip = TripCondition::Failures { count: 3, window };
     let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     for hour in 0..3 {
         record_call(&mut breaker, at(hour * 3_600_000), true);
@@ -259,7 +259,7 @@ fn forcing_a_state_twice_is_one_transition() {
 #[test]
 fn calls_are_counted_as_they_end() {
     let window = Window::Calls(9);
-    let trip = Trip::Failures { count: 9, window };
+    let trip = TripCondition::Failures { count: 9, window };
     let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     for failed in [true, false, false] {
         record_call(&mut breaker, START, failed);
@@ -331,7 +331,7 @@ fn the_check_names_an_illegal_transition() {
 
 fn draw(seed: u64, key: u64) -> Draw {
     let key = DrawKey::ordinal(key);
-    Luck::new(Seed(seed)).draw(Entity::named("breaker"), Purpose::Error, key)
+    Rng::new(Seed(seed)).draw(Entity::named("breaker"), Purpose::Error, key)
 }
 
 /// Overlapping calls in random order, against a breaker with random settings.
@@ -343,13 +343,14 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
             1 => Window::Time(Span::from_millis(200)),
             2.. => Window::Interval(Span::from_millis(300)),
         };
-        let trip = Trip::Rate { failures: 500, slow: Some(800), minimum_calls: 3, window };
-        let half_open_rule = Trial {
+        let trip = TripCondition::Rate { failures: 500, slow: Some(800), minimum_calls: 3, window };
+        let half_open_rule = HalfOpenPolicy {
             probes: 1 + draw(seed, 2).below(3),
             successes: 1 + draw(seed, 3).below(4),
             failures: 1 + draw(seed, 4).below(3),
         };
-        let slow_call_rule = Some(Slow { longer_than: Span::from_millis(30), fails: false });
+        let slow_call_rule =
+            Some(SlowCallPolicy { longer_than: Span::from_millis(30), fails: false });
         let open_for = Span::from_millis(100);
         let mut breaker = breaker(BreakerSettings {
             trip,
@@ -384,7 +385,7 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
 
 #[test]
 fn counters_restart_instead_of_overflowing() {
-    let trip = Trip::Failures { count: 2, window: Window::Interval(Span::ZERO) };
+    let trip = TripCondition::Failures { count: 2, window: Window::Interval(Span::ZERO) };
     let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     let calls = MAX_COUNT - 1;
     breaker.counts = Counts {

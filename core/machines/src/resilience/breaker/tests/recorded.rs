@@ -145,14 +145,18 @@ fn parse_settings(config: &Value) -> BreakerSettings {
     let window = Window::Calls(failure_threshold.1);
     let success_threshold = config["success_threshold"].as_str().map(parse_k_of_n);
     let trial = match success_threshold {
-        Some((k, n)) => Trial { probes: n, successes: k, failures: n - k + 1 },
-        None => Trial {
+        Some((k, n)) => HalfOpenPolicy { probes: n, successes: k, failures: n - k + 1 },
+        None => HalfOpenPolicy {
             probes: failure_threshold.1,
             successes: failure_threshold.1 - failure_threshold.0 + 1,
             failures: failure_threshold.0,
         },
     };
-    BreakerSettings { trip: Trip::Failures { count, window }, trial, ..BreakerSettings::default() }
+    BreakerSettings {
+        trip: TripCondition::Failures { count, window },
+        trial,
+        ..BreakerSettings::default()
+    }
 }
 
 /// Parses a threshold such as `1`, `3 consecutive` or `2 of 3` into `(k, n)`.
@@ -165,9 +169,9 @@ fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
     let number = |name: &str| config[name].as_u64().expect("a number");
     let window = Window::Interval(Span::from_millis(1000 * number("interval_s")));
     let trip = match trip {
-        "consecutive_failures>5" => Trip::consecutive(6),
+        "consecutive_failures>5" => TripCondition::consecutive(6),
         "requests>=3 and failures/requests>=0.6" => {
-            Trip::Rate { failures: 600, slow: None, minimum_calls: 3, window }
+            TripCondition::Rate { failures: 600, slow: None, minimum_calls: 3, window }
         }
         other => panic!("no such trip as {other}"),
     };
@@ -175,7 +179,7 @@ fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
     BreakerSettings {
         trip,
         open_for: Span::from_millis(1000 * number("open_timeout_s")),
-        trial: Trial { probes, successes: probes, failures: 1 },
+        trial: HalfOpenPolicy { probes, successes: probes, failures: 1 },
         ..BreakerSettings::default()
     }
 }
@@ -187,18 +191,18 @@ fn resilience4j_settings(config: &Value) -> BreakerSettings {
     let probes = number("half_open_permitted");
     let failures = (percent * probes).div_ceil(100);
     BreakerSettings {
-        trip: Trip::Rate {
+        trip: TripCondition::Rate {
             failures: percent * 10,
             slow: Some(number("slow_call_rate_threshold_pct") * 10),
             minimum_calls: number("minimum_calls"),
             window: Window::Time(Span::from_millis(20_000)),
         },
-        slow: Some(Slow {
+        slow: Some(SlowCallPolicy {
             longer_than: Span::from_millis(u64::from(number("slow_call_threshold_ms"))),
             fails: false,
         }),
         open_for: Span::from_millis(1000 * u64::from(number("open_wait_s"))),
-        trial: Trial { probes, successes: probes - failures + 1, failures },
+        trial: HalfOpenPolicy { probes, successes: probes - failures + 1, failures },
         ..BreakerSettings::default()
     }
 }

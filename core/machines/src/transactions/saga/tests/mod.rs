@@ -7,8 +7,8 @@ mod world;
 use super::*;
 use std::sync::Arc;
 
-fn key(step: u32) -> Key {
-    Key { saga: 7, step }
+fn key(step: u32) -> IdempotencyKey {
+    IdempotencyKey { saga: 7, step }
 }
 
 fn debit(account: u32, amount: u32) -> Command {
@@ -20,12 +20,12 @@ fn credit(account: u32, amount: u32) -> Command {
 }
 
 fn action_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
-    let message = Order::Act { key: key(step), command };
+    let message = SagaCommand::Act { key: key(step), command };
     Output::Send { to, message }
 }
 
 fn compensation_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
-    let message = Order::Compensate { key: key(step), command };
+    let message = SagaCommand::Compensate { key: key(step), command };
     Output::Send { to, message }
 }
 
@@ -77,7 +77,7 @@ fn a_transfer_debits_one_account_and_credits_the_other() {
     assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), debit_outputs);
     let credit_outputs =
         [Output::Persist(FIRST_STEP_DONE), action_output(1, 1, credit(1, 100)), retry_timer(1)];
-    let acted = |step| Input::Received(Report::Acted(key(step)));
+    let acted = |step| Input::Received(CommandReply::Acted(key(step)));
     assert_eq!(step_orchestrator(&mut orchestrator, acted(0)), credit_outputs);
     assert_eq!(step_orchestrator(&mut orchestrator, acted(0)), [], "twice");
     let last_record = Output::Persist(Record::Done { saga: 7, step: 1 });
@@ -95,12 +95,12 @@ fn a_transfer_debits_one_account_and_credits_the_other() {
 fn a_rejected_credit_refunds_the_debit() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0))));
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let rollback_outputs =
         [abort_record.clone(), compensation_output(0, 0, credit(0, 100)), retry_timer(1)];
     assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Refused(key(1)))),
         rollback_outputs
     );
     let retry_outputs = [abort_record, compensation_output(0, 0, credit(0, 100)), retry_timer(2)];
@@ -109,11 +109,11 @@ fn a_rejected_credit_refunds_the_debit() {
     let final_outputs =
         [end_record, Output::CancelTimer(7), outcome_reply(SagaOutcome::Compensated)];
     assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Compensated(key(0)))),
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Compensated(key(0)))),
         final_outputs
     );
     assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(1)))),
         [],
         "late"
     );
@@ -123,7 +123,7 @@ fn a_rejected_credit_refunds_the_debit() {
 fn a_step_that_stays_unanswered_is_compensated_too() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0))));
     for attempt in 2..=5 {
         let retry_outputs = [
             Output::Persist(FIRST_STEP_DONE),
@@ -162,9 +162,13 @@ fn parallel_steps_start_together_and_a_rejected_one_is_not_compensated() {
         step_orchestrator(&mut orchestrator, input)[1..],
         [send_debit, send_credit.clone(), retry_timer(1)]
     );
-    assert_eq!(step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0)))), []);
+    assert_eq!(
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0)))),
+        []
+    );
     assert!(
-        !orchestrator.awaits(Report::Acted(key(0))) && orchestrator.awaits(Report::Acted(key(1)))
+        !orchestrator.awaits(CommandReply::Acted(key(0)))
+            && orchestrator.awaits(CommandReply::Acted(key(1)))
     );
     assert_eq!(
         step_orchestrator(&mut orchestrator, Input::TimedOut(7))[1..],
@@ -176,10 +180,10 @@ fn parallel_steps_start_together_and_a_rejected_one_is_not_compensated() {
         retry_timer(1),
     ];
     assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1)))),
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Refused(key(1)))),
         rollback_outputs
     );
-    let compensated = |step| Input::Received(Report::Compensated(key(step)));
+    let compensated = |step| Input::Received(CommandReply::Compensated(key(step)));
     let record = Record::Compensated { saga: 7, step: 0 };
     assert_eq!(step_orchestrator(&mut orchestrator, compensated(0))[0], Output::Persist(record));
 }
@@ -189,8 +193,8 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
     let settings = SagaSettings { compensations: Some(2), ..SagaSettings::default() };
     let mut orchestrator = Orchestrator::recover(settings, &[], &mut Vec::new());
     step_orchestrator(&mut orchestrator, begin_input());
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Refused(key(1))));
     step_orchestrator(&mut orchestrator, Input::TimedOut(7));
     let give_up_outputs = [Output::CancelTimer(7), reply_output(SagaReply::GivenUp)];
     assert_eq!(step_orchestrator(&mut orchestrator, Input::TimedOut(7)), give_up_outputs);
@@ -198,7 +202,7 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
     let retry_outputs = [abort_record, compensation_output(0, 0, credit(0, 100)), retry_timer(1)];
     assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), retry_outputs);
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Compensated(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Compensated(key(0))));
     assert_eq!(
         orchestrator.state(7).phase,
         Some(Phase::Ended(SagaOutcome::Compensated)),
@@ -211,8 +215,8 @@ fn a_client_retry_sends_no_second_command() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
     assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), [], "acting");
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Refused(key(1))));
     assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), [], "compensating");
     assert!(!orchestrator.state(7).given_up);
 }
@@ -221,16 +225,16 @@ fn a_client_retry_sends_no_second_command() {
 fn a_report_for_another_step_is_ignored() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
-    step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
+    step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Acted(key(0))));
     let acting = Some(Phase::Acting { step: 1 });
-    for report in [Report::Acted(key(0)), Report::Refused(key(0))] {
+    for report in [CommandReply::Acted(key(0)), CommandReply::Refused(key(0))] {
         assert_eq!(step_orchestrator(&mut orchestrator, Input::Received(report)), [], "{report:?}");
         assert_eq!(orchestrator.state(7).phase, acting);
     }
     (1..=5).for_each(|_| drop(step_orchestrator(&mut orchestrator, Input::TimedOut(7))));
     let compensating = Some(Phase::Compensating { left: 2 });
     assert_eq!(orchestrator.state(7).phase, compensating);
-    let premature_report = Input::Received(Report::Compensated(key(0)));
+    let premature_report = Input::Received(CommandReply::Compensated(key(0)));
     assert_eq!(step_orchestrator(&mut orchestrator, premature_report), []);
     assert_eq!(orchestrator.state(7).phase, compensating);
 }
@@ -271,12 +275,12 @@ fn an_outcome_must_agree_with_every_step() {
 
 #[test]
 fn a_rejection_by_a_participant_is_final() {
-    let debit_command = Order::Act { key: key(0), command: debit(0, 100) };
+    let debit_command = SagaCommand::Act { key: key(0), command: debit(0, 100) };
     let mut participant = Participant::recover(&[(0, 1_000)], &[]);
     let mut out = Vec::new();
     participant.step(3, debit_command, false, &mut out);
     participant.step(3, debit_command, true, &mut out);
-    let is_rejection = |output: &ParticipantOutput| matches!(output, ParticipantOutput::Send { message, .. } if *message == Report::Refused(key(0)));
+    let is_rejection = |output: &ParticipantOutput| matches!(output, ParticipantOutput::Send { message, .. } if *message == CommandReply::Refused(key(0)));
     assert_eq!(out.iter().filter(|output| is_rejection(output)).count(), 2);
     assert_eq!(participant.balance(0), Some(1_000));
 }
@@ -305,13 +309,13 @@ fn recovery_resumes_from_the_log() {
 
 #[test]
 fn a_participant_applies_each_command_once_in_any_order() {
-    let act = Order::Act { key: key(0), command: debit(0, 100) };
-    let compensate = Order::Compensate { key: key(0), command: credit(0, 100) };
-    let overdraft = Order::Act { key: key(0), command: debit(0, 1_001) };
-    let unknown_account = Order::Act { key: key(0), command: credit(9, 100) };
-    let acted = Report::Acted(key(0));
-    let refused = Report::Refused(key(0));
-    let compensated = Report::Compensated(key(0));
+    let act = SagaCommand::Act { key: key(0), command: debit(0, 100) };
+    let compensate = SagaCommand::Compensate { key: key(0), command: credit(0, 100) };
+    let overdraft = SagaCommand::Act { key: key(0), command: debit(0, 1_001) };
+    let unknown_account = SagaCommand::Act { key: key(0), command: credit(9, 100) };
+    let acted = CommandReply::Acted(key(0));
+    let refused = CommandReply::Refused(key(0));
+    let compensated = CommandReply::Compensated(key(0));
     for (orders, reports, balance) in [
         (vec![act, act], vec![acted, acted], 900),
         (vec![act, compensate, compensate], vec![acted, compensated, compensated], 1_000),
@@ -349,11 +353,11 @@ fn only_an_ended_saga_can_be_removed() {
     let steps = Arc::new([debit(0, 5).at(0)]);
     orchestrator.step(Input::Begin { request: (), saga: 7, steps }, &mut out);
     assert_eq!(orchestrator.remove_ended(7), None);
-    orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+    orchestrator.step(Input::Received(CommandReply::Acted(key(0))), &mut out);
     assert_eq!(orchestrator.remove_ended(7), Some(SagaOutcome::Completed));
 
     out.clear();
-    orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
+    orchestrator.step(Input::Received(CommandReply::Acted(key(0))), &mut out);
     orchestrator.step(Input::TimedOut(7), &mut out);
     assert_eq!((out.len(), orchestrator.phases().count()), (0, 0));
 }

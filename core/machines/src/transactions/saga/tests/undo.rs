@@ -36,7 +36,9 @@ impl Case {
             for output in std::mem::take(&mut out) {
                 match output {
                     Output::Persist(record) => log.push(record),
-                    Output::Send { to, message: Order::Act { .. } } => started[to as usize] = true,
+                    Output::Send { to, message: SagaCommand::Act { .. } } => {
+                        started[to as usize] = true
+                    }
                     Output::Send { to, .. } => compensated[to as usize] = true,
                     Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}
                 }
@@ -45,19 +47,18 @@ impl Case {
                 orchestrator = Orchestrator::recover(SagaSettings::default(), &log, &mut out);
             }
             orchestrator.set_undo_policy(self.undo);
-            let mut reports = self
-                .order
-                .iter()
-                .flat_map(|step| [Report::Acted(key(*step)), Report::Compensated(key(*step))]);
+            let mut reports = self.order.iter().flat_map(|step| {
+                [CommandReply::Acted(key(*step)), CommandReply::Compensated(key(*step))]
+            });
             let Some(report) = reports.find(|report| orchestrator.awaits(*report)) else {
                 break;
             };
             let key = report.key();
-            replied[key.step as usize] |= report == Report::Acted(key);
+            replied[key.step as usize] |= report == CommandReply::Acted(key);
             match (report, self.outcomes[key.step as usize]) {
-                (Report::Acted(_), Outcome::Unknown) => orchestrator.fail_step(key, &mut out),
-                (Report::Acted(_), Outcome::Rejected) => {
-                    orchestrator.step(Input::Received(Report::Refused(key)), &mut out);
+                (CommandReply::Acted(_), Outcome::Unknown) => orchestrator.fail_step(key, &mut out),
+                (CommandReply::Acted(_), Outcome::Rejected) => {
+                    orchestrator.step(Input::Received(CommandReply::Refused(key)), &mut out);
                 }
                 (other, _) => orchestrator.step(Input::Received(other), &mut out),
             }
@@ -115,7 +116,7 @@ fn a_late_rejection_ends_the_compensation_of_a_running_step() {
     let steps = [debit(0, 1).at(0), Step { joined: true, ..debit(0, 1).at(1) }].into();
     step_orchestrator(&mut orchestrator, Input::Begin { request: 'a', saga: 7, steps });
     for step in [0, 1] {
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(step))));
+        step_orchestrator(&mut orchestrator, Input::Received(CommandReply::Refused(key(step))));
     }
     assert_eq!(orchestrator.state(7).phase, Some(Phase::Ended(SagaOutcome::Compensated)));
 }

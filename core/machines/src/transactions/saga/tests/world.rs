@@ -1,6 +1,6 @@
 //! Simulates an orchestrator, participants, their disks and a network, with message loss, duplication, reordering and crashes.
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::time::{Instant, Span};
 
 use super::*;
@@ -14,10 +14,10 @@ const OPENING_BALANCE: i64 = 1_000;
 #[derive(Clone, Debug)]
 enum Event {
     Ask(u32),
-    Order { to: u32, order: Order<Command> },
-    Arrive { to: u32, order: Order<Command> },
-    Report(Report),
-    Hear(Report),
+    Order { to: u32, order: SagaCommand<Command> },
+    Arrive { to: u32, order: SagaCommand<Command> },
+    Report(CommandReply),
+    Hear(CommandReply),
     Written(Entry),
     Logged(Record<Command>),
     Timer(u64),
@@ -37,7 +37,7 @@ pub(super) struct FaultRates {
 }
 
 pub(super) struct World {
-    rng: Luck,
+    rng: Rng,
     draws: u64,
     now: Instant,
     fault_rates: FaultRates,
@@ -65,7 +65,7 @@ impl World {
         seed: u64,
     ) -> Self {
         let mut world = Self {
-            rng: Luck::new(Seed(seed)),
+            rng: Rng::new(Seed(seed)),
             draws: 0,
             now: Instant::ZERO,
             fault_rates,
@@ -212,7 +212,7 @@ impl World {
         }
     }
 
-    fn deliver_command(&mut self, to: u32, order: Order<Command>) {
+    fn deliver_command(&mut self, to: u32, order: SagaCommand<Command>) {
         let mut out = Vec::new();
         self.participants[to as usize].step(ORCHESTRATOR, order, true, &mut out);
         let mut wait = Span::ZERO;
@@ -260,7 +260,8 @@ impl World {
             assert_eq!(phase, Phase::Ended(outcome), "saga {id} is over, as its client was told");
             let steps = (0..).zip(self.sagas[id as usize].iter());
             let effect = |(step, definition): (u32, &Step<Command>)| {
-                self.participants[definition.participant as usize].effect(Key { saga: id, step })
+                self.participants[definition.participant as usize]
+                    .effect(IdempotencyKey { saga: id, step })
             };
             let effects: Vec<_> = steps.map(effect).collect();
             assert!(outcome.agrees_with(effects.clone()), "saga {id}: {outcome:?}, {effects:?}");

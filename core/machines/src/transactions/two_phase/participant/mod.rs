@@ -2,12 +2,12 @@
 
 mod termination;
 
-pub use termination::{PeerMessage, PeerWord};
+pub use termination::{PeerMessage, TerminationMessage};
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::machine;
 
-use super::{Answer, Decision, Key, Order, Patience, Peers};
+use super::{BranchId, CoordinatorRequest, Decision, ParticipantReply, Peers, Timeouts};
 use crate::transactions::saga::Command;
 use std::collections::VecDeque;
 use termination::{BackupBallot, TimeoutAction};
@@ -17,7 +17,7 @@ use termination::{BackupBallot, TimeoutAction};
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct Branch {
     /// ID of the transaction branch (this participant's part of the transaction).
-    pub key: Key,
+    pub key: BranchId,
     /// ID of the transaction's coordinator.
     pub coordinator: u32,
     /// The command that the participant applies if the transaction commits.
@@ -34,10 +34,9 @@ impl Branch {
 }
 
 /// The state of a transaction branch.
-#[doc(alias = "BranchState")]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum Turn {
+pub enum BranchState {
     /// The participant voted yes, and is in doubt until it learns the decision.
     Prepared,
     /// The branch committed.
@@ -55,7 +54,7 @@ pub struct BranchRecord {
     /// The transaction branch whose state changed.
     pub branch: Branch,
     /// The branch's new state.
-    pub turn: Turn,
+    pub turn: BranchState,
 }
 
 /// An input to a two- or three-phase commit [`Participant`].
@@ -66,14 +65,14 @@ pub enum ParticipantInput {
         /// ID of the sending coordinator.
         from: u32,
         /// The coordinator's request, such as prepare, commit or abort.
-        order: Order<Command>,
+        order: CoordinatorRequest<Command>,
         /// False to vote no for a business reason, such as a blocked customer.
         willing: bool,
     },
     /// A termination protocol message from another participant arrives.
     Heard(PeerMessage),
     /// The participant timed out waiting for the commit or abort decision on this prepared transaction branch.
-    TimedOut(Key),
+    TimedOut(BranchId),
 }
 
 /// A message that a participant sends to the coordinator or to another participant.
@@ -81,13 +80,13 @@ pub enum ParticipantInput {
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub enum ParticipantMessage {
     /// A vote, acknowledgement or inquiry, sent to the coordinator.
-    Answer(Answer),
+    Answer(ParticipantReply),
     /// A termination protocol message to another participant, addressed by its branch index.
     Peer(PeerMessage),
 }
 
 /// An action that a [`Participant`] asks its caller to execute: send a message, persist a record, or set or cancel a branch's timer.
-pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, Key, (), ()>;
+pub type ParticipantOutput = machine::Output<ParticipantMessage, BranchRecord, BranchId, (), ()>;
 
 /// A prepared, in-doubt branch.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -101,7 +100,7 @@ struct PreparedBranch {
     ballot: BackupBallot,
 }
 
-impl Turn {
+impl BranchState {
     /// `PreCommitted` if `ready`, otherwise `Prepared`.
     fn in_doubt_state(ready: bool) -> Self {
         if ready { Self::PreCommitted } else { Self::Prepared }
@@ -114,7 +113,7 @@ struct Lock {
     /// The holder's transaction ID and coordinator incarnation.
     holder: (u64, u32),
     /// The holder's prepared branches.
-    prepared_branches: SortedSet<Key>,
+    prepared_branches: SortedSet<BranchId>,
     /// The branches queued for the lock, each with its `willing` flag (false if the branch must vote no).
     waiters: VecDeque<(Branch, bool)>,
 }
@@ -129,22 +128,22 @@ struct Lock {
 ///             ABORTED
 /// ```
 ///
-/// In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`PeerWord`].
+/// In 3PC it also learns that all participants voted yes (PRECOMMITTED), and need not block: see [`TerminationMessage`].
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Participant {
-    timeouts: Patience,
+    timeouts: Timeouts,
     /// Durable: balance of each account.
     balances: SortedMap<u32, i64>,
     /// Durable: the prepared branches.
-    prepared: SortedMap<Key, PreparedBranch>,
+    prepared: SortedMap<BranchId, PreparedBranch>,
     /// Durable: the committed branches.
-    committed: SortedMap<Key, Branch>,
+    committed: SortedMap<BranchId, Branch>,
     /// Durable: the aborted branches that peers may ask about.
-    aborted: SortedSet<Key>,
+    aborted: SortedSet<BranchId>,
     /// The locks by account. On recovery, holders are rebuilt from the prepared branches, and wait queues are lost.
     locks: SortedMap<u32, Lock>,
     /// Volatile: the account whose lock each queued branch waits for.
-    awaited_accounts: SortedMap<Key, u32>,
+    awaited_accounts: SortedMap<BranchId, u32>,
     /// Sum of all balances.
     total_balance: i64,
 }
@@ -154,7 +153,7 @@ impl Participant {
     ///
     /// `opened` lists the participant's bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(
-        patience: Patience,
+        patience: Timeouts,
         opened: &[(u32, i64)],
         log: &[BranchRecord],
         out: &mut Vec<ParticipantOutput>,
@@ -179,14 +178,14 @@ impl Participant {
     pub fn step(&mut self, input: ParticipantInput, out: &mut Vec<ParticipantOutput>) {
         match input {
             ParticipantInput::Received { from, order, willing } => match order {
-                Order::Prepare { key, command, peers } => {
+                CoordinatorRequest::Prepare { key, command, peers } => {
                     let branch = Branch { key, coordinator: from, command, peers };
                     self.prepare(branch, willing, out);
                 }
-                Order::Commit(key) => self.commit(from, key, out),
-                Order::Abort(key) => self.abort(key, out),
-                Order::PreCommit(key) => self.pre_commit(from, key, out),
-                Order::Inquire(key) => self.report_state(from, key, out),
+                CoordinatorRequest::Commit(key) => self.commit(from, key, out),
+                CoordinatorRequest::Abort(key) => self.abort(key, out),
+                CoordinatorRequest::PreCommit(key) => self.pre_commit(from, key, out),
+                CoordinatorRequest::Inquire(key) => self.report_state(from, key, out),
             },
             ParticipantInput::Heard(message) => self.handle_peer_message(message, out),
             ParticipantInput::TimedOut(key) => self.handle_timeout(key, out),
@@ -194,7 +193,7 @@ impl Participant {
     }
 
     /// Sets the timeouts; running timers are unaffected.
-    pub fn configure(&mut self, patience: Patience) {
+    pub fn configure(&mut self, patience: Timeouts) {
         self.timeouts = patience;
     }
 
@@ -209,12 +208,12 @@ impl Participant {
     }
 
     /// IDs of the in-doubt transaction branches: this participant has voted yes on them, but has not learned the decision.
-    pub fn in_doubt(&self) -> impl ExactSizeIterator<Item = Key> + '_ {
+    pub fn in_doubt(&self) -> impl ExactSizeIterator<Item = BranchId> + '_ {
         self.prepared.keys().copied()
     }
 
     /// True if the branch has committed.
-    pub fn is_done(&self, key: Key) -> bool {
+    pub fn is_done(&self, key: BranchId) -> bool {
         self.committed.contains_key(&key)
     }
 
@@ -225,7 +224,8 @@ impl Participant {
         match self.decision(key) {
             Some(Decision::Committed) => return,
             Some(Decision::Aborted) => {
-                return out.push(coordinator_response(branch.coordinator, Answer::No(key)));
+                return out
+                    .push(coordinator_response(branch.coordinator, ParticipantReply::No(key)));
             }
             None => {}
         }
@@ -252,11 +252,11 @@ impl Participant {
         // A yes vote cannot be withdrawn, even by a crash: the coordinator may already have committed on it.
         if prior_vote.is_some() || willing && self.has_funds_for(branch.command) {
             // Persist again for a duplicate, because the first record may not be durable yet.
-            let branch_state = Turn::in_doubt_state(prior_vote.unwrap_or_default());
+            let branch_state = BranchState::in_doubt_state(prior_vote.unwrap_or_default());
             self.persist(branch, branch_state, out);
-            out.push(coordinator_response(coordinator, Answer::Yes(key)));
+            out.push(coordinator_response(coordinator, ParticipantReply::Yes(key)));
         } else {
-            return out.push(coordinator_response(coordinator, Answer::No(key)));
+            return out.push(coordinator_response(coordinator, ParticipantReply::No(key)));
         }
         if prior_vote.is_none() {
             self.set_decision_timer(key, out);
@@ -276,26 +276,26 @@ impl Participant {
         self.balance(account).is_some_and(|balance| total_debit == 0 || balance + total_debit >= 0)
     }
 
-    fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn commit(&mut self, from: u32, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         let prepared_branch = self.prepared.get(&key).map(|prepared| prepared.branch);
         let Some(branch) = prepared_branch.or_else(|| self.committed.get(&key).copied()) else {
             // The participants may have aborted without the coordinator.
             if self.aborted.contains(&key) {
-                out.push(coordinator_response(from, Answer::No(key)));
+                out.push(coordinator_response(from, ParticipantReply::No(key)));
             }
             return;
         };
         out.push(machine::Output::CancelTimer(key));
         // Persist again for a duplicate, because the first record may not be durable yet.
-        self.persist(branch, Turn::Committed, out);
-        out.push(coordinator_response(from, Answer::Done(key)));
+        self.persist(branch, BranchState::Committed, out);
+        out.push(coordinator_response(from, ParticipantReply::Done(key)));
         self.pass_lock_on(branch, out);
     }
 
-    fn abort(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn abort(&mut self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         if let Some(branch) = self.prepared.get(&key).map(|prepared| prepared.branch) {
             out.push(machine::Output::CancelTimer(key));
-            self.persist(branch, Turn::Aborted, out);
+            self.persist(branch, BranchState::Aborted, out);
             self.pass_lock_on(branch, out);
             return;
         }
@@ -305,7 +305,7 @@ impl Participant {
         }
     }
 
-    fn set_decision_timer(&self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn set_decision_timer(&self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get(&key) {
             let (min, max) = prepared.on_timeout.delay_range(self.timeouts);
             out.push(machine::Output::SetTimer { timer: key, min, max });
@@ -335,7 +335,7 @@ impl Participant {
         }
     }
 
-    fn persist(&mut self, branch: Branch, turn: Turn, out: &mut Vec<ParticipantOutput>) {
+    fn persist(&mut self, branch: Branch, turn: BranchState, out: &mut Vec<ParticipantOutput>) {
         let record = BranchRecord { branch, turn };
         self.apply(record);
         out.push(machine::Output::Persist(record));
@@ -346,14 +346,14 @@ impl Participant {
         let key = branch.key;
         let (account, change) = branch.command.change();
         match turn {
-            Turn::Prepared | Turn::PreCommitted => {
+            BranchState::Prepared | BranchState::PreCommitted => {
                 let prepared = self.prepared.entry(key).or_insert_with(|| PreparedBranch {
                     branch,
                     is_pre_committed: false,
                     on_timeout: TimeoutAction::initial(&branch),
                     ballot: BackupBallot::default(),
                 });
-                prepared.is_pre_committed = turn == Turn::PreCommitted;
+                prepared.is_pre_committed = turn == BranchState::PreCommitted;
                 // The lock is held until the decision, so that no other transaction spends the funds that the vote relies on.
                 let lock = self.locks.entry(account).or_insert_with(|| Lock {
                     holder: branch.lock_owner(),
@@ -362,7 +362,7 @@ impl Participant {
                 });
                 lock.prepared_branches.insert(key);
             }
-            Turn::Committed | Turn::Aborted => {
+            BranchState::Committed | BranchState::Aborted => {
                 self.prepared.remove(&key);
                 if let Some(lock) = self.locks.get_mut(&account) {
                     lock.prepared_branches.remove(&key);
@@ -370,11 +370,11 @@ impl Participant {
                         self.locks.remove(&account);
                     }
                 }
-                if turn == Turn::Aborted && branch.peers.is_some() {
+                if turn == BranchState::Aborted && branch.peers.is_some() {
                     self.aborted.insert(key);
                 }
                 // A resent commit is logged again, but must change the balance only once.
-                if turn == Turn::Committed && self.committed.insert(key, branch).is_none() {
+                if turn == BranchState::Committed && self.committed.insert(key, branch).is_none() {
                     *self.balances.entry(account).or_default() += change;
                     self.total_balance += change;
                 }
@@ -384,6 +384,6 @@ impl Participant {
 }
 
 /// Builds the output that sends `answer` to the coordinator `to`.
-fn coordinator_response(to: u32, answer: Answer) -> ParticipantOutput {
+fn coordinator_response(to: u32, answer: ParticipantReply) -> ParticipantOutput {
     machine::Output::Send { to, message: ParticipantMessage::Answer(answer) }
 }

@@ -7,20 +7,20 @@ use netsplit_base::machine;
 use netsplit_base::time::Span;
 
 use super::{
-    Branch, Participant, ParticipantMessage, ParticipantOutput, Turn, coordinator_response,
+    Branch, BranchState, Participant, ParticipantMessage, ParticipantOutput, coordinator_response,
 };
-use crate::transactions::two_phase::{Answer, Decision, Key, Patience};
+use crate::transactions::two_phase::{BranchId, Decision, ParticipantReply, Timeouts};
 
 /// Message between two participants of a transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
 pub struct PeerMessage {
     /// ID of the receiving participant's transaction branch.
-    pub key: Key,
+    pub key: BranchId,
     /// The sender's branch index.
     pub from: u32,
     /// The termination protocol request or response.
-    pub word: PeerWord,
+    pub word: TerminationMessage,
 }
 
 /// The payload of a termination protocol message, by which participants resolve a transaction without the coordinator.
@@ -38,10 +38,9 @@ pub struct PeerMessage {
 ///
 /// Source: Skeen 1981, "Nonblocking commit protocols", section 6. The paper ranks the backups in a fixed order; here the highest ballot
 /// wins.
-#[doc(alias = "termination")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]
-pub enum PeerWord {
+pub enum TerminationMessage {
     /// A backup coordinator asks the receiver to adopt the backup's state (prepared or pre-committed) before the decision is made.
     Follow {
         /// The backup coordinator's election round. Among competing backups the higher round wins, and the lower branch index breaks ties.
@@ -78,7 +77,7 @@ impl TimeoutAction {
     }
 
     /// The minimum and maximum time to wait before this action is taken.
-    pub(super) fn delay_range(&self, timeouts: Patience) -> (Span, Span) {
+    pub(super) fn delay_range(&self, timeouts: Timeouts) -> (Span, Span) {
         match self {
             Self::Ask(polls) => timeouts.wait(polls + 1),
             Self::TakeOver => timeouts.takeover_timeout(),
@@ -91,7 +90,7 @@ impl Participant {
     /// The commit or abort decision that this participant has recorded for the transaction branch `key`, if any.
     ///
     /// An abort is recorded only if the branch was prepared under cooperative termination or 3PC, where other participants may ask for it.
-    pub fn decision(&self, key: Key) -> Option<Decision> {
+    pub fn decision(&self, key: BranchId) -> Option<Decision> {
         if self.is_done(key) {
             Some(Decision::Committed)
         } else if self.aborted.contains(&key) {
@@ -102,7 +101,7 @@ impl Participant {
     }
 
     /// Handles the timeout of an in-doubt branch.
-    pub(super) fn handle_timeout(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn handle_timeout(&mut self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
             Some(TimeoutAction::Ask(_)) => self.request_decision(key, out),
             Some(TimeoutAction::TakeOver) => self.become_backup_coordinator(key, out),
@@ -112,7 +111,7 @@ impl Participant {
     }
 
     /// Requests the decision from the coordinator and any peers.
-    pub(super) fn request_decision(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn request_decision(&mut self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
@@ -121,19 +120,24 @@ impl Participant {
             TimeoutAction::TakeOver | TimeoutAction::Lead(_) => 0,
         };
         prepared.on_timeout = TimeoutAction::Ask(polls + 1);
-        out.push(coordinator_response(prepared.branch.coordinator, Answer::Ask(key)));
-        broadcast(&prepared.branch, PeerWord::Asks, out);
+        out.push(coordinator_response(prepared.branch.coordinator, ParticipantReply::Ask(key)));
+        broadcast(&prepared.branch, TerminationMessage::Asks, out);
         self.set_decision_timer(key, out);
     }
 
     /// Handles the coordinator's `PreCommit`.
-    pub(super) fn pre_commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn pre_commit(
+        &mut self,
+        from: u32,
+        key: BranchId,
+        out: &mut Vec<ParticipantOutput>,
+    ) {
         match self.prepared.get(&key) {
             // Too late: this participant has already taken over as backup coordinator.
             Some(prepared) if matches!(prepared.on_timeout, TimeoutAction::Lead(_)) => {}
             Some(prepared) => {
-                self.persist(prepared.branch, Turn::PreCommitted, out);
-                out.push(coordinator_response(from, Answer::Ready(key)));
+                self.persist(prepared.branch, BranchState::PreCommitted, out);
+                out.push(coordinator_response(from, ParticipantReply::Ready(key)));
                 self.set_decision_timer(key, out);
             }
             None => self.report_state(from, key, out),
@@ -141,18 +145,23 @@ impl Participant {
     }
 
     /// Reports the state of a branch to the coordinator.
-    pub(super) fn report_state(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
+    pub(super) fn report_state(
+        &mut self,
+        from: u32,
+        key: BranchId,
+        out: &mut Vec<ParticipantOutput>,
+    ) {
         let reply = match self.decision(key) {
-            Some(Decision::Committed) => Answer::Done(key),
-            Some(Decision::Aborted) => Answer::No(key),
+            Some(Decision::Committed) => ParticipantReply::Done(key),
+            Some(Decision::Aborted) => ParticipantReply::No(key),
             None => match self.prepared.get(&key).map(|prepared| &prepared.on_timeout) {
-                Some(TimeoutAction::Ask(_)) => Answer::Ask(key),
+                Some(TimeoutAction::Ask(_)) => ParticipantReply::Ask(key),
                 // The termination protocol will decide this branch.
                 Some(TimeoutAction::TakeOver | TimeoutAction::Lead(_)) => return,
                 None => {
                     // The branch is not prepared. Remove it from any lock queue.
                     self.abort(key, out);
-                    Answer::No(key)
+                    ParticipantReply::No(key)
                 }
             },
         };
@@ -167,21 +176,21 @@ impl Participant {
     ) {
         let PeerMessage { key, from, word } = message;
         match word {
-            PeerWord::Follow { round, ready } => {
+            TerminationMessage::Follow { round, ready } => {
                 self.adopt_backup_state(key, (round, Reverse(from)), ready, out);
             }
-            PeerWord::Follows => self.record_peer_ack(key, from, out),
-            PeerWord::Decided(decision) => self.apply_decision(key, decision, out),
-            PeerWord::Asks => {
+            TerminationMessage::Follows => self.record_peer_ack(key, from, out),
+            TerminationMessage::Decided(decision) => self.apply_decision(key, decision, out),
+            TerminationMessage::Asks => {
                 if let Some(decision) = self.decision(key) {
-                    out.push(send_to_peer(key, from, PeerWord::Decided(decision)));
+                    out.push(send_to_peer(key, from, TerminationMessage::Decided(decision)));
                 }
             }
         }
     }
 
     /// Becomes the backup coordinator. Peers must adopt its state before it decides, so that a successor would decide the same.
-    fn become_backup_coordinator(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn become_backup_coordinator(&mut self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         let Some(prepared) = self.prepared.get_mut(&key) else {
             return;
         };
@@ -189,21 +198,21 @@ impl Participant {
         prepared.ballot = (round, Reverse(key.part));
         prepared.on_timeout = TimeoutAction::Lead(other_branches(&prepared.branch).collect());
         let ready = prepared.is_pre_committed;
-        broadcast(&prepared.branch, PeerWord::Follow { round, ready }, out);
+        broadcast(&prepared.branch, TerminationMessage::Follow { round, ready }, out);
         self.set_decision_timer(key, out);
     }
 
     /// Adopts the state of a backup coordinator with a higher ballot.
     fn adopt_backup_state(
         &mut self,
-        key: Key,
+        key: BranchId,
         ballot: BackupBallot,
         is_pre_committed: bool,
         out: &mut Vec<ParticipantOutput>,
     ) {
         let (_, Reverse(from)) = ballot;
         let reply = if let Some(decision) = self.decision(key) {
-            PeerWord::Decided(decision)
+            TerminationMessage::Decided(decision)
         } else if let Some(prepared) = self.prepared.get_mut(&key) {
             if ballot <= prepared.ballot {
                 return;
@@ -213,18 +222,18 @@ impl Participant {
                 prepared.on_timeout = TimeoutAction::TakeOver;
             }
             let branch = prepared.branch;
-            self.persist(branch, Turn::in_doubt_state(is_pre_committed), out);
+            self.persist(branch, BranchState::in_doubt_state(is_pre_committed), out);
             self.set_decision_timer(key, out);
-            PeerWord::Follows
+            TerminationMessage::Follows
         } else {
             // The branch is not prepared. Remove it from any lock queue.
             self.abort(key, out);
-            PeerWord::Follows
+            TerminationMessage::Follows
         };
         out.push(send_to_peer(key, from, reply));
     }
 
-    fn record_peer_ack(&mut self, key: Key, from: u32, out: &mut Vec<ParticipantOutput>) {
+    fn record_peer_ack(&mut self, key: BranchId, from: u32, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get_mut(&key)
             && let TimeoutAction::Lead(pending_peers) = &mut prepared.on_timeout
         {
@@ -236,7 +245,7 @@ impl Participant {
     }
 
     /// Decides as backup coordinator, once all live peers have adopted its state.
-    fn decide_as_backup(&mut self, key: Key, out: &mut Vec<ParticipantOutput>) {
+    fn decide_as_backup(&mut self, key: BranchId, out: &mut Vec<ParticipantOutput>) {
         let decision = match self.prepared.get(&key) {
             Some(prepared) if prepared.is_pre_committed => Decision::Committed,
             Some(_) | None => Decision::Aborted,
@@ -245,7 +254,12 @@ impl Participant {
     }
 
     /// Applies a decision of the termination protocol. The backup coordinator also broadcasts it.
-    fn apply_decision(&mut self, key: Key, decision: Decision, out: &mut Vec<ParticipantOutput>) {
+    fn apply_decision(
+        &mut self,
+        key: BranchId,
+        decision: Decision,
+        out: &mut Vec<ParticipantOutput>,
+    ) {
         let Some(prepared) = self.prepared.get(&key) else {
             return;
         };
@@ -256,7 +270,7 @@ impl Participant {
             Decision::Aborted => self.abort(key, out),
         }
         if is_backup {
-            broadcast(&branch, PeerWord::Decided(decision), out);
+            broadcast(&branch, TerminationMessage::Decided(decision), out);
         }
     }
 }
@@ -267,11 +281,11 @@ fn other_branches(branch: &Branch) -> impl Iterator<Item = u32> + use<> {
     (0..branch.peers.map_or(0, |peers| peers.parts)).filter(move |part| *part != local_part)
 }
 
-fn broadcast(branch: &Branch, payload: PeerWord, out: &mut Vec<ParticipantOutput>) {
+fn broadcast(branch: &Branch, payload: TerminationMessage, out: &mut Vec<ParticipantOutput>) {
     out.extend(other_branches(branch).map(|part| send_to_peer(branch.key, part, payload)));
 }
 
-fn send_to_peer(sender: Key, to: u32, word: PeerWord) -> ParticipantOutput {
-    let message = PeerMessage { key: Key { part: to, ..sender }, from: sender.part, word };
+fn send_to_peer(sender: BranchId, to: u32, word: TerminationMessage) -> ParticipantOutput {
+    let message = PeerMessage { key: BranchId { part: to, ..sender }, from: sender.part, word };
     machine::Output::Send { to, message: ParticipantMessage::Peer(message) }
 }

@@ -84,14 +84,15 @@ fn transaction_id(record: &CoordinatorRecord<Command>) -> u64 {
     }
 }
 
-type CoordinatorDisk = Disk<Order<Command>, CoordinatorRecord<Command>, u64, u32, Decision>;
-type ParticipantDisk = Disk<ParticipantMessage, BranchRecord, Key, (), ()>;
+type CoordinatorDisk =
+    Disk<CoordinatorRequest<Command>, CoordinatorRecord<Command>, u64, u32, Decision>;
+type ParticipantDisk = Disk<ParticipantMessage, BranchRecord, BranchId, (), ()>;
 
 /// A message in flight to or from a participant.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Envelope {
-    Order { to: u32, order: Order<Command> },
-    Answer { from: u32, answer: Answer },
+    Order { to: u32, order: CoordinatorRequest<Command> },
+    Answer { from: u32, answer: ParticipantReply },
 }
 
 #[derive(Clone, PartialEq, Eq, Hash)]
@@ -122,7 +123,7 @@ enum Action {
     Begin,
     Deliver(usize),
     TimeOut(u64),
-    Doubt(u32, Key),
+    Doubt(u32, BranchId),
     SyncCoordinator,
     Sync(u32),
     CrashCoordinator,
@@ -141,7 +142,7 @@ fn initial_balances(account: u32) -> [(u32, i64); 1] {
 
 impl World {
     fn new() -> Self {
-        let timeouts = Patience::default();
+        let timeouts = Timeouts::default();
         let participant = |account| {
             let participant =
                 Participant::recover(timeouts, &initial_balances(account), &[], &mut Vec::new());
@@ -197,7 +198,7 @@ impl World {
                     request: 0,
                     transaction: self.transactions_begun - 1,
                     parts: Arc::new([(0, debit(0, 60)), (1, credit(1, 60))]),
-                    phases: Phases::Two,
+                    phases: CommitProtocol::Two,
                 });
             }
             Action::Deliver(index) => match self.sent_messages[index].1 {
@@ -249,7 +250,7 @@ impl World {
         self.send_commands(messages);
     }
 
-    fn deliver_request(&mut self, to: u32, order: Order<Command>) {
+    fn deliver_request(&mut self, to: u32, order: CoordinatorRequest<Command>) {
         let input = ParticipantInput::Received { from: 0, order, willing: true };
         self.step_participant(to, input);
     }
@@ -266,7 +267,7 @@ impl World {
         (self.crashes, self.incarnation) = (self.crashes + 1, self.incarnation + 1);
         self.coordinator_disk.pending_writes.clear();
         let mut out = Vec::new();
-        let timeouts = Patience::default();
+        let timeouts = Timeouts::default();
         let log = &self.coordinator_disk.log;
         self.coordinator = Coordinator::recover(timeouts, self.incarnation, log, &mut out);
         let messages = self.coordinator_disk.queue_outputs(out);
@@ -278,14 +279,14 @@ impl World {
         let (participant, disk) = &mut self.participants[process as usize];
         disk.pending_writes.clear();
         let mut out = Vec::new();
-        let timeouts = Patience::default();
+        let timeouts = Timeouts::default();
         *participant =
             Participant::recover(timeouts, &initial_balances(process), &disk.log, &mut out);
         let messages = disk.queue_outputs(out);
         self.send_responses(process, messages);
     }
 
-    fn send_commands(&mut self, messages: Vec<(u32, Order<Command>)>) {
+    fn send_commands(&mut self, messages: Vec<(u32, CoordinatorRequest<Command>)>) {
         for (to, order) in messages {
             self.send(Envelope::Order { to, order });
         }
@@ -313,7 +314,7 @@ impl World {
     fn check_atomicity(&self, last_action: Action) {
         for transaction in 0..self.transactions_begun {
             for life in 0..=self.incarnation {
-                let key = |part| Key { transaction, life, part };
+                let key = |part| BranchId { transaction, life, part };
                 let [(payer, _), (payee, _)] = &self.participants[..] else {
                     panic!("there are two");
                 };
@@ -345,9 +346,9 @@ impl World {
             let records = disk.log.iter().filter(|record| record.branch.key.transaction == 0);
             records.fold(Stage::Working, |stage, record| match record.turn {
                 // A late prepare command is executed again, and then aborted again.
-                Turn::Prepared | Turn::PreCommitted => stage.max(Stage::Prepared),
-                Turn::Committed => Stage::Committed,
-                Turn::Aborted => Stage::Aborted,
+                BranchState::Prepared | BranchState::PreCommitted => stage.max(Stage::Prepared),
+                BranchState::Committed => Stage::Committed,
+                BranchState::Aborted => Stage::Aborted,
             })
         };
         (coordinator, self.participants.iter().map(stage).collect())

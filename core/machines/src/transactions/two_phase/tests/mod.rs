@@ -10,8 +10,8 @@ use super::*;
 use crate::transactions::saga::Command;
 use std::sync::Arc;
 
-const fn key(part: u32) -> Key {
-    Key { transaction: 7, life: 0, part }
+const fn key(part: u32) -> BranchId {
+    BranchId { transaction: 7, life: 0, part }
 }
 
 /// A transfer of 100 dollars from account 0 at participant 0 to account 1 at participant 1.
@@ -30,7 +30,12 @@ fn credit(account: u32, amount: u32) -> Command {
 type TestOutput = CoordinatorOutput<Command, char>;
 
 fn begin_input(request: char) -> CoordinatorInput<Command, char> {
-    CoordinatorInput::Begin { request, transaction: 7, parts: transfer(), phases: Phases::Two }
+    CoordinatorInput::Begin {
+        request,
+        transaction: 7,
+        parts: transfer(),
+        phases: CommitProtocol::Two,
+    }
 }
 
 fn coordinator(
@@ -38,7 +43,7 @@ fn coordinator(
     log: &[CoordinatorRecord<Command>],
 ) -> (Coordinator<Command, char>, Vec<TestOutput>) {
     let mut out = Vec::new();
-    let coordinator = Coordinator::recover(Patience::default(), incarnation, log, &mut out);
+    let coordinator = Coordinator::recover(Timeouts::default(), incarnation, log, &mut out);
     (coordinator, out)
 }
 
@@ -51,18 +56,18 @@ fn step_coordinator(
     out
 }
 
-fn receive(answer: Answer) -> CoordinatorInput<Command, char> {
+fn receive(answer: ParticipantReply) -> CoordinatorInput<Command, char> {
     let from = answer.key().part;
     CoordinatorInput::Received { from, answer }
 }
 
-fn send(message: Order<Command>) -> TestOutput {
+fn send(message: CoordinatorRequest<Command>) -> TestOutput {
     let to = message.key().part;
     machine::Output::Send { to, message }
 }
 
 fn retry_timer(attempt: u32) -> TestOutput {
-    let (min, max) = Patience::default().wait(attempt);
+    let (min, max) = Timeouts::default().wait(attempt);
     machine::Output::SetTimer { timer: 7, min, max }
 }
 
@@ -74,9 +79,9 @@ fn commit_record() -> CoordinatorRecord<Command> {
     CoordinatorRecord::Committed { transaction: 7, life: 0, parts: transfer() }
 }
 
-fn prepare(part: u32) -> Order<Command> {
+fn prepare(part: u32) -> CoordinatorRequest<Command> {
     let command = transfer()[part as usize].1;
-    Order::Prepare { key: key(part), command, peers: None }
+    CoordinatorRequest::Prepare { key: key(part), command, peers: None }
 }
 
 #[test]
@@ -84,20 +89,30 @@ fn a_unanimous_yes_vote_commits_every_branch() {
     let (mut coordinator, _) = coordinator(0, &[]);
     let prepare_outputs = [send(prepare(0)), send(prepare(1)), retry_timer(1)];
     assert_eq!(step_coordinator(&mut coordinator, begin_input('a')), prepare_outputs);
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))), []);
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))), [], "twice");
+    assert_eq!(step_coordinator(&mut coordinator, receive(ParticipantReply::Yes(key(1)))), []);
+    assert_eq!(
+        step_coordinator(&mut coordinator, receive(ParticipantReply::Yes(key(1)))),
+        [],
+        "twice"
+    );
     let commit_outputs = [
         machine::Output::Persist(commit_record()),
         reply('a', Decision::Committed),
-        send(Order::Commit(key(0))),
-        send(Order::Commit(key(1))),
+        send(CoordinatorRequest::Commit(key(0))),
+        send(CoordinatorRequest::Commit(key(1))),
         retry_timer(1),
     ];
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(0)))), commit_outputs);
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Done(key(0)))), []);
+    assert_eq!(
+        step_coordinator(&mut coordinator, receive(ParticipantReply::Yes(key(0)))),
+        commit_outputs
+    );
+    assert_eq!(step_coordinator(&mut coordinator, receive(ParticipantReply::Done(key(0)))), []);
     let end_record = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
     let final_outputs = [machine::Output::CancelTimer(7), end_record];
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Done(key(1)))), final_outputs);
+    assert_eq!(
+        step_coordinator(&mut coordinator, receive(ParticipantReply::Done(key(1)))),
+        final_outputs
+    );
     assert_eq!(
         step_coordinator(&mut coordinator, begin_input('b')),
         [reply('b', Decision::Committed)]
@@ -108,16 +123,20 @@ fn a_unanimous_yes_vote_commits_every_branch() {
 fn one_no_vote_aborts_without_a_log_record() {
     let (mut coordinator, _) = coordinator(0, &[]);
     step_coordinator(&mut coordinator, begin_input('a'));
-    step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
+    step_coordinator(&mut coordinator, receive(ParticipantReply::Yes(key(0))));
     let abort_outputs = [
         machine::Output::CancelTimer(7),
-        send(Order::Abort(key(0))),
-        send(Order::Abort(key(1))),
+        send(CoordinatorRequest::Abort(key(0))),
+        send(CoordinatorRequest::Abort(key(1))),
         reply('a', Decision::Aborted),
     ];
-    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::No(key(1)))), abort_outputs);
-    let late_vote_outputs = step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
-    assert_eq!(late_vote_outputs, [send(Order::Abort(key(0)))]);
+    assert_eq!(
+        step_coordinator(&mut coordinator, receive(ParticipantReply::No(key(1)))),
+        abort_outputs
+    );
+    let late_vote_outputs =
+        step_coordinator(&mut coordinator, receive(ParticipantReply::Yes(key(0))));
+    assert_eq!(late_vote_outputs, [send(CoordinatorRequest::Abort(key(0)))]);
 }
 
 #[test]
@@ -132,31 +151,41 @@ fn a_vote_timeout_aborts_the_transaction() {
 fn a_transaction_missing_from_the_log_is_presumed_aborted() {
     let (mut undecided, out) = coordinator(1, &[]);
     assert_eq!(out, []);
-    let inquiry = || receive(Answer::Ask(key(0)));
-    assert_eq!(step_coordinator(&mut undecided, inquiry()), [send(Order::Abort(key(0)))]);
+    let inquiry = || receive(ParticipantReply::Ask(key(0)));
+    assert_eq!(
+        step_coordinator(&mut undecided, inquiry()),
+        [send(CoordinatorRequest::Abort(key(0)))]
+    );
     let (mut decided, out) = coordinator(1, &[commit_record()]);
-    let resent_commits = [send(Order::Commit(key(0))), send(Order::Commit(key(1))), retry_timer(1)];
+    let resent_commits = [
+        send(CoordinatorRequest::Commit(key(0))),
+        send(CoordinatorRequest::Commit(key(1))),
+        retry_timer(1),
+    ];
     assert_eq!(out, resent_commits, "it tells them by itself");
     let responses = step_coordinator(&mut decided, inquiry());
-    assert_eq!(responses.last(), Some(&send(Order::Commit(key(0)))));
+    assert_eq!(responses.last(), Some(&send(CoordinatorRequest::Commit(key(0)))));
 }
 
 /// A participant with a hundred dollars on account 0.
 fn participant(log: &[BranchRecord]) -> (Participant, Vec<ParticipantOutput>) {
     let mut out = Vec::new();
-    let participant = Participant::recover(Patience::default(), &[(0, 100)], log, &mut out);
+    let participant = Participant::recover(Timeouts::default(), &[(0, 100)], log, &mut out);
     (participant, out)
 }
 
 /// A participant's responses to a command.
-fn deliver_command(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
+fn deliver_command(
+    participant: &mut Participant,
+    order: CoordinatorRequest<Command>,
+) -> Vec<ParticipantReply> {
     let mut out = Vec::new();
     let input = ParticipantInput::Received { from: 9, order, willing: true };
     participant.step(input, &mut out);
     responses_in(out)
 }
 
-fn responses_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
+fn responses_in(out: Vec<ParticipantOutput>) -> Vec<ParticipantReply> {
     let responses = out.into_iter().filter_map(|output| match output {
         machine::Output::Send { message: ParticipantMessage::Answer(answer), .. } => Some(answer),
         machine::Output::Send { .. }
@@ -168,10 +197,10 @@ fn responses_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
     responses.collect()
 }
 
-fn prepare_for(transaction: u64, command: Command) -> (Key, Order<Command>) {
-    let key = Key { transaction, ..key(0) };
+fn prepare_for(transaction: u64, command: Command) -> (BranchId, CoordinatorRequest<Command>) {
+    let key = BranchId { transaction, ..key(0) };
     let peers = None;
-    let prepare = Order::Prepare { key, command, peers };
+    let prepare = CoordinatorRequest::Prepare { key, command, peers };
     (key, prepare)
 }
 
@@ -180,14 +209,18 @@ fn a_branch_waits_for_a_locked_account_until_the_decision() {
     let (mut participant, _) = participant(&[]);
     let [(first, prepare_first), (second, prepare_second), (third, prepare_third)] =
         [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
-    assert_eq!(deliver_command(&mut participant, prepare_first), [Answer::Yes(first)]);
+    assert_eq!(deliver_command(&mut participant, prepare_first), [ParticipantReply::Yes(first)]);
     assert_eq!(deliver_command(&mut participant, prepare_second), []);
     assert_eq!(deliver_command(&mut participant, prepare_third), []);
     // After a debit of 60, the balance does not cover another 60.
-    let responses = [Answer::Done(first), Answer::No(second), Answer::No(third)];
-    assert_eq!(deliver_command(&mut participant, Order::Commit(first)), responses);
+    let responses =
+        [ParticipantReply::Done(first), ParticipantReply::No(second), ParticipantReply::No(third)];
+    assert_eq!(deliver_command(&mut participant, CoordinatorRequest::Commit(first)), responses);
     assert_eq!(participant.balance(0), Some(40));
-    assert_eq!(deliver_command(&mut participant, Order::Commit(first)), [Answer::Done(first)]);
+    assert_eq!(
+        deliver_command(&mut participant, CoordinatorRequest::Commit(first)),
+        [ParticipantReply::Done(first)]
+    );
     assert_eq!(participant.total(), 40, "once");
 }
 
@@ -199,8 +232,11 @@ fn an_abort_unlocks_the_account_for_its_waiters() {
     for prepare in [prepare_first, prepare_second, prepare_third] {
         deliver_command(&mut participant, prepare);
     }
-    assert_eq!(deliver_command(&mut participant, Order::Abort(second)), []);
-    assert_eq!(deliver_command(&mut participant, Order::Abort(first)), [Answer::Yes(third)]);
+    assert_eq!(deliver_command(&mut participant, CoordinatorRequest::Abort(second)), []);
+    assert_eq!(
+        deliver_command(&mut participant, CoordinatorRequest::Abort(first)),
+        [ParticipantReply::Yes(third)]
+    );
     assert_eq!(participant.total(), 100);
 }
 
@@ -210,13 +246,22 @@ fn two_branches_of_one_transaction_may_share_an_account() {
     let (other_key, other_prepare) = prepare_for(1, debit(0, 10));
     deliver_command(&mut participant, other_prepare);
     for part in [0, 1] {
-        let prepare = Order::Prepare { key: key(part), command: debit(0, 45), peers: None };
+        let prepare =
+            CoordinatorRequest::Prepare { key: key(part), command: debit(0, 45), peers: None };
         assert_eq!(deliver_command(&mut participant, prepare), []);
     }
-    let responses = [Answer::Done(other_key), Answer::Yes(key(0)), Answer::Yes(key(1))];
-    assert_eq!(deliver_command(&mut participant, Order::Commit(other_key)), responses);
-    let overdraft = Order::Prepare { key: key(2), command: debit(0, 1), peers: None };
-    assert_eq!(deliver_command(&mut participant, overdraft), [Answer::No(key(2))], "no cover");
+    let responses = [
+        ParticipantReply::Done(other_key),
+        ParticipantReply::Yes(key(0)),
+        ParticipantReply::Yes(key(1)),
+    ];
+    assert_eq!(deliver_command(&mut participant, CoordinatorRequest::Commit(other_key)), responses);
+    let overdraft = CoordinatorRequest::Prepare { key: key(2), command: debit(0, 1), peers: None };
+    assert_eq!(
+        deliver_command(&mut participant, overdraft),
+        [ParticipantReply::No(key(2))],
+        "no cover"
+    );
 }
 
 #[test]
@@ -234,7 +279,7 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
         | machine::Output::Reply { .. } => None,
     });
     let (mut after_crash, out) = participant(&log.collect::<Vec<_>>());
-    assert_eq!(responses_in(out), [Answer::Ask(key)]);
+    assert_eq!(responses_in(out), [ParticipantReply::Ask(key)]);
     let (_, other_prepare) = prepare_for(2, credit(0, 1));
     assert_eq!(deliver_command(&mut after_crash, other_prepare), [], "it is locked");
     assert_eq!(after_crash.in_doubt().collect::<Vec<_>>(), [key]);
@@ -247,6 +292,6 @@ fn a_branch_that_votes_no_takes_no_lock() {
     let mut out = Vec::new();
     let input = ParticipantInput::Received { from: 9, order: prepare, willing: false };
     participant.step(input, &mut out);
-    assert_eq!(responses_in(out), [Answer::No(key)]);
-    assert_eq!(deliver_command(&mut participant, prepare), [Answer::Yes(key)]);
+    assert_eq!(responses_in(out), [ParticipantReply::No(key)]);
+    assert_eq!(deliver_command(&mut participant, prepare), [ParticipantReply::Yes(key)]);
 }

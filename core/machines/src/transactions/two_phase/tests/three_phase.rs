@@ -13,15 +13,15 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
-const TIMEOUTS: Patience =
-    Patience { timeout: Span::from_millis(1_000), longest: Span::from_millis(2_000), attempts: 1 };
+const TIMEOUTS: Timeouts =
+    Timeouts { timeout: Span::from_millis(1_000), longest: Span::from_millis(2_000), attempts: 1 };
 
 /// Maximum number of states to visit, shortest runs first.
 const MAX_STATES: usize = 2_000;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Payload {
-    Order(Order<Command>),
+    Order(CoordinatorRequest<Command>),
     Said(ParticipantMessage),
 }
 
@@ -100,7 +100,7 @@ impl World {
             request: (),
             transaction: 7,
             parts: (0..participants).map(|part| (part, command(part))).collect::<Arc<[_]>>(),
-            phases: Phases::Three,
+            phases: CommitProtocol::Three,
         };
         world.step_coordinator(begin);
         world
@@ -273,9 +273,9 @@ impl World {
     fn outcomes(&self) -> BTreeSet<Decision> {
         let last_records = self.participant_logs.iter().filter_map(|log| log.last());
         let decisions = last_records.filter_map(|record| match record.turn {
-            Turn::Committed => Some(Decision::Committed),
-            Turn::Aborted => Some(Decision::Aborted),
-            Turn::Prepared | Turn::PreCommitted => None,
+            BranchState::Committed => Some(Decision::Committed),
+            BranchState::Aborted => Some(Decision::Aborted),
+            BranchState::Prepared | BranchState::PreCommitted => None,
         });
         decisions.chain(self.client_reply).collect()
     }

@@ -8,10 +8,10 @@ use std::ops::Range;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{CallId, Packet, Request};
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{EventId, Observed, Outcome, ReportName, RequestKind, Verb};
-use netsplit_machines::detection::Wake;
+use netsplit_machines::detection::TimerId;
 use netsplit_machines::events::{End, EventChange, Input, Subscription};
 
 use super::ages::RetentionTracker;
@@ -52,7 +52,7 @@ enum TimerPurpose {
     /// The redelivery delay of an event has passed.
     Redelivery(usize, u32),
     /// A consumer's session may have timed out.
-    SessionTimeout(usize, Wake),
+    SessionTimeout(usize, TimerId),
     /// The poll interval of a delivery is over.
     PollDue(usize, DeliveryId),
     /// A topic's retention check is due.
@@ -256,7 +256,13 @@ impl Driver for BrokerDriver {
         self.drain_log_events(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         if let Log::Replicated(log) = &mut self.log {
             log.replica.receive(from, packet, payload, run);
             self.drain_log_events(run);

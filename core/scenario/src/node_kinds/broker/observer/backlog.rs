@@ -2,9 +2,9 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
+use netsplit_engine::observer::{Derived, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
-use netsplit_machines::replication::in_sync::Acknowledge;
+use netsplit_machines::replication::in_sync::Acks;
 
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use crate::node_kinds::broker::plan::Settings;
@@ -32,11 +32,11 @@ struct BrokerStorage {
 struct StorageByBroker(SortedMap<u32, BrokerStorage>);
 
 impl Derived for StorageByBroker {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let storage = |(node, settings): (&NodeShape, &Settings)| {
             let (leader, is_durable) = match settings.replication {
                 None => (node.first, settings.durable),
-                Some(log) => (last_leader(facts, node), log.acknowledge != Acknowledge::None),
+                Some(log) => (last_leader(facts, node), log.acknowledge != Acks::None),
             };
             (node.first, BrokerStorage { leader, is_durable })
         };
@@ -44,7 +44,7 @@ impl Derived for StorageByBroker {
     }
 }
 
-fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
+fn last_leader(facts: &EvaluationContext<'_>, broker: &NodeShape) -> u32 {
     let leaders = facts.observations_of(broker).filter_map(|observation| match observation.what {
         Observed::Became { role: ReplicaRole::Leader, term } => Some((term, observation.process)),
         _ => None,
@@ -53,7 +53,7 @@ fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
 }
 
 /// Classifies an event that its subscriber has not processed, and that its broker has not reported as discarded.
-pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> PendingState {
+pub(super) fn classify(facts: &EvaluationContext<'_>, history: &DeliveryHistory) -> PendingState {
     let shape = &facts.plan.shape;
     let unfinished = &facts.recording.unfinished;
     let route = &shape.routes[history.route as usize];
@@ -87,7 +87,7 @@ pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> PendingS
 pub(super) const AT_RISK_DESCRIPTION: &str = "events that may not be durable";
 
 /// The number of pending deliveries that are not safe, and so keep an objective from passing.
-pub(super) fn at_risk_count(facts: &Facts<'_>) -> usize {
+pub(super) fn at_risk_count(facts: &EvaluationContext<'_>) -> usize {
     let histories = facts.get::<DeliveryHistories>();
     let pending =
         histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Pending);

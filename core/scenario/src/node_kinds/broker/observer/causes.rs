@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_machines::events::EventChange;
 
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
@@ -13,7 +13,7 @@ use crate::cause::{Cause, Mechanism, Part};
 const BURST_FACTOR: u64 = 3;
 
 /// The events that are waiting when the backlog peaks, each attributed to the route to its subscriber.
-pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn peak_backlog(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let histories = &facts.get::<DeliveryHistories>().0;
     let (_, peak_index) = longest_backlog(histories);
     let waiting: Vec<_> = histories
@@ -51,7 +51,7 @@ fn loss_cause(history: &DeliveryHistory) -> Cause {
     mechanism.on(history.route)
 }
 
-pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn lost_events(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |history: &DeliveryHistory| {
         let DeliveryOutcome::Lost(at) = history.outcome() else {
             return None;
@@ -61,7 +61,7 @@ pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
     facts.get::<DeliveryHistories>().0.iter().filter_map(part).collect()
 }
 
-pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn repeated_events(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |history: &DeliveryHistory| {
         let mechanism = if history.delivery_count > 1 {
             Mechanism::Redelivered
@@ -74,7 +74,7 @@ pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The delivery problem of each affected request: an event that was never handled or, failing that, an event that was handled out of order.
-pub(crate) fn misdeliveries(facts: &Facts<'_>) -> SortedMap<u32, Cause> {
+pub(crate) fn misdeliveries(facts: &EvaluationContext<'_>) -> SortedMap<u32, Cause> {
     let mut causes = SortedMap::new();
     let mut last_handled = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {

@@ -2,10 +2,12 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Shown, mean, no_note, quantiles};
+use netsplit_engine::observer::{
+    DisplayPriority, EvaluationContext, MetricDefinition, mean, no_note, quantiles,
+};
 use netsplit_engine::plan::{Op, Plan, Program};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
@@ -20,8 +22,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "chain_p99",
         name: "p99 event chain latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "End-to-end latency (p99): the time from a request's first event until subscribers had processed every event that the request caused. If some of a request's events are never processed, the request's end-to-end latency is measured up to the end of the run. Requests with a lost or dead-lettered event are excluded from end-to-end latency, and so is an event that is still in an outbox.",
         applies: has_several_deliveries,
@@ -35,8 +37,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "chain_mean",
         name: "Mean event chain latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The mean time from a request's first event until subscribers had processed every event that the request caused.",
         applies: has_several_deliveries,
@@ -47,8 +49,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "published_twice",
         name: "Duplicate publishes",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Duplicate publishes: the number of requests in the measurement window whose event a broker stored more than once because the publisher retried. Events from an outbox or an endpoint handler are not counted, so with those, zero is not reported; see `events_repeated`.",
         applies: |plan| plan.nodes_with::<Settings>().next().is_some(),
@@ -65,7 +67,7 @@ fn has_several_deliveries(plan: &Plan) -> bool {
 }
 
 /// For each request in the measurement window, the time from its first event until all of its events were handled.
-fn chain_durations(facts: &Facts<'_>) -> Vec<Span> {
+fn chain_durations(facts: &EvaluationContext<'_>) -> Vec<Span> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
     let finished_at = |history: &DeliveryHistory| match history.outcome() {
@@ -91,7 +93,7 @@ fn chain_durations(facts: &Facts<'_>) -> Vec<Span> {
 
 /// Counts the requests that have more events in a topic than their handlers should publish. Topics that event handlers publish to are left to the
 /// exactly-once check.
-fn count_duplicate_publishes(facts: &Facts<'_>) -> Option<f64> {
+fn count_duplicate_publishes(facts: &EvaluationContext<'_>) -> Option<f64> {
     let plan = facts.plan;
     let histories = facts.get::<DeliveryHistories>();
     let (from, to) = facts.window();
@@ -143,7 +145,7 @@ fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
 
 /// Every node's handler for a client request.
 pub(in crate::node_kinds) fn request_handlers<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
     request: u32,
 ) -> impl Iterator<Item = &'a Program> + use<'a> {
     let recording = facts.recording;
@@ -156,7 +158,7 @@ pub(in crate::node_kinds) fn request_handlers<'a>(
 
 /// The number of events that all handlers together should publish to a topic for a request.
 pub(in crate::node_kinds) fn expected_events(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     request: u32,
     topic: RequestKind,
 ) -> usize {

@@ -3,10 +3,10 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
-use netsplit_machines::events::{EventChange, GroupChange, Order};
+use netsplit_machines::events::{DeliveryOrder, EventChange, GroupChange};
 
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
@@ -24,7 +24,7 @@ struct SubscriptionRecords<'a> {
 }
 
 /// Adds the subscriptions of `node`, if it is a broker.
-pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
+pub fn index_log(facts: &EvaluationContext<'_>, node: usize, log: &mut LogHistory) {
     let Some(settings) = facts.plan.settings[0].nodes[node].machine_as::<Settings>() else {
         return;
     };
@@ -109,11 +109,11 @@ impl PartitionDeltas {
 }
 
 fn subscription_history(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     plan: &SubscriptionPlan,
     mut records: SubscriptionRecords<'_>,
 ) -> SubscriptionHistory {
-    let is_ordered = plan.settings.order == Order::ByKey;
+    let is_ordered = plan.settings.order == DeliveryOrder::ByKey;
     let partition_count = if is_ordered { plan.settings.parallel } else { 1 } as usize;
     let mut partitions = vec![PartitionHistory::default(); partition_count];
     let mut changes = vec![PartitionDeltas::default(); partition_count];

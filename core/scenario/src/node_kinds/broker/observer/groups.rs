@@ -2,16 +2,17 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Derived, Facts, MetricDefinition, Shown, TimelineDefinition, no_note,
+    ChartDefinition, Derived, DisplayPriority, EvaluationContext, MetricDefinition,
+    TimelineDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, RequestKind};
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 use netsplit_machines::events::GroupChange;
 
 use super::histories::{DeliveryHistories, DeliveryHistory};
@@ -26,8 +27,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "rebalances",
         name: "Rebalances",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of consumer group rebalances over the whole run. A rebalance starts when a consumer's session times out or a consumer rejoins.",
         applies: has_groups,
@@ -38,8 +39,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "ownerless",
         name: "Time without a consumer",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The longest time that a partition was unassigned or assigned to a crashed consumer.",
         applies: has_groups,
@@ -54,8 +55,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         id: "partition_lag",
         name: "Peak partition lag",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Peak consumer lag on a single partition: the largest number of published events that were waiting to be processed.",
         applies: has_groups,
@@ -109,7 +110,9 @@ fn name(plan: &Plan, (topic, _, partition): PartitionId) -> String {
 }
 
 /// The deliveries in each partition of a consumer group.
-fn deliveries_by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
+fn deliveries_by_partition(
+    facts: &EvaluationContext<'_>,
+) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
     let partition_counts = group_subscriptions(facts.plan).map(|subscription| {
         ((subscription.topic, subscription.route), subscription.settings.parallel)
     });
@@ -197,7 +200,7 @@ impl OwnershipHistory {
 }
 
 impl Derived for PartitionOwners {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut owners = Self::default();
         let mut is_process_down = SortedMap::new();
         for observation in &facts.recording.observations {
@@ -223,7 +226,7 @@ impl PartitionOwners {
         match observation.what {
             // A process's report about itself is its actual state.
             Observed::Thinks { of, opinion } if of == observation.process => {
-                let is_down = opinion == Opinion::Failed;
+                let is_down = opinion == MemberStatus::Failed;
                 is_process_down.insert(of, is_down);
                 let partitions = self.partitions.values_mut();
                 for partition in partitions.filter(|partition| partition.state.owner == Some(of)) {
@@ -263,7 +266,7 @@ impl PartitionOwners {
 }
 
 /// Builds one timeline per consumer group, which shows the owner of each partition.
-fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let owners = facts.get::<PartitionOwners>();
     let plan = facts.plan;
     let group_timeline = |group: &SubscriptionPlan| {
@@ -304,7 +307,10 @@ fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
 }
 
 /// The log line for a rebalance.
-pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Group { topic, route, change } = observation.what else {
         return None;
     };

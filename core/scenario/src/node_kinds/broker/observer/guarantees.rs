@@ -5,7 +5,7 @@
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Shape;
 
 use super::backlog;
@@ -37,7 +37,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 ];
 
 /// Checks that no event is lost.
-fn check_losses(facts: &Facts<'_>) -> Judgement {
+fn check_losses(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<DeliveryHistories>();
     let count = |fate: DeliveryOutcome| {
         histories.0.iter().filter(|history| history.outcome() == fate).count()
@@ -69,7 +69,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
         );
         evidence(shape, history, *at, requests, description)
     });
-    Judgement::checked(
+    CheckResult::checked(
         handled_count + dead_letters,
         "completed event deliveries",
         summary,
@@ -78,7 +78,7 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
     .unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
 }
 
-fn check_duplicates(facts: &Facts<'_>) -> Judgement {
+fn check_duplicates(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<DeliveryHistories>();
     let duplicates = histories.0.iter().filter_map(|history| match history.handled_at {
         [Some(first), Some(second)] => Some((history, first, second)),
@@ -103,11 +103,11 @@ fn check_duplicates(facts: &Facts<'_>) -> Judgement {
     });
     let handled_events =
         histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Handled);
-    Judgement::checked(handled_events.count(), "processed events", summary, evidence)
+    CheckResult::checked(handled_events.count(), "processed events", summary, evidence)
 }
 
 /// Checks that the handled events of each topic and key were handled in publication order.
-fn check_order(facts: &Facts<'_>) -> Judgement {
+fn check_order(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<DeliveryHistories>();
     let handled_events =
         histories.0.iter().filter_map(|history| Some((history, history.handled_at[0]?)));
@@ -148,7 +148,7 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
     });
     let pairs =
         handled_events.windows(2).filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
-    Judgement::checked(pairs.count(), "processed events with the same key", summary, evidence)
+    CheckResult::checked(pairs.count(), "processed events with the same key", summary, evidence)
 }
 
 /// The event's display name: `order-created 17`.

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Derived, Facts, IN_TRANSIT};
+use netsplit_engine::observer::{Derived, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{EventId, Observed, RequestKind};
@@ -70,7 +70,7 @@ impl DeliveryHistory {
 pub(super) struct DeliveryHistories(pub(super) Vec<DeliveryHistory>);
 
 impl Derived for DeliveryHistories {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let routes = routes_by_topic(facts.plan);
         let mut builder = HistoryBuilder {
             subscriber_indices: subscriber_indices(&facts.plan.shape, &routes),
@@ -100,7 +100,7 @@ impl Derived for DeliveryHistories {
 }
 
 /// True if the broker has discarded an at-most-once event that is still in transit, or queued at the subscriber, when the run ends.
-fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
+fn is_being_delivered(facts: &EvaluationContext<'_>, history: &DeliveryHistory) -> bool {
     let (DeliveryOutcome::Lost(at), recording) = (history.outcome(), facts.recording) else {
         return false;
     };
@@ -110,7 +110,9 @@ fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
 }
 
 /// Returns a predicate that is true for client requests with unfinished work or undelivered events at the end of the run.
-pub(crate) fn pending_predicate<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
+pub(crate) fn pending_predicate<'a>(
+    facts: &EvaluationContext<'a>,
+) -> impl Fn(u32) -> bool + use<'a> {
     let histories = facts.get::<DeliveryHistories>();
     let pending_events =
         histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Pending);

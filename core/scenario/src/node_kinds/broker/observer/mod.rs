@@ -13,12 +13,12 @@ mod waits;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, levels, mean, no_note,
-    quantiles,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
+    levels, mean, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -71,8 +71,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "event_p99",
         name: "p99 event latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("backlog", "all")),
         text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
@@ -87,8 +87,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "event_mean",
         name: "Mean event latency",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("backlog", "all")),
         text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
         applies: has_brokers,
@@ -99,8 +99,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "backlog",
         name: "Peak consumer lag",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("backlog", "all")),
         text: "Peak consumer lag: the largest number of published events that were waiting to be processed, summed over all subscribers.",
         applies: has_brokers,
@@ -111,8 +111,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "drained",
         name: "Backlog drain time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("backlog", "all")),
         text: "Drain time: the time from the end of the last fault until every published event, and every event that an outbox held at that time, had been delivered at least once to each subscriber. The drain time is not reported if the backlog of events never drained.",
         applies: |plan| has_brokers(plan) && last_fault_end(plan).is_some(),
@@ -123,8 +123,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "events_lost",
         name: "Lost events",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Lost events: the number of events that a broker acknowledged but discarded before a subscriber processed them, over the whole run. An event that is lost for several subscribers is counted once for each of those subscribers.",
         applies: has_brokers,
@@ -139,8 +139,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "dead_letters",
         name: "Dead letters",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Number of events moved to the dead-letter queue after too many failed deliveries, over the whole run. An event can be both dead-lettered and processed, if the subscriber finishes processing it after the delivery timeout.",
         applies: has_brokers,
@@ -151,8 +151,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "redelivered",
         name: "Redeliveries",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Redeliveries: the number of times that an event was delivered again to the same subscriber, over the whole run.",
         applies: has_brokers,
@@ -168,8 +168,8 @@ const METRICS: [MetricDefinition; 8] = [
         id: "events_twice",
         name: "Events processed twice",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
@@ -188,13 +188,16 @@ fn has_brokers(plan: &Plan) -> bool {
     plan.nodes_with::<Settings>().next().is_some()
 }
 
-fn count_deliveries(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64 {
+fn count_deliveries(
+    facts: &EvaluationContext<'_>,
+    predicate: impl Fn(&DeliveryHistory) -> bool,
+) -> f64 {
     let histories = facts.get::<DeliveryHistories>();
     histories.0.iter().filter(|history| predicate(history)).count() as f64
 }
 
 /// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
-fn event_latencies(facts: &Facts<'_>) -> Vec<Span> {
+fn event_latencies(facts: &EvaluationContext<'_>) -> Vec<Span> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
     let histories = facts.get::<DeliveryHistories>();
@@ -240,7 +243,7 @@ fn last_fault_end(plan: &Plan) -> Option<Instant> {
 }
 
 /// Time from the end of the last fault until no event was waiting to be delivered.
-fn drain_time(facts: &Facts<'_>) -> Option<f64> {
+fn drain_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let fault_end = last_fault_end(facts.plan)?;
     // A broker that has just restarted looks empty until the outboxes reach it.
     let flushed_at = outboxes_flushed_at(facts, fault_end)?;
@@ -261,8 +264,8 @@ fn drain_time(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The number of events in `histories` that are pending at each sample point.
-fn backlog_series(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
-    let time_axis = Course::of(facts.recording);
+fn backlog_series(facts: &EvaluationContext<'_>, histories: &[DeliveryHistory]) -> Vec<f64> {
+    let time_axis = TimeAxis::of(facts.recording);
     let mut changes = vec![0; time_axis.bins()];
     for history in histories {
         changes[time_axis.bin_of(history.published_at)] += 1;
@@ -274,8 +277,8 @@ fn backlog_series(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> 
 }
 
 /// The backlog over time: in total, and per subscriber if there are several.
-fn backlog_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn backlog_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let course = TimeAxis::of(facts.recording);
     let histories = facts.get::<DeliveryHistories>();
     let brokers = facts.plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
@@ -308,7 +311,7 @@ fn backlog_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// The log line for a delivery problem.
-fn tell(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn tell(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Event { event, change } = observation.what else {
         return None;
     };

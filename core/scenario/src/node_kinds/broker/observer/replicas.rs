@@ -1,9 +1,9 @@
 //! In-sync replicas (ISR): their number, and how long a failed replica stalls the log.
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, MetricDefinition, Shown, no_note};
+use netsplit_engine::observer::{DisplayPriority, EvaluationContext, MetricDefinition, no_note};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
@@ -15,8 +15,8 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
         id: "in_sync",
         name: "Smallest ISR",
         unit: Unit::Count,
-        better: Better::Higher,
-        shown: Shown::First,
+        better: Polarity::Higher,
+        shown: DisplayPriority::First,
         line: None,
         text: "The smallest number of in-sync replicas (ISR) of a broker's log during the run, including the leader.",
         applies: has_replicas,
@@ -30,8 +30,8 @@ pub(super) const METRICS: [MetricDefinition; 2] = [
         id: "out_of_sync",
         name: "Time to shrink the ISR",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The time from the start of the first fault until the leader first removed a replica from the in-sync replicas (ISR). An unresponsive replica blocks commits until the leader removes it from the in-sync replicas. The time to shrink the in-sync replica set (ISR) is not reported if every replica stayed in sync.",
         applies: has_replicas,
@@ -46,7 +46,9 @@ fn has_replicas(plan: &Plan) -> bool {
 }
 
 /// Every observed ISR size.
-fn isr_sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
+fn isr_sizes<'a>(
+    facts: &EvaluationContext<'a>,
+) -> impl Iterator<Item = (&'a Observation, u32)> + use<'a> {
     let observations = facts.recording.observations.iter();
     observations.filter_map(|observation| match observation.what {
         Observed::InSync { replicas } => Some((observation, replicas)),
@@ -54,7 +56,7 @@ fn isr_sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u3
     })
 }
 
-fn time_to_shrink_isr(facts: &Facts<'_>) -> Option<f64> {
+fn time_to_shrink_isr(facts: &EvaluationContext<'_>) -> Option<f64> {
     let faults = facts.plan.faults.iter().filter(|fault| fault.effect.is_some());
     let fault_start: Instant = faults.map(|fault| fault.from).min()?;
     let mut last_report = None;

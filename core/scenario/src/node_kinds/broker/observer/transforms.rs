@@ -4,8 +4,8 @@
 //! and still pass. A subscriber that publishes nothing must process each event once.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::{Evidence, Holds};
-use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement, VerdictDefinition};
+use netsplit_base::summary::{CheckOutcome, Evidence};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT, VerdictDefinition};
 use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
@@ -71,7 +71,7 @@ pub(super) fn event_counts_by_request(
     counts
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<DeliveryHistories>();
     let transforms = transforms(facts.plan);
     let is_sink = |history: &&DeliveryHistory| {
@@ -92,21 +92,22 @@ fn check(facts: &Facts<'_>) -> Judgement {
 }
 
 /// Returns the worse of two results. If both are conclusive, their summaries are joined.
-fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
+fn combine(outputs: CheckResult, sinks: CheckResult) -> CheckResult {
     let summary = format!("{} {}", outputs.says, sinks.says);
     match (outputs.holds, sinks.holds) {
-        (Holds::Undecided, Holds::No) | (Holds::Yes, Holds::Undecided) => sinks,
-        (Holds::Undecided, _) | (_, Holds::Undecided) => outputs,
-        (Holds::No, _) => Judgement { says: summary, ..outputs },
-        (Holds::Yes, _) => Judgement { says: summary, ..sinks },
+        (CheckOutcome::Undecided, CheckOutcome::No)
+        | (CheckOutcome::Yes, CheckOutcome::Undecided) => sinks,
+        (CheckOutcome::Undecided, _) | (_, CheckOutcome::Undecided) => outputs,
+        (CheckOutcome::No, _) => CheckResult { says: summary, ..outputs },
+        (CheckOutcome::Yes, _) => CheckResult { says: summary, ..sinks },
     }
 }
 
 /// Checks that each event is handled exactly once, and is not lost, dead-lettered or repeated.
 fn check_sinks<'a>(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     histories: impl Iterator<Item = &'a DeliveryHistory> + Clone,
-) -> Judgement {
+) -> CheckResult {
     let duplicates = histories.clone().filter_map(|history| {
         Some((history, history.handled_at[1]?, "was processed a second time"))
     });
@@ -135,11 +136,11 @@ fn check_sinks<'a>(
         let description = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
         guarantees::evidence(shape, history, at, vec![history.request], description)
     });
-    Judgement::checked(handled_count, "processed events", summary, violation)
+    CheckResult::checked(handled_count, "processed events", summary, violation)
 }
 
 /// True if an event was dead-lettered, and its subscriber is not still processing it.
-fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
+fn is_abandoned(facts: &EvaluationContext<'_>, history: &DeliveryHistory) -> bool {
     let subscriber = facts.plan.shape.routes[history.route as usize].to;
     history.outcome() == DeliveryOutcome::DeadLettered
         && !facts.recording.unfinished.has_at(history.request, subscriber)
@@ -147,10 +148,10 @@ fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
 
 /// Checks that each input event produces its handler's output events exactly once.
 fn check_transforms(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     histories: &DeliveryHistories,
     transforms: &[Transform],
-) -> Judgement {
+) -> CheckResult {
     let (_, cool_down) = facts.window();
     let is_pending = pending_predicate(facts);
     let is_recent = |history: &DeliveryHistory| {
@@ -205,12 +206,12 @@ fn check_transforms(
     );
     let violation =
         first_mismatch.map(|(history, to, actual)| evidence(facts, history, to, actual));
-    Judgement::checked(exact_count, "processed events", summary, violation)
+    CheckResult::checked(exact_count, "processed events", summary, violation)
         .unless_unfinished(pending, "events")
 }
 
 fn evidence(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     history: &DeliveryHistory,
     to: RequestKind,
     output_count: usize,

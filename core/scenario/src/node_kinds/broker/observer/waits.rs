@@ -1,7 +1,7 @@
 //! The state of a subscription while an event waited for its first delivery.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 
 use super::histories::{DeliveryHistories, DeliveryHistory};
 
@@ -15,7 +15,7 @@ pub(crate) struct DeliveryWait {
     pub(crate) in_flight: f64,
 }
 
-pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<DeliveryWait> {
+pub(crate) fn longest_wait(facts: &EvaluationContext<'_>) -> Option<DeliveryWait> {
     let histories = facts.get::<DeliveryHistories>();
     let end = facts.recording.end;
     let sent_at =

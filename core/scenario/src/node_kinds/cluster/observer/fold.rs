@@ -2,10 +2,10 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
-use netsplit_machines::detection::Opinion;
+use netsplit_machines::detection::MemberStatus;
 
 use super::Settings;
 
@@ -48,7 +48,7 @@ pub(super) struct SplitBrain {
 pub(super) struct DetectionHistory {
     cluster_size: usize,
     /// Indexed by observing member, then by observed member.
-    opinions: Vec<Opinion>,
+    opinions: Vec<MemberStatus>,
     members: Vec<Member>,
     /// Number of processes that are up.
     up_count: u32,
@@ -76,14 +76,14 @@ struct Member {
 pub(super) struct DetectionHistories(pub(super) Vec<DetectionHistory>);
 
 impl Derived for DetectionHistories {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let clusters = facts.plan.nodes_with::<Settings>();
         Self(clusters.map(|(node, _)| DetectionHistory::of(facts, node)).collect())
     }
 }
 
 impl DetectionHistory {
-    fn of(facts: &Facts<'_>, node: &NodeShape) -> Self {
+    fn of(facts: &EvaluationContext<'_>, node: &NodeShape) -> Self {
         let mut history = Self::new(node.replicas as usize);
         for observation in facts.observations_of(node) {
             history.observe(node, observation);
@@ -101,7 +101,7 @@ impl DetectionHistory {
         };
         Self {
             cluster_size: size,
-            opinions: vec![Opinion::Up; size * size],
+            opinions: vec![MemberStatus::Up; size * size],
             members: (0..size).map(member).collect(),
             up_count: size as u32,
             crashes: Vec::new(),
@@ -119,7 +119,7 @@ impl DetectionHistory {
         let [observer, subject] = [observation.process, of].map(|process| process - node.first);
         if subject != observer {
             self.record_opinion(observation.at, observer, subject, opinion);
-        } else if opinion == Opinion::Failed {
+        } else if opinion == MemberStatus::Failed {
             self.record_crash(observation.at, observer);
         } else {
             self.record_restart(observation.at, observer);
@@ -154,20 +154,20 @@ impl DetectionHistory {
     /// Drops the opinions of a process.
     fn forget_opinions_of(&mut self, at: Instant, observer: u32) {
         for subject in 0..self.cluster_size as u32 {
-            self.replace_opinion(observer, subject, Opinion::Up);
+            self.replace_opinion(observer, subject, MemberStatus::Up);
             self.update_state(at, subject);
         }
     }
 
-    fn record_opinion(&mut self, at: Instant, observer: u32, subject: u32, opinion: Opinion) {
+    fn record_opinion(&mut self, at: Instant, observer: u32, subject: u32, opinion: MemberStatus) {
         let old_opinion = self.replace_opinion(observer, subject, opinion);
         let member = self.members[subject as usize];
         if member.crash_index.is_none() {
-            if old_opinion == Opinion::Up {
+            if old_opinion == MemberStatus::Up {
                 self.false_suspicions.push(at);
             }
-            let is_first_report = member.failed_by == 1 && old_opinion != Opinion::Failed;
-            if is_first_report && opinion == Opinion::Failed {
+            let is_first_report = member.failed_by == 1 && old_opinion != MemberStatus::Failed;
+            if is_first_report && opinion == MemberStatus::Failed {
                 self.false_positives.push(at);
             }
         }
@@ -175,17 +175,22 @@ impl DetectionHistory {
     }
 
     /// Records an opinion and returns the previous opinion.
-    fn replace_opinion(&mut self, observer: u32, subject: u32, opinion: Opinion) -> Opinion {
+    fn replace_opinion(
+        &mut self,
+        observer: u32,
+        subject: u32,
+        opinion: MemberStatus,
+    ) -> MemberStatus {
         let index = observer as usize * self.cluster_size + subject as usize;
         let old_opinion = std::mem::replace(&mut self.opinions[index], opinion);
         let member = &mut self.members[subject as usize];
         for (opinion, change) in [(old_opinion, -1), (opinion, 1)] {
             match opinion {
-                Opinion::Up => {}
-                Opinion::Suspected => {
+                MemberStatus::Up => {}
+                MemberStatus::Suspected => {
                     member.suspected_by = member.suspected_by.saturating_add_signed(change);
                 }
-                Opinion::Failed => {
+                MemberStatus::Failed => {
                     member.failed_by = member.failed_by.saturating_add_signed(change);
                 }
             }
@@ -223,7 +228,8 @@ impl DetectionHistory {
         let mut predecessor_opinions =
             self.opinions[row_start..row_start + candidate as usize].iter();
         let is_up = self.members[candidate as usize].crash_index.is_none();
-        let is_leader = is_up && predecessor_opinions.all(|opinion| *opinion == Opinion::Failed);
+        let is_leader =
+            is_up && predecessor_opinions.all(|opinion| *opinion == MemberStatus::Failed);
         let was_leader =
             std::mem::replace(&mut self.members[candidate as usize].is_leader, is_leader);
         if !is_leader || was_leader || self.two_leaders.is_some() {

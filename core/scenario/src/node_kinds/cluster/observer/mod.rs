@@ -1,15 +1,15 @@
 //! Cluster metrics: detection time, false positives and message overhead.
 
 mod fold;
-mod opinions;
+mod statuses;
 
 use netsplit_base::panel::{Mark, StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
-use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::summary::{Evidence, Line, Polarity};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, Judgement, MetricDefinition, Moment, Observer, Shown,
-    TimelineDefinition, VerdictDefinition, mean, no_note,
+    ChartDefinition, CheckResult, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    RunSnapshot, TimeAxis, TimelineDefinition, VerdictDefinition, mean, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -35,7 +35,7 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
         lines: member_state_lines,
     }],
     timelines: &[TimelineDefinition { applies: has_clusters, find: timelines }],
-    tables: &[opinions::node_table],
+    tables: &[statuses::node_table],
     tells: &[log_line],
     marks: &[leader_badge],
     ..Observer::NONE
@@ -46,8 +46,8 @@ const METRICS: [MetricDefinition; 5] = [
         id: "detection",
         name: "Detection time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Detection time: the mean time from a cluster member's crash until another member first declared it failed. If a crash is never detected and the crashed member does not restart, the detection time is measured until the run ends.",
         applies: has_clusters,
@@ -58,8 +58,8 @@ const METRICS: [MetricDefinition; 5] = [
         id: "all_know",
         name: "Full detection time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The mean time from a cluster member's crash until all running members had declared that member failed.",
         applies: has_clusters,
@@ -70,8 +70,8 @@ const METRICS: [MetricDefinition; 5] = [
         id: "false_alarms",
         name: "False positives",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("failed", "declared failed")),
         text: "False positives: the number of times in the measurement window that a running or paused member was declared failed. If several members wrongly declare the same member failed at the same time, that counts as one false positive.",
         applies: has_clusters,
@@ -82,8 +82,8 @@ const METRICS: [MetricDefinition; 5] = [
         id: "member_messages",
         name: "Messages per member",
         unit: Unit::PerSecond,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "The mean number of messages per second that each member sent to other members in the measurement window.",
         applies: has_clusters,
@@ -94,8 +94,8 @@ const METRICS: [MetricDefinition; 5] = [
         id: "false_suspicions",
         name: "False suspicions",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "False suspicions: the number of times in the measurement window that a running member was suspected or declared failed. If several members wrongly suspect the same member, each suspicion is counted.",
         applies: has_clusters,
@@ -109,7 +109,7 @@ fn has_clusters(plan: &Plan) -> bool {
 }
 
 /// The crashes in the measurement window.
-fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
+fn crashes(facts: &EvaluationContext<'_>) -> Vec<Crash> {
     let (from, to) = facts.window();
     let histories = facts.get::<DetectionHistories>();
     let crashes = histories.0.iter().flat_map(|history| &history.crashes);
@@ -118,7 +118,7 @@ fn crashes(facts: &Facts<'_>) -> Vec<Crash> {
 }
 
 fn mean_detection_time(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     detected_at: fn(&Crash) -> Option<Instant>,
 ) -> Option<f64> {
     let crashes = crashes(facts);
@@ -131,7 +131,7 @@ fn mean_detection_time(
     mean(&delays)
 }
 
-fn undetected_note(facts: &Facts<'_>) -> Option<String> {
+fn undetected_note(facts: &EvaluationContext<'_>) -> Option<String> {
     let crashes = crashes(facts);
     let undetected_crashes = crashes.iter().filter(|crash| crash.first_detected.is_none());
     let undetected_count = undetected_crashes.count();
@@ -143,7 +143,7 @@ fn undetected_note(facts: &Facts<'_>) -> Option<String> {
 
 /// Counts the selected instants that fall in the measured window.
 fn count_in_window(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     select_times: fn(&fold::DetectionHistory) -> &Vec<Instant>,
 ) -> f64 {
     let (from, to) = facts.window();
@@ -152,7 +152,7 @@ fn count_in_window(
     times.filter(|at| (from..to).contains(at)).count() as f64
 }
 
-fn message_rate_per_member(facts: &Facts<'_>) -> Option<f64> {
+fn message_rate_per_member(facts: &EvaluationContext<'_>) -> Option<f64> {
     let shape = &facts.plan.shape;
     let clusters = facts.plan.nodes_with::<Settings>();
     let mut messages = 0;
@@ -166,7 +166,7 @@ fn message_rate_per_member(facts: &Facts<'_>) -> Option<f64> {
     Some(facts.rate(messages)? / f64::from(members))
 }
 
-fn check_single_leader(facts: &Facts<'_>) -> Judgement {
+fn check_single_leader(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<DetectionHistories>();
     let clusters = facts.plan.nodes_with::<Settings>().zip(&histories.0);
     let mut split_brains =
@@ -193,7 +193,7 @@ fn check_single_leader(facts: &Facts<'_>) -> Judgement {
         shape.peer_routes[shape.processes[node.first as usize].node as usize]
     });
     let used_routes = routes.filter(|route| facts.recording.routes[*route as usize].was_used());
-    Judgement::checked(
+    CheckResult::checked(
         used_routes.count(),
         "messages within a cluster",
         summary.to_owned(),
@@ -202,8 +202,8 @@ fn check_single_leader(facts: &Facts<'_>) -> Judgement {
 }
 
 /// Chart lines for the members that are down, and for those declared failed.
-fn member_state_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn member_state_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let histories = facts.get::<DetectionHistories>();
     let count_series = |is_counted: fn(MemberState) -> bool| {
         let mut changes = vec![0_i32; time_axis.bins()];
@@ -231,7 +231,7 @@ fn member_state_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// State timelines of the members that were ever down or suspected.
-fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let clusters = facts.plan.nodes_with::<Settings>().enumerate();
     let cluster_timeline = |(index, (node, _)): (
         usize,
@@ -278,8 +278,8 @@ fn timeline_span((from, state): (Instant, MemberState), to: Instant) -> Option<S
     })
 }
 
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
-    use netsplit_machines::detection::Opinion;
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
+    use netsplit_machines::detection::MemberStatus;
     let Observed::Thinks { of, opinion } = observation.what else {
         return None;
     };
@@ -287,14 +287,14 @@ fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, boo
     match opinion {
         // Crashes and restarts already have log lines.
         _ if of == observation.process => None,
-        Opinion::Up => Some((format!("marks {name} as up again"), false)),
-        Opinion::Suspected => Some((format!("suspects {name}"), false)),
-        Opinion::Failed => Some((format!("declares {name} failed"), true)),
+        MemberStatus::Up => Some((format!("marks {name} as up again"), false)),
+        MemberStatus::Suspected => Some((format!("suspects {name}"), false)),
+        MemberStatus::Failed => Some((format!("declares {name} failed"), true)),
     }
 }
 
 /// Marks the members that consider themselves the leader.
-fn leader_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
+fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let replica = moment.plan.shape.processes[process as usize].replica;
     let leader = moment.report(process, ReportName::Leader)?;
     let is_up = moment.condition(process).is_running();

@@ -15,7 +15,7 @@ use netsplit_engine::driver::Runtime;
 use netsplit_engine::packet::Request;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{Observed, Outcome, written_by};
-use netsplit_machines::transactions::two_phase::Answer;
+use netsplit_machines::transactions::two_phase::ParticipantReply;
 
 use super::wal::{CommitRecord, Lsn, Record};
 use super::{DatabaseDriver, Query};
@@ -27,7 +27,7 @@ pub(super) enum Completion {
     /// The oldest committing transaction releases its locks.
     Unlock,
     Reply(Query, Outcome, u32),
-    Answer(Sender, Answer),
+    Answer(Sender, ParticipantReply),
     /// The write of a request is durable in this record.
     Stored(Lsn, Request),
 }

@@ -19,9 +19,9 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{
     Driver, EmbeddedStore, MachineSettings, Relay, Runtime, TaskId, TimerKey,
 };
-use netsplit_engine::letters::Letter;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
+use netsplit_engine::payload_store::PayloadHandle;
 use netsplit_engine::vocabulary::{Outcome, ReportName};
 use netsplit_machines::transactions::database::Database;
 use netsplit_machines::transactions::leases::Fence;
@@ -281,7 +281,13 @@ impl Driver for DatabaseDriver {
         self.drain_and_report(run);
     }
 
-    fn receive(&mut self, from: u32, packet: &Packet, payload: Letter, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        payload: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         match run.letters().open(payload) {
             Some(command) => self.handle_coordinator_command(from, packet, command, run),
             None => self

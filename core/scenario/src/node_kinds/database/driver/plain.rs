@@ -1,6 +1,6 @@
 //! Plain reads and writes: each key has one value, as in a store. A write is a transaction of one statement that takes no locks.
 
-use netsplit_base::luck::DrawKey;
+use netsplit_base::random::DrawKey;
 use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::vocabulary::{Outcome, Verb};
 

@@ -13,7 +13,7 @@
 use std::collections::VecDeque;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::luck::{Entity, Fortune};
+use netsplit_base::random::{Entity, RandomKey};
 use netsplit_engine::driver::{Driver, EmbeddedStore, Runtime, StoreReply, TaskId};
 use netsplit_engine::packet::Request;
 use netsplit_engine::payload::Payload;
@@ -97,7 +97,7 @@ impl Replication {
     fn submit(&mut self, purpose: RequestPurpose, wal: &Wal, run: &mut dyn Runtime) {
         let (internal_task, number) = self.store.internal_task();
         // Consensus modes deduplicate writes by this number.
-        let random_key = Fortune::of_request(Entity::named("wal"), self.replica, number);
+        let random_key = RandomKey::of_request(Entity::named("wal"), self.replica, number);
         let (task, verb, key, payload) = match &purpose {
             RequestPurpose::Barrier(_) | RequestPurpose::Redirect(_) => {
                 (internal_task, Verb::Write, BARRIER_KEY, Payload::Value(1))

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use netsplit_base::luck::DrawKey;
+use netsplit_base::random::DrawKey;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::driver::{MachineSettings, Runtime, TimerKey};
 use netsplit_engine::packet::Request;
@@ -14,7 +14,7 @@ use netsplit_engine::vocabulary::{Observed, Outcome, TransactionChange, written_
 use netsplit_machines::transactions::database::{
     Abort, Commit, Database, Execution, Isolation, Statement, Stop,
 };
-use netsplit_machines::transactions::two_phase::Key;
+use netsplit_machines::transactions::two_phase::BranchId;
 
 use super::commit::Completion;
 use super::wal::{CommitLookupKey, CommitRecord, Lsn};
@@ -45,7 +45,7 @@ pub(super) enum TransactionOwner {
     /// A caller, and the value to return if the caller's request is a read.
     Caller(Query, u32),
     /// The coordinator of a two-phase commit.
-    Branch(Key),
+    Branch(BranchId),
 }
 
 /// The fencing token of a request; 0 if it holds no lock.

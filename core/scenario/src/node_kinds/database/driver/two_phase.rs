@@ -17,11 +17,13 @@ use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Runtime, TimerKey};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
-use netsplit_engine::protocols::saga::alarms::Alarms;
 use netsplit_engine::protocols::saga::commands::Sender;
+use netsplit_engine::protocols::saga::keyed_timers::KeyedTimers;
 use netsplit_engine::vocabulary::{Verb, written_by};
 use netsplit_machines::transactions::database::{Abort, Commit};
-use netsplit_machines::transactions::two_phase::{Answer, Key, Order, Turn};
+use netsplit_machines::transactions::two_phase::{
+    BranchId, BranchState, CoordinatorRequest, ParticipantReply,
+};
 
 use super::commit::Completion;
 use super::transactions::{TransactionOwner, transaction_observations};
@@ -32,11 +34,11 @@ use crate::node_kinds::two_phase::branch::state_observation;
 /// The primary's branches. A branch is this database's part of a distributed transaction.
 pub(super) struct Branches {
     /// The branches that are executing their statements.
-    executing: SortedMap<Key, ExecutingBranch>,
-    in_doubt: SortedMap<Key, InDoubtBranch>,
+    executing: SortedMap<BranchId, ExecutingBranch>,
+    in_doubt: SortedMap<BranchId, InDoubtBranch>,
     /// The inquiry timers of the branches in doubt.
-    inquiry_timers: Alarms<Key>,
-    committed: SortedSet<Key>,
+    inquiry_timers: KeyedTimers<BranchId>,
+    committed: SortedSet<BranchId>,
 }
 
 struct ExecutingBranch {
@@ -60,7 +62,7 @@ impl Branches {
         Self {
             executing: SortedMap::new(),
             in_doubt: SortedMap::new(),
-            inquiry_timers: Alarms::new(timers::INQUIRY),
+            inquiry_timers: KeyedTimers::new(timers::INQUIRY),
             committed: SortedSet::new(),
         }
     }
@@ -83,7 +85,7 @@ impl Branches {
         self.committed.clear();
     }
 
-    fn remove_in_doubt(&mut self, branch: Key) -> Option<InDoubtBranch> {
+    fn remove_in_doubt(&mut self, branch: BranchId) -> Option<InDoubtBranch> {
         self.inquiry_timers.cancel(branch);
         self.in_doubt.remove(&branch)
     }
@@ -102,7 +104,7 @@ impl DatabaseDriver {
         &mut self,
         process: u32,
         packet: &Packet,
-        order: Order<PreparedTransaction>,
+        order: CoordinatorRequest<PreparedTransaction>,
         run: &mut dyn Runtime,
     ) {
         let sender = Sender::of(process, packet, run);
@@ -110,19 +112,19 @@ impl DatabaseDriver {
             return;
         };
         match order {
-            Order::Prepare { key, command, .. } => {
+            CoordinatorRequest::Prepare { key, command, .. } => {
                 self.prepare(key, coordinator, packet, command, run);
             }
-            Order::Commit(branch) => self.commit_branch(branch, coordinator, run),
-            Order::Abort(branch) => self.abort_branch(branch, run),
+            CoordinatorRequest::Commit(branch) => self.commit_branch(branch, coordinator, run),
+            CoordinatorRequest::Abort(branch) => self.abort_branch(branch, run),
             // The planner refuses three-phase commit over databases.
-            Order::PreCommit(_) | Order::Inquire(_) => {}
+            CoordinatorRequest::PreCommit(_) | CoordinatorRequest::Inquire(_) => {}
         }
     }
 
     fn prepare(
         &mut self,
-        branch: Key,
+        branch: BranchId,
         coordinator: Sender,
         packet: &Packet,
         command: PreparedTransaction,
@@ -130,8 +132,10 @@ impl DatabaseDriver {
     ) {
         let branches = &self.branches;
         if branches.in_doubt.contains_key(&branch) {
-            return self
-                .when_acknowledged(Completion::Answer(coordinator, Answer::Yes(branch)), run);
+            return self.when_acknowledged(
+                Completion::Answer(coordinator, ParticipantReply::Yes(branch)),
+                run,
+            );
         }
         if branches.executing.contains_key(&branch) || self.has_committed(branch) {
             return;
@@ -159,7 +163,7 @@ impl DatabaseDriver {
     /// Votes on a branch whose statements have finished.
     pub(super) fn vote(
         &mut self,
-        branch: Key,
+        branch: BranchId,
         transaction: u32,
         request: Request,
         result: Result<(), Abort>,
@@ -180,15 +184,19 @@ impl DatabaseDriver {
                 };
                 self.await_decision(transaction, &prepared, run);
                 let record = Rc::new(Record::Prepared(prepared));
-                self.log.append(record, vec![state_observation(branch, Turn::Prepared)], run);
-                Answer::Yes(branch)
+                self.log.append(
+                    record,
+                    vec![state_observation(branch, BranchState::Prepared)],
+                    run,
+                );
+                ParticipantReply::Yes(branch)
             }
             Err(reason) => {
                 self.database.abort(transaction);
                 for observation in transaction_observations(request.request, &Err(reason)) {
                     self.when_acknowledged(Completion::Observe(observation), run);
                 }
-                Answer::No(branch)
+                ParticipantReply::No(branch)
             }
         };
         self.when_acknowledged(Completion::Answer(coordinator, answer), run);
@@ -211,7 +219,7 @@ impl DatabaseDriver {
         self.set_inquiry_timer(prepared.branch, run);
     }
 
-    fn set_inquiry_timer(&mut self, branch: Key, run: &mut dyn Runtime) {
+    fn set_inquiry_timer(&mut self, branch: BranchId, run: &mut dyn Runtime) {
         if let Some(in_doubt) = self.branches.in_doubt.get_mut(&branch)
             && let Some(timeouts) = self.settings.coordinators.timeouts(in_doubt.coordinator)
         {
@@ -230,19 +238,19 @@ impl DatabaseDriver {
     }
 
     /// Asks the coordinator for the decision on a branch in doubt.
-    fn request_decision(&self, branch: Key, run: &mut dyn Runtime) {
+    fn request_decision(&self, branch: BranchId, run: &mut dyn Runtime) {
         if let Some(in_doubt) = self.branches.in_doubt.get(&branch) {
             self.settings.coordinators.send_response(
                 in_doubt.coordinator,
-                Answer::Ask(branch),
+                ParticipantReply::Ask(branch),
                 run,
             );
         }
     }
 
     /// Commits a prepared branch. If a failover has lost the branch, it cannot commit, and the coordinator gets no response.
-    fn commit_branch(&mut self, branch: Key, coordinator: Sender, run: &mut dyn Runtime) {
-        let acknowledgement = Completion::Answer(coordinator, Answer::Done(branch));
+    fn commit_branch(&mut self, branch: BranchId, coordinator: Sender, run: &mut dyn Runtime) {
+        let acknowledgement = Completion::Answer(coordinator, ParticipantReply::Done(branch));
         if self.has_committed(branch) {
             return self.when_acknowledged(acknowledgement, run);
         }
@@ -264,11 +272,11 @@ impl DatabaseDriver {
             branch: Some(branch),
         };
         let mut commit_observations = self.commit_observations(&in_doubt.request, &Ok(commit));
-        commit_observations.push(state_observation(branch, Turn::Committed));
+        commit_observations.push(state_observation(branch, BranchState::Committed));
         self.commit(record, commit_observations, acknowledgement, run);
     }
 
-    fn abort_branch(&mut self, branch: Key, run: &mut dyn Runtime) {
+    fn abort_branch(&mut self, branch: BranchId, run: &mut dyn Runtime) {
         if let Some(state) = self.branches.executing.remove(&branch) {
             state.record_departure(run);
             self.open_transactions.remove(&state.transaction);
@@ -276,11 +284,11 @@ impl DatabaseDriver {
         } else if let Some(in_doubt) = self.branches.remove_in_doubt(branch) {
             self.database.abort(in_doubt.transaction);
             let record = Rc::new(Record::RolledBack(branch));
-            self.log.append(record, vec![state_observation(branch, Turn::Aborted)], run);
+            self.log.append(record, vec![state_observation(branch, BranchState::Aborted)], run);
         }
     }
 
-    fn has_committed(&self, branch: Key) -> bool {
+    fn has_committed(&self, branch: BranchId) -> bool {
         let wal = self.log.wal();
         self.branches.committed.contains(&branch)
             || wal
@@ -298,7 +306,7 @@ impl DatabaseDriver {
             self.last_request_number += 1;
             self.database.restore_prepared(self.last_request_number, &prepared.vote);
             // The failover may have lost the branch's commit, so tell observers that the branch is in doubt again.
-            run.observe(state_observation(prepared.branch, Turn::Prepared));
+            run.observe(state_observation(prepared.branch, BranchState::Prepared));
             self.await_decision(self.last_request_number, prepared, run);
             self.request_decision(prepared.branch, run);
         }

@@ -23,7 +23,7 @@ use netsplit_engine::payload::Payload;
 use netsplit_engine::protocols::saga::commands::Sender;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::{Commit, Version};
-use netsplit_machines::transactions::two_phase::{Key, Turn};
+use netsplit_machines::transactions::two_phase::{BranchId, BranchState};
 
 use crate::node_kinds::two_phase::branch::{loss_observation, state_observation};
 pub(super) use checkpoint::{Checkpoint, CommitLookupKey};
@@ -41,7 +41,7 @@ pub(super) enum Record {
     /// A yes vote in a two-phase commit.
     Prepared(PrepareRecord),
     /// A prepared transaction was aborted.
-    RolledBack(Key),
+    RolledBack(BranchId),
     /// The outbox events up to this record are published.
     Relayed(Lsn),
 }
@@ -58,12 +58,12 @@ pub(super) struct CommitRecord {
     /// The new value of the request's key, if it changes.
     pub(super) value: Option<u32>,
     /// The prepared transaction that this commit completes.
-    pub(super) branch: Option<Key>,
+    pub(super) branch: Option<BranchId>,
 }
 
 #[derive(Debug)]
 pub(super) struct PrepareRecord {
-    pub(super) branch: Key,
+    pub(super) branch: BranchId,
     pub(super) coordinator: Sender,
     pub(super) request: Request,
     pub(super) vote: Commit,
@@ -178,7 +178,7 @@ impl Wal {
             if let Some(Record::Committed(commit)) = self.record(lsn)
                 && let Some(branch) = commit.branch
             {
-                run.observe(state_observation(branch, Turn::Committed));
+                run.observe(state_observation(branch, BranchState::Committed));
             }
         }
         self.timelines.len() - 1
@@ -335,7 +335,7 @@ impl Entry {
 
 impl Record {
     /// The 2PC branch whose vote or commit this record holds.
-    fn branch(&self) -> Option<Key> {
+    fn branch(&self) -> Option<BranchId> {
         match self {
             Self::Committed(committed) => committed.branch,
             Self::Prepared(prepared) => Some(prepared.branch),

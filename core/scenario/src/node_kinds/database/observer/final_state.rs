@@ -5,7 +5,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_machines::transactions::database::Formula;
 
 use super::fold::Transactions;
@@ -32,7 +32,7 @@ enum InvariantResult {
     Unknown,
 }
 
-fn progress_lookup<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> RequestProgress + use<'a> {
+fn progress_lookup<'a>(facts: &EvaluationContext<'a>) -> impl Fn(u32) -> RequestProgress + use<'a> {
     let is_pending = broker::pending_predicate(facts);
     let mut open_requests: SortedSet<u32> = saga::observer::unfinished_requests(facts);
     open_requests.extend(two_phase::requests_in_doubt(facts));
@@ -108,7 +108,7 @@ impl RowVersions<'_> {
     }
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let transactions = facts.get::<Transactions>();
     let progress = progress_lookup(facts);
     let mut checked_rows = 0;
@@ -156,7 +156,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         ),
     };
     let cases = "rows written by a finished request";
-    let result = Judgement::checked(checked_rows, cases, summary, first_violation.map(evidence));
+    let result = CheckResult::checked(checked_rows, cases, summary, first_violation.map(evidence));
     inconclusive_during_failover(facts, result)
         .unless_unfinished(unknown_rows, "rows")
         .of_final_state(facts)

@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::stored_commits;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
 
@@ -11,7 +11,7 @@ use super::transactional_databases;
 
 /// A transaction that has ended.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Ended {
+pub struct EndedTransaction {
     /// Time at which the end was observed.
     pub at: Instant,
     /// The database process that ran the transaction.
@@ -30,7 +30,7 @@ pub struct Ended {
     pub is_lost: bool,
 }
 
-impl Ended {
+impl EndedTransaction {
     /// The commit number, if the transaction committed.
     pub fn commit(&self) -> Option<u32> {
         self.end.ok()
@@ -43,17 +43,17 @@ impl Ended {
 }
 
 /// All transactions that have ended, for each database in the order of the plan.
-pub(super) struct Transactions(pub(super) Vec<Vec<Ended>>);
+pub(super) struct Transactions(pub(super) Vec<Vec<EndedTransaction>>);
 
 impl Transactions {
     /// The ended transactions of all databases.
-    pub(super) fn ended(&self) -> impl Iterator<Item = &Ended> {
+    pub(super) fn ended(&self) -> impl Iterator<Item = &EndedTransaction> {
         self.0.iter().flatten()
     }
 }
 
 impl Derived for Transactions {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let databases = transactional_databases(facts.plan);
         let per_database = databases.map(|(node, _)| {
             let mut transactions = Vec::new();
@@ -85,7 +85,7 @@ impl Derived for Transactions {
                     TransactionChange::Committed { commit } => Ok(commit),
                     TransactionChange::Aborted(reason) => Err(reason),
                 };
-                transactions.push(Ended {
+                transactions.push(EndedTransaction {
                     at: observation.at,
                     process: observation.process,
                     request,
@@ -115,9 +115,13 @@ impl Derived for Transactions {
 }
 
 /// The node and number of every commit that is still in its database at the end of the run.
-pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
+pub(in crate::node_kinds) fn surviving_commits(
+    facts: &EvaluationContext<'_>,
+) -> SortedSet<(u16, u32)> {
     let transactions = facts.get::<Transactions>();
-    let node = |transaction: &Ended| facts.plan.shape.processes[transaction.process as usize].node;
+    let node = |transaction: &EndedTransaction| {
+        facts.plan.shape.processes[transaction.process as usize].node
+    };
     let survivors = transactions.ended().filter(|transaction| !transaction.is_lost);
     survivors.filter_map(|transaction| Some((node(transaction), transaction.commit()?))).collect()
 }

@@ -3,24 +3,24 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::capital;
+use netsplit_base::params::capitalize;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
 use netsplit_checker::verdicts::isolation::{
     self, Dependency, Edge, Finding, History, Read, Report, Transaction,
 };
-use netsplit_engine::observer::{Derived, Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
 
-use super::fold::{Ended, Transactions};
+use super::fold::{EndedTransaction, Transactions};
 use super::{Settings, transactional_databases};
 
 /// Reports on the dependencies in each database, in the order of the plan.
 pub(super) struct IsolationReports(Vec<Report>);
 
 impl Derived for IsolationReports {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let transactions = facts.get::<Transactions>();
-        let report = |ended: &Vec<Ended>| isolation::check(&history(ended));
+        let report = |ended: &Vec<EndedTransaction>| isolation::check(&history(ended));
         Self(transactions.0.iter().map(report).collect())
     }
 }
@@ -30,7 +30,7 @@ impl IsolationReports {
     pub(super) fn in_cycles<'a>(
         &self,
         transactions: &'a Transactions,
-    ) -> impl Iterator<Item = &'a Ended> {
+    ) -> impl Iterator<Item = &'a EndedTransaction> {
         let per_database = self.0.iter().zip(&transactions.0);
         per_database.flat_map(|(report, ended)| {
             let indices = report.entangled.iter();
@@ -40,7 +40,7 @@ impl IsolationReports {
 }
 
 /// Converts transactions to the checker's history, keeping their indices. Commit numbers give the version order.
-pub fn history(ended: &[Ended]) -> History {
+pub fn history(ended: &[EndedTransaction]) -> History {
     let mut writers = SortedMap::new();
     let mut versions: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (index, transaction) in ended.iter().enumerate() {
@@ -63,7 +63,7 @@ pub fn history(ended: &[Ended]) -> History {
     History { transactions: transactions.collect(), versions, ..History::default() }
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let transactions = facts.get::<Transactions>();
     let reports = facts.get::<IsolationReports>();
     let count = transactions.ended().filter(|transaction| transaction.commit().is_some()).count();
@@ -77,17 +77,17 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         let summary = format!(
             "The committed transactions ({committed_count}) are equivalent to a serial execution."
         );
-        return Judgement::checked(count, "committed transactions", summary, None);
+        return CheckResult::checked(count, "committed transactions", summary, None);
     };
     let in_cycles = Unit::Count.print(reports.in_cycles(&transactions).count() as f64);
     let summary = format!(
         "The history contains {}. Committed transactions that are not serializable because they form a dependency cycle: {in_cycles} of {committed_count}.",
         finding.anomaly.name()
     );
-    Judgement::failed(summary, evidence(settings, ended, finding))
+    CheckResult::failed(summary, evidence(settings, ended, finding))
 }
 
-fn evidence(settings: &Settings, transactions: &[Ended], finding: &Finding) -> Evidence {
+fn evidence(settings: &Settings, transactions: &[EndedTransaction], finding: &Finding) -> Evidence {
     let edges = finding.edges.iter();
     let descriptions: Vec<_> =
         edges.clone().map(|edge| describe_edge(settings, transactions, edge)).collect();
@@ -101,12 +101,12 @@ fn evidence(settings: &Settings, transactions: &[Ended], finding: &Finding) -> E
         at: last_commit_at.as_secs(),
         requests: cycle_transactions().map(|transaction| transaction.request).collect(),
         processes,
-        says: format!("{}.", capital(&descriptions.join(", and "))),
+        says: format!("{}.", capitalize(&descriptions.join(", and "))),
     }
 }
 
 /// Describes a dependency edge.
-fn describe_edge(settings: &Settings, transactions: &[Ended], edge: &Edge) -> String {
+fn describe_edge(settings: &Settings, transactions: &[EndedTransaction], edge: &Edge) -> String {
     let [from, to] = [edge.from, edge.to].map(|index| transactions[index as usize].request);
     let item = settings.item_name(edge.item);
     match edge.dependency {

@@ -1,11 +1,14 @@
 //! Log lines for aborted and lost transactions. Commits already appear as messages.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
 
-pub(super) fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    _: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Transaction { request, change } = observation.what else {
         return None;
     };

@@ -12,11 +12,11 @@ mod rules;
 mod table;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
-    share,
+    ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
+    VerdictDefinition, checked_ratio, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
@@ -25,7 +25,7 @@ use netsplit_machines::transactions::database::Abort;
 use super::settings::{Settings, transactional_databases};
 use crate::cause::{Mechanism, Part, divide_by_total};
 pub(in crate::node_kinds) use fold::surviving_commits;
-use fold::{Ended, Transactions};
+use fold::{EndedTransaction, Transactions};
 use isolation::IsolationReports;
 
 /// The observer of databases.
@@ -60,7 +60,7 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         unit: Unit::Share,
         applies: has_databases,
         lines: |facts| {
-            let course = Course::of(facts.recording);
+            let course = TimeAxis::of(facts.recording);
             let transactions = facts.get::<Transactions>();
             let count_per_bin = |aborted_only: bool| {
                 let matches = transactions
@@ -81,8 +81,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "aborts",
         name: "Aborted transactions",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("aborts", "aborted")),
         text: "The percentage of transactions in the measurement window that were aborted by a conflict, a deadlock or a stale fencing token. Callers may retry aborted transactions.",
         applies: has_databases,
@@ -90,7 +90,7 @@ const METRICS: [MetricDefinition; 2] = [
             let transactions = facts.get::<Transactions>();
             let aborted = measured_transactions(facts, &transactions)
                 .filter(|transaction| transaction.is_aborted());
-            share(
+            checked_ratio(
                 aborted.count() as u64,
                 measured_transactions(facts, &transactions).count() as u64,
             )
@@ -101,8 +101,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "anomalies",
         name: "Isolation anomalies",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
         applies: has_databases,
@@ -114,7 +114,7 @@ const METRICS: [MetricDefinition; 2] = [
             let in_cycles = reports.in_cycles(&transactions);
             let (from, to) = facts.window();
             let in_cycles = in_cycles.filter(|transaction| (from..to).contains(&transaction.at));
-            share(in_cycles.count() as u64, committed.count() as u64)
+            checked_ratio(in_cycles.count() as u64, committed.count() as u64)
         },
         note: no_note,
     },
@@ -131,14 +131,14 @@ fn has_invariants(plan: &Plan) -> bool {
 
 /// Transactions that ended in the measured window.
 fn measured_transactions<'a>(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     transactions: &'a Transactions,
-) -> impl Iterator<Item = &'a Ended> {
+) -> impl Iterator<Item = &'a EndedTransaction> {
     let (from, to) = facts.window();
     transactions.ended().filter(move |transaction| (from..to).contains(&transaction.at))
 }
 
-pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn aborts(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let transactions = facts.get::<Transactions>();
     let parts = measured_transactions(facts, &transactions)
         .filter(|transaction| transaction.is_aborted())
@@ -154,7 +154,7 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
     divide_by_total(measured_transactions(facts, &transactions).count(), parts.collect())
 }
 
-pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn anomalies(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let transactions = facts.get::<Transactions>();
     let reports = facts.get::<IsolationReports>();
     let (from, to) = facts.window();
@@ -179,10 +179,10 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The finished requests that committed at least one write transaction, but fewer than the median of such requests.
-pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn partial_requests(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let transactions = facts.get::<Transactions>();
     let mut commits = SortedMap::new();
-    let is_finished = |transaction: &Ended| {
+    let is_finished = |transaction: &EndedTransaction| {
         facts
             .recording
             .operations

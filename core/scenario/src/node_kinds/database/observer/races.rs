@@ -1,10 +1,10 @@
 //! Finds pairs of concurrent transactions and describes their reads and writes, for the request figure.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_machines::transactions::database::Abort;
 
-use super::fold::{Ended, Transactions};
+use super::fold::{EndedTransaction, Transactions};
 use super::rules;
 use super::{Settings, transactional_databases};
 
@@ -46,7 +46,7 @@ pub struct Access {
 }
 
 /// Lost updates, write skews, and the aborts that prevent them.
-pub fn races(facts: &Facts<'_>) -> Vec<Race> {
+pub fn races(facts: &EvaluationContext<'_>) -> Vec<Race> {
     let transactions = facts.get::<Transactions>();
     let mut races = Vec::new();
     for ((_, settings), history) in transactional_databases(facts.plan).zip(&transactions.0) {
@@ -59,7 +59,8 @@ pub fn races(facts: &Facts<'_>) -> Vec<Race> {
         for (index, transaction) in history.iter().enumerate() {
             let mut predecessors = history[..index].iter().rev().take(SEARCH_WINDOW);
             let mut successors = history[index..].iter().take(SEARCH_WINDOW);
-            let contends = |other: &&Ended| contends(facts, settings, transaction, other);
+            let contends =
+                |other: &&EndedTransaction| contends(facts, settings, transaction, other);
             let conflict = match transaction.end {
                 Ok(1..) => {
                     predecessors.find_map(|other| Some((other, anomaly(other, transaction)?)))
@@ -81,7 +82,7 @@ pub fn races(facts: &Facts<'_>) -> Vec<Race> {
     races
 }
 
-fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
+fn anomaly(first: &EndedTransaction, second: &EndedTransaction) -> Option<RaceKind> {
     if first.is_lost || first.request == second.request {
         return None;
     }
@@ -97,7 +98,7 @@ fn anomaly(first: &Ended, second: &Ended) -> Option<RaceKind> {
 }
 
 /// The items that `reader` read without seeing the write of `writer`.
-fn missed_items(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
+fn missed_items(reader: &EndedTransaction, writer: &EndedTransaction) -> impl Iterator<Item = u32> {
     let reads = reader.reads.iter();
     reads
         .filter(|(item, read_commit)| {
@@ -106,15 +107,21 @@ fn missed_items(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
         .map(|(item, _)| *item)
 }
 
-fn written_value(transaction: &Ended, item: u32) -> Option<i64> {
+fn written_value(transaction: &EndedTransaction, item: u32) -> Option<i64> {
     let write = transaction.writes.iter().find(|(candidate, _)| *candidate == item);
     write.map(|(_, value)| *value)
 }
 
 /// True if `other` wrote the row of an aborted transaction, and their requests overlapped.
-fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &Ended) -> bool {
-    let operation =
-        |transaction: &Ended| facts.recording.operations.get(transaction.request as usize);
+fn contends(
+    facts: &EvaluationContext<'_>,
+    settings: &Settings,
+    aborted: &EndedTransaction,
+    other: &EndedTransaction,
+) -> bool {
+    let operation = |transaction: &EndedTransaction| {
+        facts.recording.operations.get(transaction.request as usize)
+    };
     let (Some(victim), Some(rival)) = (operation(aborted), operation(other)) else {
         return false;
     };
@@ -126,7 +133,7 @@ fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &End
 }
 
 /// The transactions of a request. If a transaction wrote the item `focus`, only that item is listed for it.
-pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Access> {
+pub fn accesses(facts: &EvaluationContext<'_>, request: u32, focus: Option<u32>) -> Vec<Access> {
     let transactions = facts.get::<Transactions>();
     let mut accesses = Vec::new();
     for ((_, settings), history) in transactional_databases(facts.plan).zip(&transactions.0) {

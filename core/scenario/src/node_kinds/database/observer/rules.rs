@@ -3,17 +3,17 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_machines::transactions::database::Formula;
 
-use super::fold::{Ended, Transactions};
+use super::fold::{EndedTransaction, Transactions};
 use super::{Settings, transactional_databases};
 use crate::violations;
 
 /// A violated invariant, and the commit that violated it.
 pub(super) struct Violation<'a> {
     settings: &'a Settings,
-    pub(super) transaction: &'a Ended,
+    pub(super) transaction: &'a EndedTransaction,
     pub(super) condition: &'a Formula,
     row: u32,
     /// The row after the commit.
@@ -26,13 +26,13 @@ pub(super) struct RowVersion<'a> {
     pub(super) number: u32,
     pub(super) before: Vec<i64>,
     pub(super) after: Vec<i64>,
-    pub(super) transaction: &'a Ended,
+    pub(super) transaction: &'a EndedTransaction,
 }
 
 /// The row version that each commit wrote, in commit order.
 pub(super) fn row_versions<'a>(
     settings: &Settings,
-    transactions: &'a [Ended],
+    transactions: &'a [EndedTransaction],
 ) -> impl Iterator<Item = RowVersion<'a>> {
     let columns = settings.initial_row.len() as u32;
     let initial_row = settings.initial_row.clone();
@@ -64,7 +64,7 @@ pub(super) fn holds(condition: &Formula, values: &[i64]) -> bool {
 /// The commits that violated an invariant which held before them.
 pub(super) fn find_violations<'a>(
     settings: &'a Settings,
-    transactions: &'a [Ended],
+    transactions: &'a [EndedTransaction],
 ) -> Vec<Violation<'a>> {
     let violations = row_versions(settings, transactions).filter_map(|row| {
         let mut rules = settings.invariants.iter();
@@ -75,7 +75,7 @@ pub(super) fn find_violations<'a>(
 }
 
 /// Checks the invariants after every commit.
-pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_after_each_commit(facts: &EvaluationContext<'_>) -> CheckResult {
     let transactions = facts.get::<Transactions>();
     let databases = || {
         let databases = transactional_databases(facts.plan).zip(&transactions.0);
@@ -97,7 +97,7 @@ pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
             violation.condition.text()
         ),
     };
-    Judgement::checked(count, "committed writes", summary, breaches.first().map(evidence))
+    CheckResult::checked(count, "committed writes", summary, breaches.first().map(evidence))
 }
 
 pub(super) fn new_violation<'a>(

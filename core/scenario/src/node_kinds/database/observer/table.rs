@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
@@ -42,7 +42,7 @@ pub(super) fn node_table(
 }
 
 impl NodeTable for RowTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let write_count = self.writes.partition_point(|(at, ..)| *at <= moment.at);
         let columns = self.settings.initial_row.len() as u32;
         // Pick the most recently written rows, then replay all their writes.

@@ -2,13 +2,13 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::summary::{Evidence, Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
-    VerdictDefinition, no_note, share,
+    ChartDefinition, CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition,
+    Observer, TimeAxis, VerdictDefinition, checked_ratio, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -55,8 +55,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "replay_time",
         name: "Replay time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Recovery time: the longest time that a restarted event store took to load its snapshot and replay the later events. An event store serves no requests while it replays events. The replay time is not reported if no event store restarted, or if an event store has not recovered when the run ends.",
         applies: has_event_stores,
@@ -70,8 +70,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "replayed",
         name: "Events replayed",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("to_replay", "all")),
         text: "The largest number of events that an event store replayed after a restart. The number of replayed events is not reported if no event store restarted.",
         applies: has_event_stores,
@@ -82,8 +82,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "wrong_states",
         name: "Wrong balances at the end",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("wrong_states", "all")),
         text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their event amounts.",
         applies: has_event_stores,
@@ -98,8 +98,8 @@ const METRICS: [MetricDefinition; 4] = [
         id: "wrong_answers",
         name: "Reads of a wrong balance",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The percentage of successful event store reads in the measurement window that saw a wrong balance. A balance is wrong if it differs from the sum of the amounts in the entity's events.",
         applies: has_event_stores,
@@ -113,7 +113,7 @@ fn has_event_stores(plan: &Plan) -> bool {
 }
 
 /// Every replay after a restart: how many events, and how long it took.
-fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a> {
+fn replays<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a> {
     // An unfinished replay may turn out to be the longest, so no replays are returned until all have finished.
     let mut stores = facts.plan.nodes_with::<Settings>();
     let all_ready = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
@@ -166,7 +166,7 @@ struct History {
 }
 
 impl History {
-    fn of(facts: &Facts<'_>, node: usize, shape: &NodeShape) -> Self {
+    fn of(facts: &EvaluationContext<'_>, node: usize, shape: &NodeShape) -> Self {
         let mut history = Self {
             node,
             accounts: SortedMap::new(),
@@ -235,7 +235,7 @@ impl History {
 struct Histories(Vec<History>);
 
 impl Derived for Histories {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let stores = facts.plan.nodes_with::<Settings>();
         let histories = stores.map(|(shape, _)| {
             let node = facts.plan.shape.processes[shape.first as usize].node;
@@ -246,7 +246,7 @@ impl Derived for Histories {
 }
 
 /// The balances that are wrong at the end of the run, each attributed to the event or replay that corrupted it.
-pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn wrong_states(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for history in &facts.get::<Histories>().0 {
         let cause =
@@ -261,15 +261,18 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// Every change in the number of wrong balances of an event store.
-pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
+pub(super) fn wrong_balances(facts: &EvaluationContext<'_>, node: usize) -> Vec<(Instant, i64)> {
     let history = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
     let increments = history.diverged_at.iter().map(|at| (*at, 1));
     increments.chain(history.converged_at.iter().map(|at| (*at, -1))).collect()
 }
 
 /// Chart lines for a value of the event stores over time.
-fn chart_lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn chart_lines(
+    facts: &EvaluationContext<'_>,
+    value: impl Fn(&History, Instant) -> f64,
+) -> Vec<Line> {
+    let course = TimeAxis::of(facts.recording);
     let histories = facts.get::<Histories>();
     let bin = facts.recording.bin.0;
     let sample_time = |sample: usize| Instant(sample as u64 * bin).min(facts.recording.end);
@@ -280,18 +283,18 @@ fn chart_lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> V
     vec![Line::new("all", course.moments().map(sum).collect())]
 }
 
-fn wrong_read_ratio(facts: &Facts<'_>) -> Option<f64> {
+fn wrong_read_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (bad_reads, total) = check_reads(facts);
-    share(bad_reads.len() as u64, total as u64)
+    checked_ratio(bad_reads.len() as u64, total as u64)
 }
 
-pub(crate) fn wrong_reads(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn wrong_reads(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (bad_reads, total) = check_reads(facts);
     divide_by_total(total, bad_reads)
 }
 
 /// The measured reads of a wrong balance, and the number of all measured reads.
-fn check_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
+fn check_reads(facts: &EvaluationContext<'_>) -> (Vec<Part>, usize) {
     let (from, to) = facts.window();
     let mut bad_reads = Vec::new();
     let mut total = 0;
@@ -313,7 +316,7 @@ fn check_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
     (bad_reads, total)
 }
 
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<Histories>();
     // A store that is down or replaying has no state to compare yet.
     let (unready_stores, ready_stores): (Vec<_>, Vec<_>) =
@@ -335,13 +338,13 @@ fn check(facts: &Facts<'_>) -> Judgement {
         )
     };
     let violation = ready_stores.iter().find_map(|history| evidence(facts, history));
-    Judgement::checked(events as usize, "stored events", summary, violation)
+    CheckResult::checked(events as usize, "stored events", summary, violation)
         .unless_unfinished(unready_stores.len(), "event store replays")
         .of_final_state(facts)
 }
 
 /// The entity whose balance has been wrong for longest.
-fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
+fn evidence(facts: &EvaluationContext<'_>, history: &History) -> Option<Evidence> {
     let wrong_accounts = history.accounts.iter().filter(|(_, account)| account.is_wrong());
     let last_divergence = |account: &Account| account.divergence_changes.last().copied();
     let (entity, account) =
@@ -369,7 +372,7 @@ fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
 }
 
 /// The log line for a replay.
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => {
             Some((format!("replayed {} in {}", counted(events, "event"), Span::from(took)), false))

@@ -2,7 +2,7 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::SourceChange;
 
@@ -20,7 +20,7 @@ const REPLAY_STEPS: u32 = 64;
 
 /// The changes that one process observed.
 fn changes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
     process: u32,
 ) -> impl Iterator<Item = (Instant, SourceChange)> + use<'a> {
     let observations = facts.recording.observations.iter();
@@ -37,7 +37,7 @@ fn time_before(at: Instant, span: Span) -> Instant {
 }
 
 /// Adds the readers of `node`, if it is an event store.
-pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
+pub fn index_log(facts: &EvaluationContext<'_>, node: usize, log: &mut LogHistory) {
     let Some(settings) = facts.plan.settings[0].nodes[node].machine_as::<Settings>() else {
         return;
     };
@@ -104,7 +104,7 @@ type ReaderFactory<'a> = dyn Fn(&str, &[(Instant, u32)]) -> SubscriptionHistory 
 
 /// Adds the projections of the event store `node`. Returns true if it has any.
 fn index_projections(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     node: usize,
     log: &mut LogHistory,
     reader: &ReaderFactory<'_>,

@@ -1,11 +1,11 @@
 //! Projection lag and completeness.
 
-use netsplit_base::summary::{Better, Evidence, Line};
+use netsplit_base::summary::{Evidence, Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, Judgement, MetricDefinition, Observer, Shown,
-    VerdictDefinition, mean, no_note, quantiles,
+    ChartDefinition, CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition,
+    Observer, TimeAxis, VerdictDefinition, mean, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
@@ -21,8 +21,8 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             id: "projection_lag",
             name: "p99 projection lag",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::First,
+            better: Polarity::Lower,
+            shown: DisplayPriority::First,
             line: Some(("projections", "maximum")),
             text: "Projection lag (p99): the time from appending an event until a projection instance applied it. If the projection never applies an event, that event's lag is measured until the run ends.",
             applies: has_projections,
@@ -36,8 +36,8 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             id: "projection_mean",
             name: "Mean projection lag",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: Some(("projections", "maximum")),
             text: "The mean time from appending an event until a projection instance applied it.",
             applies: has_projections,
@@ -48,8 +48,8 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             id: "projection_behind",
             name: "Peak projection backlog",
             unit: Unit::Count,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: Some(("projections", "maximum")),
             text: "Peak projection backlog: the largest number of events waiting for one projection instance to apply them in the measurement window.",
             applies: has_projections,
@@ -60,8 +60,8 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
             id: "rebuilt",
             name: "Projection rebuild time",
             unit: Unit::Seconds,
-            better: Better::Lower,
-            shown: Shown::Later,
+            better: Polarity::Lower,
+            shown: DisplayPriority::Later,
             line: None,
             text: "The longest time that a projection took to rebuild its state by replaying events. A projection rejects reads during a rebuild. The rebuild time is not reported if no projection was rebuilt.",
             applies: has_projections,
@@ -119,7 +119,7 @@ struct ProjectionHistories {
 }
 
 impl Derived for ProjectionHistories {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let stores: Vec<_> = facts.plan.nodes_with::<Settings>().collect();
         let events = stores.iter().map(|(store, _)| {
             let observations = facts.observations_of(store);
@@ -178,7 +178,7 @@ impl ProjectionReplica {
 }
 
 /// For each event in the measurement window, the time until a projection applied it, or until the end of the run if it never did.
-fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
+fn event_lags(facts: &EvaluationContext<'_>) -> Vec<Span> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
     let histories = facts.get::<ProjectionHistories>();
@@ -192,7 +192,7 @@ fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
     histories.replicas.iter().flat_map(follower_lags).collect()
 }
 
-fn max_lag(facts: &Facts<'_>) -> Option<f64> {
+fn max_lag(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let histories = facts.get::<ProjectionHistories>();
     let peak_backlog = |follower: &ProjectionReplica| {
@@ -207,8 +207,8 @@ fn max_lag(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// The lag of the slowest projection instance over time, in events.
-fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let course = Course::of(facts.recording);
+fn lag_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let course = TimeAxis::of(facts.recording);
     let histories = facts.get::<ProjectionHistories>();
     let bin = facts.recording.bin.0;
     let backlog = |follower: &ProjectionReplica, at: Instant| {
@@ -227,7 +227,7 @@ fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
 /// Compares the final state of each projection with the log of its event store.
 ///
 /// A projection that is behind at the end fails the check only if it has stalled. If it is still making progress, it counts as unfinished.
-fn check(facts: &Facts<'_>) -> Judgement {
+fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let histories = facts.get::<ProjectionHistories>();
     let (_, to) = facts.window();
     let expected_events = |follower: &ProjectionReplica| {
@@ -249,7 +249,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     else {
         let summary = "Every projection applied all events of the measurement window.".to_owned();
         let events = histories.replicas.iter().map(expected_events).sum();
-        return Judgement::checked(events, "events to project", summary, None)
+        return CheckResult::checked(events, "events to project", summary, None)
             .unless_unfinished(lagging_followers.len(), "projections")
             .of_final_state(facts);
     };
@@ -267,5 +267,5 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "The first event that the projection did not apply was appended at {appended_at}."
         ),
     };
-    Judgement::failed(summary, evidence).of_final_state(facts)
+    CheckResult::failed(summary, evidence).of_final_state(facts)
 }

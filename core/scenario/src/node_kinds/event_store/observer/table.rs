@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, written_by};
@@ -65,7 +65,7 @@ pub(super) fn node_table(
 }
 
 impl NodeTable for Balances {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let change_count = self.changes.partition_point(|change| change.at <= moment.at);
         let mut shown_entities: Vec<u32> = Vec::new();
         for change in self.changes[..change_count].iter().rev() {

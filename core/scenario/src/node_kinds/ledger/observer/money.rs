@@ -1,7 +1,7 @@
 //! Conservation of money in a choreographed saga: a ledger keeps funds or stock only for a completed order, and only once.
 
 use netsplit_base::summary::Evidence;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_machines::events::Effect;
 
 use super::{Order, Orders, Settings};
@@ -31,7 +31,7 @@ fn max_units_per_order(ledger: &Settings) -> u32 {
     if relax_all() == acyclic_max { acyclic_max } else { u32::MAX }
 }
 
-pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
+pub(in crate::node_kinds) fn money_conserved(facts: &EvaluationContext<'_>) -> CheckResult {
     let orders = facts.get::<Orders>();
     let ledgers = facts.plan.nodes_with::<Settings>();
     let ledgers: Vec<_> =
@@ -66,7 +66,7 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
             node.label, order_state.reserved_units
         ),
     });
-    Judgement::checked(orders.0.len(), "orders", summary, evidence)
+    CheckResult::checked(orders.0.len(), "orders", summary, evidence)
         .unless_unfinished(orders.1, "orders")
         .of_final_state(facts)
 }

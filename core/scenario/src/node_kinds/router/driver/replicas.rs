@@ -4,7 +4,7 @@
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Runtime;
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_machines::traffic::{FrozenKeys, HandoverMessage, HandoverStep, Handovers, Move};
+use netsplit_machines::traffic::{FrozenKeys, HandoverMessage, HandoverStep, Handovers, Migration};
 
 use super::{RouterDriver, Timer};
 
@@ -61,7 +61,7 @@ impl PeerState {
 
 impl RouterDriver {
     /// Continues a migration once this replica has no request in flight for the key.
-    pub(super) fn handle_key_drained(&mut self, migration: Move, run: &mut dyn Runtime) {
+    pub(super) fn handle_key_drained(&mut self, migration: Migration, run: &mut dyn Runtime) {
         if !self.peer_state.is_coordinator() {
             return self.report_drained(migration.key, run);
         }

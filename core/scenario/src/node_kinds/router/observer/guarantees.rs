@@ -6,7 +6,7 @@ use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
@@ -29,7 +29,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         applies: |plan| spans_regions(plan) && requires_residency(plan),
         check: check_residency,
     },
-    super::pairs::BOTH_OR_NEITHER,
+    super::cross_shard::BOTH_OR_NEITHER,
 ];
 
 /// True if an SLO or geo-partitioning requires data to stay in its region.
@@ -60,12 +60,15 @@ enum KeyEvent<'a> {
 }
 
 /// Writes of clients that were acknowledged at a shard.
-fn acknowledged_writes<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a StoreCall> {
+fn acknowledged_writes<'a>(
+    facts: &EvaluationContext<'a>,
+    shard: usize,
+) -> impl Iterator<Item = &'a StoreCall> {
     client_calls(facts, shard)
         .filter(|call| call.kind != Verb::Read && call.outcome == Some(Outcome::Success))
 }
 
-fn check_single_owner(facts: &Facts<'_>) -> Judgement {
+fn check_single_owner(facts: &EvaluationContext<'_>) -> CheckResult {
     let mut write_count = 0_u32;
     let mut misplaced = Vec::new();
     for (_, router) in routers(facts.plan) {
@@ -88,12 +91,12 @@ fn check_single_owner(facts: &Facts<'_>) -> Judgement {
         "Every write went to the shard that owned its key (writes checked: {}).",
         Unit::Count.print(f64::from(write_count))
     );
-    Judgement::checked(write_count as usize, "acknowledged writes", summary, None)
+    CheckResult::checked(write_count as usize, "acknowledged writes", summary, None)
 }
 
 /// The migrations and writes at a router's shards, in order, including migrations by other routers.
 fn key_events<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
     settings: &RouterSettings,
 ) -> Vec<(Instant, u32, usize, KeyEvent<'a>)> {
     let node_of_shard = |index: usize| shard_node(facts.plan, settings, index as u16);
@@ -116,7 +119,7 @@ fn key_events<'a>(
 }
 
 fn migration_events<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
     node: &NodeShape,
     router: &RouterSettings,
 ) -> impl Iterator<Item = (Instant, u32, usize, KeyEvent<'a>)> {
@@ -129,7 +132,7 @@ fn migration_events<'a>(
     })
 }
 
-fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
+fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> CheckResult {
     let nodes = &plan.shape.topology.nodes;
     let [owner, target] = shards.map(|shard| nodes[shard].label.as_str());
     let description = format!(
@@ -142,10 +145,10 @@ fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judg
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
         says: description,
     };
-    Judgement::failed("Writes to one key went to two different shards.".to_owned(), evidence)
+    CheckResult::failed("Writes to one key went to two different shards.".to_owned(), evidence)
 }
 
-fn check_residency(facts: &Facts<'_>) -> Judgement {
+fn check_residency(facts: &EvaluationContext<'_>) -> CheckResult {
     let plan = facts.plan;
     let mut total = 0_u32;
     let mut out_of_region = 0_u32;
@@ -169,7 +172,7 @@ fn check_residency(facts: &Facts<'_>) -> Judgement {
         [total, out_of_region].map(|count| Unit::Count.print(f64::from(count)));
     let summary =
         format!("Writes stored outside their client's region: {out_of_region} of {total}.");
-    Judgement::checked(
+    CheckResult::checked(
         count,
         "acknowledged writes",
         summary,

@@ -2,7 +2,7 @@
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
@@ -34,7 +34,7 @@ struct KeyCounts {
 
 impl ShardTable {
     /// The keys of each shard at a moment.
-    fn key_counts(&self, moment: &Moment<'_>) -> Vec<KeyCounts> {
+    fn key_counts(&self, moment: &RunSnapshot<'_>) -> Vec<KeyCounts> {
         let mut shards = vec![KeyCounts::default(); self.router.routes.len()];
         let observations = moment.recording.observations.iter();
         let past_observations = observations.take_while(|observation| observation.at <= moment.at);
@@ -63,7 +63,7 @@ impl ShardTable {
 }
 
 impl NodeTable for ShardTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let row = |(index, keys): (u16, KeyCounts)| StateTableRow {
             label: self.router.shard(moment.plan, index).label.clone(),
             cells: cells(keys),

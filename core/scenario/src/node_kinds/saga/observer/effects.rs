@@ -9,19 +9,19 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::{repeats, transaction_index};
-use netsplit_engine::observer::{Facts, IN_TRANSIT};
+use netsplit_engine::observer::{EvaluationContext, IN_TRANSIT};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
 use netsplit_engine::recording::SagaWrite;
 use netsplit_engine::vocabulary::{Observed, RequestKind, SagaChange};
-use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
+use netsplit_machines::transactions::saga::{Effect, IdempotencyKey, SagaOutcome};
 
 use super::plain_writes::PlainWrites;
 use super::untracked::{LostWrites, UntrackedEffects};
 use super::{Saga, SagaStep};
 use crate::cause::{Cause, Mechanism};
 use crate::node_kinds::database::{surviving_commits, transactions_commute};
-use crate::node_kinds::saga::params::Moves;
+use crate::node_kinds::saga::params::BalanceChange;
 
 /// A way in which a step contradicts the outcome of its saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -61,12 +61,12 @@ pub(super) enum UnknownReason {
 
 /// The effects of all saga steps in a run.
 pub(super) struct StepEffects<'a> {
-    facts: &'a Facts<'a>,
+    facts: &'a EvaluationContext<'a>,
     pairings: Pairings,
     /// The untracked effects, cached by orchestrator process, step and request type.
     untracked_cache: SortedMap<(u32, u32, RequestKind), UntrackedEffects>,
     surviving_commits: SortedSet<(u16, u32)>,
-    executions: SortedMap<Key, ExecutionCounts>,
+    executions: SortedMap<IdempotencyKey, ExecutionCounts>,
     plain_writes: PlainWrites,
 }
 
@@ -88,13 +88,13 @@ impl ExecutionCounts {
 }
 
 impl<'a> StepEffects<'a> {
-    pub(super) fn of(facts: &'a Facts<'a>) -> Self {
+    pub(super) fn of(facts: &'a EvaluationContext<'a>) -> Self {
         let mut executions: SortedMap<_, ExecutionCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
             if let Observed::Saga { saga, change } = observation.what
                 && let SagaChange::Step { step, effect, change: 0 } = change
             {
-                let count = executions.entry(Key { saga, step }).or_default();
+                let count = executions.entry(IdempotencyKey { saga, step }).or_default();
                 count.actions += usize::from(effect == Effect::Acted);
                 count.compensations += usize::from(effect == Effect::Compensated);
                 count.is_rejected |= effect == Effect::Refused;
@@ -123,7 +123,7 @@ impl<'a> StepEffects<'a> {
     pub(super) fn cause(&mut self, saga: &Saga) -> Option<Cause> {
         let (anomaly, step) = self.anomaly(saga)?;
         let orchestrator = self.facts.plan.orchestrator(saga.process)?;
-        let executions = self.executions.get(&Key { saga: saga.number, step });
+        let executions = self.executions.get(&IdempotencyKey { saga: saga.number, step });
         let Some(call) = orchestrator.call(step) else {
             let is_left = anomaly == Anomaly::NotUndone
                 && matches!(saga.steps[step as usize].effect, Some((Effect::Acted, _)))
@@ -186,7 +186,7 @@ impl<'a> StepEffects<'a> {
 
     /// True if a step's action has not run to its end, and it was compensated at most once.
     fn is_unexecuted(&self, saga: &Saga, step: u32) -> bool {
-        let executions = self.executions.get(&Key { saga: saga.number, step });
+        let executions = self.executions.get(&IdempotencyKey { saga: saga.number, step });
         executions.is_none_or(|count| {
             count.actions == 0 && !count.is_rejected && count.compensations <= 1
         })
@@ -199,7 +199,7 @@ impl<'a> StepEffects<'a> {
         let Some(call) = orchestrator.and_then(|settings| settings.call(step)) else {
             return state_anomaly;
         };
-        let key = Key { saga: saga.number, step };
+        let key = IdempotencyKey { saga: saga.number, step };
         let executions = self.executions.get(&key).copied().unwrap_or_default();
         let kind = self.facts.recording.kinds.get(saga.request() as usize).copied();
         let saga_writes = self.facts.recording.saga_writes();
@@ -238,9 +238,9 @@ impl<'a> StepEffects<'a> {
 fn check_state(step: &SagaStep, is_completed: bool) -> Option<Anomaly> {
     let is_applied = matches!(step.effect, Some((Effect::Acted, _)));
     if is_completed {
-        let has_moved = step.moves == Moves::Nothing || step.moved != 0;
+        let has_moved = step.moves == BalanceChange::Nothing || step.moved != 0;
         (!is_applied || !has_moved).then_some(Anomaly::Missing)
-    } else if step.moved != 0 && (step.moved > 0) == (step.moves == Moves::Debit) {
+    } else if step.moved != 0 && (step.moved > 0) == (step.moves == BalanceChange::Debit) {
         Some(Anomaly::Overcompensated)
     } else {
         (is_applied || step.moved != 0).then_some(Anomaly::NotUndone)

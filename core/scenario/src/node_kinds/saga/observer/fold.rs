@@ -7,8 +7,8 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 
-use crate::node_kinds::saga::OrderPlan;
-use crate::node_kinds::saga::params::Moves;
+use crate::node_kinds::saga::SagaStepPlan;
+use crate::node_kinds::saga::params::BalanceChange;
 
 /// The durable state of a saga at one instant.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -37,7 +37,7 @@ pub struct SagaStep {
     /// The index of the process that executes the step.
     pub participant: u32,
     /// The step's role in the money transfer that the saga models: a debit, a credit, or neither.
-    pub moves: Moves,
+    pub moves: BalanceChange,
     /// The step's effect and its time, if it has had one.
     pub effect: Option<(Effect, Instant)>,
     /// The net amount, in dollars, by which this step has so far changed the balance of the participant's bank account.
@@ -92,7 +92,7 @@ impl Saga {
     fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let orchestrator = plan.orchestrator(process);
         let steps = orchestrator.map_or(&[][..], |settings| &settings.steps);
-        let step = |command: &OrderPlan| SagaStep {
+        let step = |command: &SagaStepPlan| SagaStep {
             participant: plan.participant(*command),
             moves: command.moves,
             effect: None,

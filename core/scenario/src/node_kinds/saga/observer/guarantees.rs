@@ -3,10 +3,10 @@
 //! All three checks use durable state: the orchestrator's log and the lasting effect of each step. Money that a running saga has debited is in
 //! transit. It counts as lost if the saga stops without crediting or refunding it.
 
-use netsplit_base::summary::{Evidence, Holds};
+use netsplit_base::summary::{CheckOutcome, Evidence};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Facts, Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
@@ -53,8 +53,8 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 const STALL_TIMEOUT_FACTOR: f64 = (1.0 + 2.0 + 4.0) * 1.5;
 
 /// Makes a pass inconclusive if the run ends with sagas that may never finish, because they cannot reach a participant or keep failing.
-fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
-    if result.holds != Holds::Yes {
+fn inconclusive_if_stalled(facts: &EvaluationContext<'_>, result: CheckResult) -> CheckResult {
+    if result.holds != CheckOutcome::Yes {
         return result;
     }
     let plan = facts.plan;
@@ -78,12 +78,12 @@ fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     if stalled_count == 0 {
         return inconclusive_during_failover(facts, result);
     }
-    Judgement::inconclusive(format!(
+    CheckResult::inconclusive(format!(
         "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or add time to both `cool_down` and `duration`."
     ))
 }
 
-pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
+pub fn all_or_compensated(facts: &EvaluationContext<'_>, sagas: &[Saga]) -> CheckResult {
     let mut effects = StepEffects::of(facts);
     let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
     let anomalies = finished_sagas.clone().filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
@@ -96,13 +96,13 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
             violations.len(),
             sagas.len()
         );
-        return Judgement::failed(
+        return CheckResult::failed(
             summary,
             evidence(saga, describe_anomaly(facts.plan, saga, anomaly)),
         );
     }
     if let Some(&(saga, anomaly)) = unchecked_sagas.first() {
-        return Judgement::inconclusive(describe_anomaly(facts.plan, saga, anomaly));
+        return CheckResult::inconclusive(describe_anomaly(facts.plan, saga, anomaly));
     }
     let [completed, compensation_rate] = [SagaOutcome::Completed, SagaOutcome::Compensated]
         .map(|outcome| sagas.iter().filter(|saga| saga.outcome() == Some(outcome)).count());
@@ -111,7 +111,7 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
         sagas.len(),
         completed + compensation_rate
     );
-    Judgement::checked(finished_sagas.count(), "finished sagas", summary, None)
+    CheckResult::checked(finished_sagas.count(), "finished sagas", summary, None)
 }
 
 fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
@@ -165,7 +165,7 @@ fn has_accounts(plan: &Plan) -> bool {
 }
 
 /// The worst result of orchestrated sagas, choreographed sagas and atomic commit.
-fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
+fn check_money_in_all_protocols(facts: &EvaluationContext<'_>) -> CheckResult {
     let plan = facts.plan;
     let saga_result = has_accounts(plan)
         .then(|| inconclusive_if_stalled(facts, money_conserved(plan, &facts.get::<AllSagas>().0)));
@@ -173,12 +173,12 @@ fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
     let two_phase_result =
         two_phase::has_transfers(plan).then(|| two_phase::check_money_conserved(facts));
     let results = saga_result.into_iter().chain(ledger_result).chain(two_phase_result);
-    let worst_result =
-        results.min_by_key(|result| (result.holds != Holds::No, result.holds == Holds::Yes));
-    worst_result.unwrap_or_else(|| Judgement::empty("finished sagas"))
+    let worst_result = results
+        .min_by_key(|result| (result.holds != CheckOutcome::No, result.holds == CheckOutcome::Yes));
+    worst_result.unwrap_or_else(|| CheckResult::empty("finished sagas"))
 }
 
-pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
+pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> CheckResult {
     let opening_balance: i64 = plan
         .nodes_with::<ParticipantSettings>()
         .map(|(_, participant)| i64::from(participant.accounts) * i64::from(participant.balance))
@@ -209,7 +209,7 @@ pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
         );
         evidence(saga, description)
     });
-    Judgement::checked(finished_sagas.len(), "finished sagas", summary, evidence)
+    CheckResult::checked(finished_sagas.len(), "finished sagas", summary, evidence)
 }
 
 /// Formats an amount in dollars.
@@ -226,7 +226,7 @@ fn is_stuck(plan: &Plan, recording: &Recording, saga: &Saga) -> bool {
     saga.given_up || saga.is_under_way() && saga.progress + max_step_time < recording.end
 }
 
-pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judgement {
+pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> CheckResult {
     let stuck_sagas: Vec<_> = sagas.iter().filter(|saga| is_stuck(plan, recording, saga)).collect();
     let in_flight = sagas.iter().filter(|saga| saga.is_under_way()).count();
     let summary = match stuck_sagas.len() {
@@ -252,7 +252,7 @@ pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judg
         };
         evidence(saga, description)
     });
-    Judgement::checked(sagas.len() - in_flight, "finished sagas", summary, evidence)
+    CheckResult::checked(sagas.len() - in_flight, "finished sagas", summary, evidence)
 }
 
 fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {

@@ -1,11 +1,14 @@
 //! Log lines for the phase changes of a saga. Its steps already appear as messages.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::{Phase, SagaOutcome};
 
-pub(super) fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    _: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Saga { saga, change } = observation.what else {
         return None;
     };

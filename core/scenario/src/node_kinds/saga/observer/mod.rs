@@ -14,11 +14,12 @@ pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    Derived, Facts, MetricDefinition, Observer, Shown, no_note, quantiles, share,
+    Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer, checked_ratio,
+    no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_machines::transactions::saga::SagaOutcome;
@@ -40,8 +41,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "sagas_compensated",
         name: "Compensated sagas",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Compensation rate: the percentage of finished sagas that were compensated (rolled back), counting only sagas started in the measurement window.",
         applies: Plan::has_sagas,
@@ -52,8 +53,8 @@ const METRICS: [MetricDefinition; 2] = [
         id: "saga_p99",
         name: "p99 saga duration",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window. A saga that is abandoned, or still running when the run ends, counts with its age.",
         applies: Plan::has_sagas,
@@ -66,14 +67,14 @@ const METRICS: [MetricDefinition; 2] = [
 struct AllSagas(Vec<Saga>);
 
 impl Derived for AllSagas {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(sagas(facts.plan, facts.recording, Instant::NEVER))
     }
 }
 
 impl AllSagas {
     /// The sagas that started in the measured window and have ended.
-    fn measured_finished(&self, facts: &Facts<'_>) -> impl Iterator<Item = &Saga> {
+    fn measured_finished(&self, facts: &EvaluationContext<'_>) -> impl Iterator<Item = &Saga> {
         let (from, to) = facts.window();
         let ended_sagas = self.0.iter().filter(|saga| saga.outcome().is_some());
         ended_sagas.filter(move |saga| (from..to).contains(&saga.begun))
@@ -81,21 +82,21 @@ impl AllSagas {
 }
 
 /// The client requests whose saga has neither ended nor been abandoned at the end of the run.
-pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet<u32> {
+pub(in crate::node_kinds) fn unfinished_requests(facts: &EvaluationContext<'_>) -> SortedSet<u32> {
     let sagas = facts.get::<AllSagas>();
     let running_sagas = sagas.0.iter().filter(|saga| saga.is_under_way());
     running_sagas.map(Saga::request).collect()
 }
 
-fn compensation_rate(facts: &Facts<'_>) -> Option<f64> {
+fn compensation_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
     let sagas = facts.get::<AllSagas>();
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
     let compensated_count = sagas.measured_finished(facts).filter(is_compensated).count();
-    share(compensated_count as u64, sagas.measured_finished(facts).count() as u64)
+    checked_ratio(compensated_count as u64, sagas.measured_finished(facts).count() as u64)
 }
 
 /// The compensated sagas, each at its orchestrator.
-pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn compensations(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let sagas = facts.get::<AllSagas>();
     let compensated_sagas = sagas
         .measured_finished(facts)
@@ -106,7 +107,7 @@ pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The saga at the 99th percentile of duration.
-pub(crate) fn p99_saga(facts: &Facts<'_>) -> Option<Part> {
+pub(crate) fn p99_saga(facts: &EvaluationContext<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
     let (from, to) = facts.window();
     let end = censoring_time(facts);
@@ -122,7 +123,7 @@ pub(crate) fn p99_saga(facts: &Facts<'_>) -> Option<Part> {
 }
 
 /// The abandoned sagas, each attributed to the participant whose compensation was outstanding.
-pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn abandoned_sagas(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |saga: &Saga| {
         let process =
             saga.waits_for().map_or(saga.process, |step| saga.steps[step as usize].participant);
@@ -132,7 +133,7 @@ pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The finished sagas that break atomicity, each attributed to the call of its faulty step.
-pub(crate) fn torn_sagas(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn torn_sagas(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let mut effects = effects::StepEffects::of(facts);
     let sagas = facts.get::<AllSagas>();
     let finished = sagas.0.iter().filter(|saga| saga.outcome().is_some());

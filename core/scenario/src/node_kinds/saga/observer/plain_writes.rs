@@ -5,15 +5,15 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::accesses;
-use netsplit_engine::observer::Facts;
-use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_machines::transactions::saga::{Effect, IdempotencyKey, SagaOutcome};
 
 use super::Saga;
 use super::effects::{Anomaly, UnknownReason};
 use crate::stores::duplicates::counts_by_request;
 
 /// The time at which each write first took effect, by step, node, whether it compensates, and value.
-type Commits = SortedMap<(Key, u16, bool, u32), Instant>;
+type Commits = SortedMap<(IdempotencyKey, u16, bool, u32), Instant>;
 
 pub(super) struct PlainWrites {
     commits: Commits,
@@ -22,7 +22,7 @@ pub(super) struct PlainWrites {
 }
 
 impl PlainWrites {
-    pub(super) fn of(facts: &Facts<'_>) -> Self {
+    pub(super) fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut commits = Commits::new();
         for access in accesses(facts.recording) {
             if let Some(step) = access.step
@@ -38,13 +38,18 @@ impl PlainWrites {
         Self { commits, duplicates }
     }
 
-    pub(super) fn check(&self, facts: &Facts<'_>, saga: &Saga, step: u32) -> Option<Anomaly> {
-        let key = Key { saga: saga.number, step };
+    pub(super) fn check(
+        &self,
+        facts: &EvaluationContext<'_>,
+        saga: &Saga,
+        step: u32,
+    ) -> Option<Anomaly> {
+        let key = IdempotencyKey { saga: saga.number, step };
         let writes = self.commits.range((key, 0, false, 0)..=(key, u16::MAX, true, u32::MAX));
         let is_rolled_back = saga.outcome() != Some(SagaOutcome::Completed);
         let effect = saga.steps[step as usize].effect;
         let check_write =
-            |(&(_, node, compensates, _), &at): (&(Key, u16, bool, u32), &Instant)| {
+            |(&(_, node, compensates, _), &at): (&(IdempotencyKey, u16, bool, u32), &Instant)| {
                 let undos = self.commits.range((key, node, true, 0)..=(key, node, true, u32::MAX));
                 let is_store = !facts.plan.shape.traits[usize::from(node)].takes_events;
                 let is_repeated = self.duplicates.get(&(node, saga.request())) > Some(&0);

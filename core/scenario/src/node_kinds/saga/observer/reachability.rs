@@ -2,11 +2,11 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::kernel::Conditions;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::RoutePlan;
 
 /// True if a majority of the caller's replicas can each exchange messages with at least half of the callee's replicas.
-fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> bool {
+fn is_usable(facts: &EvaluationContext<'_>, conditions: &Conditions, route: &RoutePlan) -> bool {
     let nodes = &facts.plan.shape.topology.nodes;
     let (from, to) = (&nodes[route.from as usize], &nodes[route.to as usize]);
     let is_up = |process: u32| {
@@ -32,7 +32,7 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
 }
 
 /// The (caller, callee) node pairs that cannot communicate at the end of the run because of faults.
-pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> SortedSet<(u16, u16)> {
+pub(in crate::node_kinds) fn separated(facts: &EvaluationContext<'_>) -> SortedSet<(u16, u16)> {
     let plan = facts.plan;
     let recording = facts.recording;
     let is_active = |fault: usize| {

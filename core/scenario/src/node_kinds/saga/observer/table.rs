@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::sort;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
@@ -28,7 +28,7 @@ pub(super) fn node_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dy
 }
 
 impl NodeTable for SagaTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let mut own_sagas = sagas(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
         own_sagas.retain(|saga| node(saga.process) == node(self.process));
@@ -42,7 +42,7 @@ impl NodeTable for SagaTable {
     }
 }
 
-fn saga_row(moment: &Moment<'_>, saga: &Saga) -> StateTableRow {
+fn saga_row(moment: &RunSnapshot<'_>, saga: &Saga) -> StateTableRow {
     let steps = saga.steps.iter().enumerate();
     let cells = steps.map(|(index, step)| step_cell(moment, saga, index as u32, step));
     StateTableRow {
@@ -51,7 +51,7 @@ fn saga_row(moment: &Moment<'_>, saga: &Saga) -> StateTableRow {
     }
 }
 
-fn step_cell(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
+fn step_cell(moment: &RunSnapshot<'_>, saga: &Saga, index: u32, step: &SagaStep) -> Cell {
     let participant = moment.name(step.participant);
     let verb = step.moves.word();
     let description = format!("step {}, {verb} at {participant}", index + 1);

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::internal::Footprint;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::CallStep;
 use netsplit_engine::vocabulary::RequestKind;
@@ -54,7 +54,7 @@ fn causes_writes(plan: &Plan, mut topics: Vec<(u16, RequestKind)>) -> bool {
 pub(super) struct LostWrites(pub(super) SortedSet<(u16, u32)>);
 
 impl Derived for LostWrites {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let node = |process: u32| facts.plan.shape.processes[process as usize].node;
         let losses = facts.get::<StoreLosses>();
         let lost_writes =

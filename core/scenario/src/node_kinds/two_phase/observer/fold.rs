@@ -5,10 +5,10 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
 use super::coordinator_settings;
-use crate::node_kinds::saga::OrderPlan;
+use crate::node_kinds::saga::SagaStepPlan;
 
 /// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -21,14 +21,14 @@ pub struct Transaction {
     pub begun: Instant,
     /// The decision, if its coordinator has made one.
     pub decision: Option<Decision>,
-    pub parts: Vec<Part>,
+    pub parts: Vec<BranchSnapshot>,
     /// The in-doubt periods of branches that were later lost.
-    pub earlier: Vec<Doubt>,
+    pub earlier: Vec<InDoubtPeriod>,
 }
 
 /// A transaction branch at one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Part {
+pub struct BranchSnapshot {
     /// The participant's process index.
     pub participant: u32,
     /// The time at which the participant voted yes.
@@ -36,26 +36,26 @@ pub struct Part {
     /// The time at which the branch was pre-committed.
     pub ready: Option<Instant>,
     /// The branch's outcome and its time.
-    pub end: Option<(Turn, Instant)>,
+    pub end: Option<(BranchState, Instant)>,
     /// The time at which its participant lost the prepared branch.
     pub lost: Option<Instant>,
 }
 
-impl Part {
+impl BranchSnapshot {
     /// A branch that has not been prepared.
     pub fn at(participant: u32) -> Self {
         Self { participant, promised: None, ready: None, end: None, lost: None }
     }
 
     /// The branch's in-doubt period. If the branch has no outcome yet, the period ends at `until`.
-    pub fn doubt(&self, until: Instant) -> Option<Doubt> {
-        Some(Doubt { since: self.promised?, until: self.end.map_or(until, |(_, at)| at) })
+    pub fn doubt(&self, until: Instant) -> Option<InDoubtPeriod> {
+        Some(InDoubtPeriod { since: self.promised?, until: self.end.map_or(until, |(_, at)| at) })
     }
 }
 
 /// An in-doubt period: from a yes vote to the decision.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Doubt {
+pub struct InDoubtPeriod {
     pub since: Instant,
     /// The end; [`Instant::NEVER`] if the branch is still in doubt.
     pub until: Instant,
@@ -68,14 +68,14 @@ impl Transaction {
     }
 
     /// The in-doubt periods of all branches.
-    pub fn doubts(&self) -> impl Iterator<Item = Doubt> + '_ {
+    pub fn doubts(&self) -> impl Iterator<Item = InDoubtPeriod> + '_ {
         let parts = self.parts.iter();
         let in_doubt_periods = parts.filter_map(|part| part.doubt(Instant::NEVER));
         in_doubt_periods.chain(self.earlier.iter().copied())
     }
 
     /// True if any branch ended in this state.
-    pub fn has(&self, state: Turn) -> bool {
+    pub fn has(&self, state: BranchState) -> bool {
         let mut ends = self.parts.iter().filter_map(|part| part.end);
         ends.any(|(end, _)| end == state)
     }
@@ -87,13 +87,13 @@ impl Transaction {
 
     /// The coordinator's decision, or the presumed abort after its crash.
     pub(super) fn outcome(&self) -> Option<Decision> {
-        let presumed_abort = self.has(Turn::Aborted).then_some(Decision::Aborted);
+        let presumed_abort = self.has(BranchState::Aborted).then_some(Decision::Aborted);
         self.decision.or(presumed_abort)
     }
 
     pub fn begin(plan: &Plan, at: Instant, process: u32, number: u64) -> Self {
         let parts = coordinator_settings(plan, process).map_or(&[][..], |settings| &settings.parts);
-        let part = |step: &OrderPlan| Part::at(plan.participant(*step));
+        let part = |step: &SagaStepPlan| BranchSnapshot::at(plan.participant(*step));
         Self {
             number,
             process,
@@ -107,12 +107,12 @@ impl Transaction {
     pub fn lose(&mut self, at: Instant, part: u16) {
         if let Some(part) = self.parts.get_mut(part as usize) {
             self.earlier.extend(part.doubt(at));
-            *part = Part::at(part.participant);
+            *part = BranchSnapshot::at(part.participant);
             part.lost = Some(at);
         }
     }
 
-    pub fn take(&mut self, at: Instant, part: u16, state: Turn) {
+    pub fn take(&mut self, at: Instant, part: u16, state: BranchState) {
         let Some(part) = self.parts.get_mut(part as usize) else {
             return;
         };
@@ -122,14 +122,14 @@ impl Transaction {
         }
         match state {
             // A rewritten record keeps the time of the first write.
-            Turn::Prepared => {
+            BranchState::Prepared => {
                 part.promised.get_or_insert(at);
                 part.ready = None;
             }
-            Turn::PreCommitted => {
+            BranchState::PreCommitted => {
                 part.ready.get_or_insert(at);
             }
-            Turn::Committed | Turn::Aborted => {
+            BranchState::Committed | BranchState::Aborted => {
                 part.end.get_or_insert((state, at));
             }
         }

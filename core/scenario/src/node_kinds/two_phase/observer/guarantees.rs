@@ -2,11 +2,11 @@
 
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Judgement, VerdictDefinition};
+use netsplit_engine::observer::{CheckResult, VerdictDefinition};
 use netsplit_engine::plan::Plan;
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
-use super::fold::{Part, Transaction};
+use super::fold::{BranchSnapshot, Transaction};
 use super::{AllTransactions, has_transactions};
 use crate::stores::leadership::inconclusive_during_failover;
 use crate::violations;
@@ -35,9 +35,9 @@ pub(super) const VERDICTS: [VerdictDefinition; 2] = [
 
 /// True if a transaction committed although a branch aborted or has no durable vote, or although the decision was to abort.
 pub fn is_torn(transaction: &Transaction) -> bool {
-    let lacks_vote = |part: &Part| part.promised.is_none();
-    (transaction.has(Turn::Committed) || transaction.decision == Some(Decision::Committed))
-        && (transaction.has(Turn::Aborted)
+    let lacks_vote = |part: &BranchSnapshot| part.promised.is_none();
+    (transaction.has(BranchState::Committed) || transaction.decision == Some(Decision::Committed))
+        && (transaction.has(BranchState::Aborted)
             || transaction.parts.iter().any(lacks_vote)
             || transaction.decision == Some(Decision::Aborted))
 }
@@ -55,7 +55,7 @@ fn lost_branch_evidence(plan: &Plan, transaction: &Transaction) -> Option<Eviden
         .then(|| evidence(transaction, at, description))
 }
 
-fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
+fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> CheckResult {
     let mut losses =
         transactions.iter().filter_map(|transaction| lost_branch_evidence(plan, transaction));
     if let Some(first_loss) = losses.next() {
@@ -64,7 +64,7 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
         let summary = format!(
             "A participant lost a committed write (transactions affected: {count} of {total})."
         );
-        return Judgement::failed(summary, first_loss);
+        return CheckResult::failed(summary, first_loss);
     }
     let violation = transactions.iter().find(|transaction| is_torn(transaction));
     let with_outcome = |decision| {
@@ -78,7 +78,8 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
         transactions.iter().filter(|transaction| transaction.outcome().is_none()).count(),
     );
     let evidence = violation.map(|transaction| {
-        let is_committed = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
+        let is_committed =
+            |part: &&BranchSnapshot| matches!(part.end, Some((BranchState::Committed, _)));
         let committed_parts = transaction.parts.iter().filter(is_committed);
         let names: Vec<_> =
             committed_parts.map(|part| node_label(plan, part.participant)).collect();
@@ -91,7 +92,7 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
         evidence(transaction, transaction.begun, description)
     });
     let count = transactions.iter().filter(|transaction| transaction.is_decided()).count();
-    Judgement::checked(count, "decided transactions", summary, evidence)
+    CheckResult::checked(count, "decided transactions", summary, evidence)
 }
 
 pub(super) fn node_label(plan: &Plan, process: u32) -> String {

@@ -3,8 +3,8 @@
 //! A transaction that a reachable coordinator is still retrying is slow, not blocked.
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Facts, Judgement};
-use netsplit_machines::transactions::two_phase::{Patience, Phases};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
+use netsplit_machines::transactions::two_phase::{CommitProtocol, Timeouts};
 
 use super::fold::Transaction;
 use super::guarantees::{evidence, node_label};
@@ -18,7 +18,7 @@ fn in_doubt_participants(transaction: &Transaction) -> impl Iterator<Item = (u32
 }
 
 /// The client requests with a branch in doubt at the end of the run.
-pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
+pub(in crate::node_kinds) fn requests_in_doubt(facts: &EvaluationContext<'_>) -> Vec<u32> {
     let transactions = facts.get::<AllTransactions>();
     let in_doubt = transactions
         .0
@@ -28,12 +28,12 @@ pub(in crate::node_kinds) fn requests_in_doubt(facts: &Facts<'_>) -> Vec<u32> {
 }
 
 /// The total time of all prepare attempts, plus the longest wait before the coordinator resends its decision.
-fn retry_horizon(timeouts: Patience) -> Span {
+fn retry_horizon(timeouts: Timeouts) -> Span {
     let vote_timeouts = (1..=timeouts.attempts).map(|attempt| timeouts.wait(attempt).1);
     vote_timeouts.fold(timeouts.wait(u32::MAX).1, |sum, wait| sum + wait)
 }
 
-pub(super) fn check(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let transactions = facts.get::<AllTransactions>();
     let unreachable_pairs = separated(facts);
     let node = |process: u32| facts.plan.shape.processes[process as usize].node;
@@ -46,7 +46,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         let timeouts = settings.timeouts;
         // A running 3PC participant needs no coordinator: it takes over, waits for its peers and decides.
         let normal_wait = |participant| {
-            if settings.phases == Phases::Three
+            if settings.phases == CommitProtocol::Three
                 && !facts.recording.unfinished.is_unready(participant)
             {
                 timeouts.takeover_timeout().1 + timeouts.wait(1).1
@@ -91,7 +91,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     });
     let parts = transactions.0.iter().flat_map(|transaction| &transaction.parts);
     let prepared_count = parts.filter(|part| part.promised.is_some()).count();
-    Judgement::checked(prepared_count, "prepared transactions", summary, evidence)
+    CheckResult::checked(prepared_count, "prepared transactions", summary, evidence)
         .unless_unfinished(slow_count, "transactions")
         .of_final_state(facts)
 }

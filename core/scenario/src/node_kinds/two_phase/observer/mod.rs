@@ -11,19 +11,20 @@ mod table;
 pub(in crate::node_kinds) use in_doubt::requests_in_doubt;
 pub(in crate::node_kinds) use money::{check_money_conserved, has_transfers};
 
-use fold::{Doubt, Transaction, transactions};
+use fold::{InDoubtPeriod, Transaction, transactions};
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Derived, Facts, MetricDefinition, Observer, Shown, no_note, share,
+    ChartDefinition, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
+    TimeAxis, checked_ratio, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
-use netsplit_machines::transactions::two_phase::{Decision, Phases, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, CommitProtocol, Decision};
 
 use super::settings::{CoordinatorSettings, coordinator_settings};
 use crate::cause::{Mechanism, Part, divide_by_total};
@@ -49,8 +50,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "cross_shard",
         name: "Cross-shard transactions",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Percentage of the transactions started in the measurement window that involve more than one participant.",
         applies: has_shards,
@@ -61,8 +62,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "in_doubt",
         name: "Longest time in doubt",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: Some(("in_doubt", "in doubt")),
         text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. If a participant never learns the decision, its in-doubt time is measured until the run ends.",
         applies: has_transactions,
@@ -73,8 +74,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "left_in_doubt",
         name: "Blocked transactions",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Blocked transactions: the number of transactions in which a participant waited longer than the coordinator's timeout for the commit or abort decision.",
         applies: has_transactions,
@@ -85,8 +86,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "locked",
         name: "Total time in doubt",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Total in-doubt time: how long participants held locks between voting yes and learning the commit or abort decision, summed over all participants.",
         applies: has_transactions,
@@ -100,8 +101,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "transactions_aborted",
         name: "Abort rate",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Abort rate: aborted transactions as a percentage of committed plus aborted transactions, counting only those started in the measurement window.",
         applies: has_transactions,
@@ -112,8 +113,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "transaction_messages",
         name: "Messages per transaction",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Mean number of messages between the coordinator and all participants, per fully committed transaction.",
         applies: has_transactions,
@@ -124,8 +125,8 @@ const METRICS: [MetricDefinition; 7] = [
         id: "transaction_round_trips",
         name: "Round trips per transaction",
         unit: Unit::Times,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Mean number of round trips between the coordinator and each participant, per fully committed transaction.",
         applies: has_transactions,
@@ -147,26 +148,28 @@ fn has_shards(plan: &Plan) -> bool {
 struct AllTransactions(Vec<Transaction>);
 
 impl Derived for AllTransactions {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         Self(transactions(facts.plan, facts.recording, Instant::NEVER))
     }
 }
 
 impl AllTransactions {
     /// The in-doubt periods of all branches.
-    fn in_doubt_periods(&self) -> impl Iterator<Item = Doubt> + '_ {
+    fn in_doubt_periods(&self) -> impl Iterator<Item = InDoubtPeriod> + '_ {
         self.0.iter().flat_map(Transaction::doubts)
     }
 }
 
-impl Doubt {
-    fn duration(self, facts: &Facts<'_>) -> Span {
+impl InDoubtPeriod {
+    fn duration(self, facts: &EvaluationContext<'_>) -> Span {
         self.until.min(facts.recording.end) - self.since
     }
 }
 
 /// The time and process of each loss of a committed transaction's branch, by client request and node.
-pub(crate) fn lost_branches(facts: &Facts<'_>) -> SortedMap<(u32, u16), (Instant, u32)> {
+pub(crate) fn lost_branches(
+    facts: &EvaluationContext<'_>,
+) -> SortedMap<(u32, u16), (Instant, u32)> {
     let mut losses = SortedMap::new();
     if !has_transactions(facts.plan) {
         return losses;
@@ -185,7 +188,7 @@ pub(crate) fn lost_branches(facts: &Facts<'_>) -> SortedMap<(u32, u16), (Instant
     losses
 }
 
-fn blocked_count(facts: &Facts<'_>) -> usize {
+fn blocked_count(facts: &EvaluationContext<'_>) -> usize {
     let transactions = facts.get::<AllTransactions>();
     let is_blocked = |transaction: &&Transaction| {
         let timeout = coordinator_settings(facts.plan, transaction.process)
@@ -196,17 +199,17 @@ fn blocked_count(facts: &Facts<'_>) -> usize {
     transactions.0.iter().filter(is_blocked).count()
 }
 
-fn abort_rate(facts: &Facts<'_>) -> Option<f64> {
+fn abort_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
     let in_window =
         transactions.0.iter().filter(|transaction| (from..to).contains(&transaction.begun));
     let decisions: Vec<_> = in_window.filter_map(Transaction::outcome).collect();
     let aborts = decisions.iter().filter(|decision| **decision == Decision::Aborted);
-    share(aborts.count() as u64, decisions.len() as u64)
+    checked_ratio(aborts.count() as u64, decisions.len() as u64)
 }
 
-fn cross_shard_ratio(facts: &Facts<'_>) -> Option<f64> {
+fn cross_shard_ratio(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
     let in_window =
@@ -215,12 +218,12 @@ fn cross_shard_ratio(facts: &Facts<'_>) -> Option<f64> {
         let mut pairs = transaction.parts.windows(2);
         pairs.any(|pair| pair[0].participant != pair[1].participant)
     });
-    share(multi_shard.count() as u64, in_window.count() as u64)
+    checked_ratio(multi_shard.count() as u64, in_window.count() as u64)
 }
 
 /// The number of messages of all ended transactions, divided by the sum of `weight_of` over those transactions.
 fn mean_message_count(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     weight_of: fn(&CoordinatorSettings) -> u64,
 ) -> Option<f64> {
     let samples =
@@ -233,15 +236,15 @@ fn mean_message_count(
         });
     let (sum, count) =
         samples.fold((0, 0), |(sum, count), (messages, weight)| (sum + messages, count + weight));
-    share(sum, count)
+    checked_ratio(sum, count)
 }
 
 /// The number of branches in doubt at the end of each time bin.
-fn in_doubt_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_axis = Course::of(facts.recording);
+fn in_doubt_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_axis = TimeAxis::of(facts.recording);
     let transactions = facts.get::<AllTransactions>();
     let mut changes = vec![0_i64; time_axis.bins() + 1];
-    for Doubt { since, until } in transactions.in_doubt_periods() {
+    for InDoubtPeriod { since, until } in transactions.in_doubt_periods() {
         changes[time_axis.bin_of(since)] += 1;
         if until < facts.recording.end {
             changes[time_axis.bin_of(until)] -= 1;
@@ -258,7 +261,7 @@ fn in_doubt_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// The log line for a coordinator's decision.
-fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Commitment { transaction, change: CommitmentChange::Decided(decision) } =
         observation.what
     else {
@@ -273,7 +276,7 @@ fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
 }
 
 /// The aborted transactions, each attributed to its coordinator.
-pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn aborted_transactions(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
     let decided_transactions = transactions.0.iter().filter(|transaction| {
@@ -291,16 +294,16 @@ pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The 3PC transactions that are not atomic, each attributed to the first participant whose decision cannot have come from the coordinator.
-pub(crate) fn mixed_outcomes(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn mixed_outcomes(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let transactions = facts.get::<AllTransactions>();
     let parts = transactions.0.iter().filter_map(|transaction| {
         let settings = coordinator_settings(facts.plan, transaction.process)?;
-        if settings.phases != Phases::Three || !guarantees::is_torn(transaction) {
+        if settings.phases != CommitProtocol::Three || !guarantees::is_torn(transaction) {
             return None;
         }
         let unilateral_state = match transaction.decision {
-            Some(Decision::Aborted) => Turn::Committed,
-            _ => Turn::Aborted,
+            Some(Decision::Aborted) => BranchState::Committed,
+            _ => BranchState::Aborted,
         };
         let decisions = transaction.parts.iter().filter_map(|part| {
             let (state, at) = part.end?;
@@ -313,7 +316,7 @@ pub(crate) fn mixed_outcomes(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// The longest in-doubt period, attributed to the coordinator whose decision was awaited.
-pub(crate) fn longest_in_doubt(facts: &Facts<'_>) -> Option<Part> {
+pub(crate) fn longest_in_doubt(facts: &EvaluationContext<'_>) -> Option<Part> {
     let transactions = facts.get::<AllTransactions>();
     let in_doubt_periods = transactions
         .0

@@ -1,16 +1,16 @@
 //! Conservation of money in atomic commit: the debits and credits that take effect cancel out.
 
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::protocols::saga::{Moves, OrderPlan};
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_engine::protocols::saga::{BalanceChange, SagaStepPlan};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
-use super::fold::{Part, Transaction};
+use super::fold::{BranchSnapshot, Transaction};
 use super::guarantees::evidence;
 use super::{AllTransactions, CoordinatorSettings, coordinator_settings};
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {
-    coordinator.parts.iter().any(|step| step.moves != Moves::Nothing)
+    coordinator.parts.iter().any(|step| step.moves != BalanceChange::Nothing)
 }
 
 /// True if a coordinator debits and credits accounts.
@@ -19,21 +19,21 @@ pub(in crate::node_kinds) fn has_transfers(plan: &Plan) -> bool {
 }
 
 /// True if as many debits as credits take effect. A branch that is still in doubt will follow the decision.
-fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
+fn is_balanced(transfer: &Transaction, steps: &[SagaStepPlan]) -> bool {
     let is_committed =
-        transfer.decision == Some(Decision::Committed) || transfer.has(Turn::Committed);
-    let takes_effect = |part: &Part| match part.end {
-        Some((turn, _)) => turn == Turn::Committed,
+        transfer.decision == Some(Decision::Committed) || transfer.has(BranchState::Committed);
+    let takes_effect = |part: &BranchSnapshot| match part.end {
+        Some((turn, _)) => turn == BranchState::Committed,
         None => is_committed && part.promised.is_some(),
     };
-    let count = |moves: Moves| {
+    let count = |moves: BalanceChange| {
         let branches = transfer.parts.iter().zip(steps);
         branches.filter(|(part, step)| step.moves == moves && takes_effect(part)).count()
     };
-    count(Moves::Debit) == count(Moves::Credit)
+    count(BalanceChange::Debit) == count(BalanceChange::Credit)
 }
 
-pub(in crate::node_kinds) fn check_money_conserved(facts: &Facts<'_>) -> Judgement {
+pub(in crate::node_kinds) fn check_money_conserved(facts: &EvaluationContext<'_>) -> CheckResult {
     let transactions = facts.get::<AllTransactions>();
     let mut decided_count = 0;
     let mut violations = Vec::new();
@@ -56,5 +56,5 @@ pub(in crate::node_kinds) fn check_money_conserved(facts: &Facts<'_>) -> Judgeme
         let description = format!("The transfer of request {request} changed the total balance.");
         evidence(transfer, transfer.begun, description)
     });
-    Judgement::checked(decided_count, "decided transfers", summary, first_violation)
+    CheckResult::checked(decided_count, "decided transfers", summary, first_violation)
 }

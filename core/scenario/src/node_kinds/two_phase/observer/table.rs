@@ -5,13 +5,13 @@ use std::cmp::Reverse;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_machines::transactions::two_phase::{Decision, Turn};
+use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
 use super::coordinator_settings;
-use super::fold::{Part, Transaction, transactions};
+use super::fold::{BranchSnapshot, Transaction, transactions};
 
 /// The maximum number of transactions shown.
 const MAX_ROWS: usize = 10;
@@ -30,7 +30,7 @@ pub(super) fn node_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dy
 }
 
 impl NodeTable for TransactionTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let mut own_transactions = transactions(moment.plan, moment.recording, moment.at);
         let node = |process: u32| moment.plan.shape.processes[process as usize].node;
         own_transactions.retain(|transaction| node(transaction.process) == node(self.process));
@@ -56,7 +56,7 @@ fn is_in_doubt(transaction: &Transaction) -> bool {
     doubts.any(|doubt| doubt.until == Instant::NEVER)
 }
 
-fn row(moment: &Moment<'_>, transaction: &Transaction) -> StateTableRow {
+fn row(moment: &RunSnapshot<'_>, transaction: &Transaction) -> StateTableRow {
     let parts = (0..).zip(&transaction.parts);
     let cells = parts.map(|(index, part)| branch_cell(moment, index, part));
     StateTableRow {
@@ -65,16 +65,17 @@ fn row(moment: &Moment<'_>, transaction: &Transaction) -> StateTableRow {
     }
 }
 
-fn branch_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
+fn branch_cell(moment: &RunSnapshot<'_>, index: u32, part: &BranchSnapshot) -> Cell {
     let participant = moment.name(part.participant);
     let format_time = |at: Instant| format!("{:.3} s", at.as_secs());
     let (text, status, tone) = match (part.end, part.ready.or(part.promised)) {
-        (Some((Turn::Committed, when)), _) => {
+        (Some((BranchState::Committed, when)), _) => {
             ("C", format!("committed at {}", format_time(when)), Tone::Good)
         }
-        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => {
-            ("A", format!("aborted at {}", format_time(when)), Tone::Plain)
-        }
+        (
+            Some((BranchState::Aborted | BranchState::Prepared | BranchState::PreCommitted, when)),
+            _,
+        ) => ("A", format!("aborted at {}", format_time(when)), Tone::Plain),
         (None, Some(when)) if part.ready.is_some() => (
             "R",
             format!("pre-committed at {}: all participants voted yes", format_time(when)),

@@ -6,7 +6,9 @@ mod timeline;
 
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, Tone};
-use netsplit_engine::observer::{Facts, Moment, Observer, TimelineDefinition, VerdictDefinition};
+use netsplit_engine::observer::{
+    EvaluationContext, Observer, RunSnapshot, TimelineDefinition, VerdictDefinition,
+};
 use netsplit_engine::plan::{Plan, RoutePlan};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BreakerState, Observed};
@@ -32,7 +34,7 @@ pub fn has_breakers(plan: &Plan) -> bool {
 }
 
 /// The badge of a route whose breakers are not all closed.
-fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
+fn route_badge(moment: &RunSnapshot<'_>, route: u32) -> Option<Mark> {
     let plan = moment.plan;
     if !plan.has_breaker(route as usize) {
         return None;
@@ -63,7 +65,7 @@ fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
 }
 
 /// The log line for a breaker's state change.
-fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<(String, bool)> {
     let Observed::Breaker { route, to, .. } = observation.what else {
         return None;
     };
@@ -73,7 +75,7 @@ fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, boo
 }
 
 /// A row for each breaker of a process.
-fn rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
+fn rows(moment: &RunSnapshot<'_>, process: u32) -> Vec<Row> {
     let shape = &moment.plan.shape;
     let node = shape.processes[process as usize].node;
     let routes = shape.routes.iter().enumerate();

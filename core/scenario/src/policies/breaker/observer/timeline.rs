@@ -4,7 +4,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{StateTimeline, StateTimelineRow, StateTimelineSpan, Tone};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BreakerState, Observed};
@@ -19,7 +19,7 @@ const MAX_SPANS: usize = 200;
 type Changes = Vec<(Instant, BreakerState)>;
 
 /// The state timeline of all breakers.
-pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
+pub(super) fn timelines(facts: &EvaluationContext<'_>) -> Vec<StateTimeline> {
     let mut breakers = breaker_histories(facts.plan, facts.recording);
     let end = facts.recording.end;
     let total = breakers.len();

@@ -10,7 +10,7 @@ use super::{LogEntry, ReplicaLogs};
 /// The result of checking one safety property.
 pub struct Finding {
     /// The first violation.
-    pub broken: Option<Breach>,
+    pub broken: Option<SafetyViolation>,
     /// A sentence that summarises the check if there is no violation.
     pub says: String,
     /// The number of cases that were examined, and their name.
@@ -19,18 +19,18 @@ pub struct Finding {
 
 /// A violation of a safety property.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Breach {
+pub struct SafetyViolation {
     /// The time of the violation.
     pub at: Instant,
     /// The processes involved.
     pub processes: Vec<u32>,
     /// The kind of violation.
-    pub how: How,
+    pub how: ViolationKind,
 }
 
 /// Kind of a violation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum How {
+pub enum ViolationKind {
     /// Two replicas lead the same term.
     TwoLeaders { term: u32 },
     /// Two logs share an index and term, but differ in that entry or before it.
@@ -71,10 +71,10 @@ pub struct InvariantChecker {
     /// The first entry seen for each index and term.
     first_appends: SortedMap<(u32, u32), FirstAppend>,
     committed_entries: Vec<CommittedEntry>,
-    two_leaders: Option<Breach>,
-    log_matching_violation: Option<Breach>,
-    completeness_violation: Option<Breach>,
-    state_machine_violation: Option<Breach>,
+    two_leaders: Option<SafetyViolation>,
+    log_matching_violation: Option<SafetyViolation>,
+    completeness_violation: Option<SafetyViolation>,
+    state_machine_violation: Option<SafetyViolation>,
 }
 
 impl InvariantChecker {
@@ -128,20 +128,20 @@ impl InvariantChecker {
         self.elections_won += 1;
         let leader = *self.leader_by_term.entry(term).or_insert(process);
         if leader != process {
-            self.two_leaders.get_or_insert(Breach {
+            self.two_leaders.get_or_insert(SafetyViolation {
                 at,
                 processes: vec![leader, process],
-                how: How::TwoLeaders { term },
+                how: ViolationKind::TwoLeaders { term },
             });
         }
         self.agree(replica);
         let index = self.matching_lengths[replica];
         let first_missing = self.committed_entries.get(index as usize);
         if let Some(committed) = first_missing.filter(|committed| committed.known_in < term) {
-            self.completeness_violation.get_or_insert(Breach {
+            self.completeness_violation.get_or_insert(SafetyViolation {
                 at,
                 processes: vec![process, committed.applied_by],
-                how: How::Incomplete { term, index: index + 1, missing: committed.entry },
+                how: ViolationKind::Incomplete { term, index: index + 1, missing: committed.entry },
             });
         }
     }
@@ -168,10 +168,10 @@ impl InvariantChecker {
             previous_term,
         });
         if (first_append.entry, first_append.previous_term) != (entry, previous_term) {
-            self.log_matching_violation.get_or_insert(Breach {
+            self.log_matching_violation.get_or_insert(SafetyViolation {
                 at,
                 processes: vec![first_append.appended_by, process],
-                how: How::Mismatch { index, term: entry.term },
+                how: ViolationKind::Mismatch { index, term: entry.term },
             });
         }
     }
@@ -192,10 +192,14 @@ impl InvariantChecker {
         let entry = log.get(index);
         match (self.committed_entries.get(index as usize - 1), entry) {
             (Some(committed_entry), entry) if entry != Some(committed_entry.entry) => {
-                self.state_machine_violation.get_or_insert(Breach {
+                self.state_machine_violation.get_or_insert(SafetyViolation {
                     at,
                     processes: vec![committed_entry.applied_by, process],
-                    how: How::Differs { index, first: committed_entry.entry, other: entry },
+                    how: ViolationKind::Differs {
+                        index,
+                        first: committed_entry.entry,
+                        other: entry,
+                    },
                 });
             }
             (None, Some(entry)) => {
@@ -258,7 +262,7 @@ fn format_count(count: usize, singular: &str, plural: &str) -> String {
     format!("{count} {}", if count == 1 { singular } else { plural })
 }
 
-impl How {
+impl ViolationKind {
     /// Describes the violation, given the names of the processes.
     pub fn says(&self, names: &[&str]) -> String {
         let first_process = names[0];

@@ -1,7 +1,7 @@
 //! The causes of conflicts, and of the updates that their resolution discards.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 use netsplit_machines::replication::multi_leader::{Conflicts, MultiLeaderSettings};
 
@@ -22,21 +22,21 @@ pub(super) fn attribute_write(
 }
 
 /// True if the store of a process resolves conflicts by their timestamps.
-pub(super) fn is_last_write_wins(facts: &Facts<'_>, process: u32) -> bool {
+pub(super) fn is_last_write_wins(facts: &EvaluationContext<'_>, process: u32) -> bool {
     let node = usize::from(facts.plan.shape.processes[process as usize].node);
     let settings = facts.plan.settings[0].nodes[node].machine_as::<MultiLeaderSettings>();
     settings.is_some_and(|settings| settings.conflicts == Conflicts::LastWriteWins)
 }
 
-pub(crate) fn lost_updates(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn lost_updates(facts: &EvaluationContext<'_>) -> Vec<Part> {
     facts.get::<UndoneUpdates>().lost.clone()
 }
 
-pub(crate) fn resurrected_items(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn resurrected_items(facts: &EvaluationContext<'_>) -> Vec<Part> {
     facts.get::<UndoneUpdates>().resurrected.clone()
 }
 
-pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
+pub(crate) fn conflicting_writes(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let (from, to) = facts.window();
     let mut parts = Vec::new();
     let mut total = 0;
@@ -59,7 +59,7 @@ pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
 pub(crate) struct OutrankedWrites(pub(crate) SortedSet<u32>);
 
 impl Derived for OutrankedWrites {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut accepted_at = SortedMap::new();
         let mut current_values = SortedMap::new();
         let mut outranked_values = SortedSet::new();

@@ -3,21 +3,21 @@
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
-use netsplit_engine::observer::{Facts, IN_TRANSIT, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
 
 use super::writes::{AcceptedWrite, AllWrites, CausalViolation, WriteHistory};
 use crate::violations;
 
 /// Checks that every measured write reaches all replicas, and that replicas with the same writes have the same values.
-pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_convergence(facts: &EvaluationContext<'_>) -> CheckResult {
     let (_, to) = facts.window();
     let writes = facts.get::<AllWrites>();
     let mut stores = writes.0.iter();
     let divergence = stores
         .find_map(|store| store.diverged_key.map(|(key, at)| divergence_evidence(store, key, at)));
     if let Some(evidence) = divergence {
-        return Judgement::failed(evidence.says.clone(), evidence);
+        return CheckResult::failed(evidence.says.clone(), evidence);
     }
     let mut converged_count = 0;
     let mut pending_count = 0;
@@ -47,13 +47,13 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         first_overdue.map(|(process, accepted)| missing_write_evidence(facts, process, accepted));
     let pass_summary = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
     let summary = violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
-    Judgement::checked(converged_count, "stored writes", summary.to_owned(), violation)
+    CheckResult::checked(converged_count, "stored writes", summary.to_owned(), violation)
         .unless_unfinished(pending_count, "replication of writes")
         .of_final_state(facts)
 }
 
 /// The latest time at which a fault ends within the run.
-fn last_fault_end_time(facts: &Facts<'_>) -> Instant {
+fn last_fault_end_time(facts: &EvaluationContext<'_>) -> Instant {
     let ends = facts.plan.faults.iter().map(|fault| fault.to);
     let ends = ends.filter(|end| *end <= facts.recording.end);
     ends.max().unwrap_or(Instant::ZERO)
@@ -72,7 +72,11 @@ fn divergence_evidence(store: &WriteHistory, key: u32, at: Instant) -> Evidence 
 }
 
 /// Evidence that a replica never received a write.
-fn missing_write_evidence(facts: &Facts<'_>, process: u32, write: &AcceptedWrite) -> Evidence {
+fn missing_write_evidence(
+    facts: &EvaluationContext<'_>,
+    process: u32,
+    write: &AcceptedWrite,
+) -> Evidence {
     let name = facts.plan.process_label(process);
     Evidence {
         at: facts.recording.end.as_secs(),
@@ -92,7 +96,7 @@ pub(super) fn writer_request(write: &AcceptedWrite) -> Option<u32> {
 }
 
 /// Checks that no replica exposes a write before its causal dependencies.
-pub(super) fn check_causal_order(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_causal_order(facts: &EvaluationContext<'_>) -> CheckResult {
     let writes = facts.get::<AllWrites>();
     let violation_count: usize = writes.0.iter().map(|store| store.causal_violations.len()).sum();
     violations::report(facts, violation_count);
@@ -108,11 +112,11 @@ pub(super) fn check_causal_order(facts: &Facts<'_>) -> Judgement {
         Some(evidence) => format!("Found {violation_count} causal order violations. {}", evidence.says),
     };
     let write_count = writes.0.iter().map(|store| store.accepted_writes.len()).sum();
-    Judgement::checked(write_count, "stored writes", summary, first_evidence)
+    CheckResult::checked(write_count, "stored writes", summary, first_evidence)
 }
 
 fn causal_violation_evidence(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: &WriteHistory,
     violation: &CausalViolation,
 ) -> Evidence {

@@ -1,13 +1,16 @@
 //! Log lines for writes that lose a conflict.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
 use super::writes::AllWrites;
 
 /// The log line for a replicated write that loses to the existing value.
-pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Merged { key, value, counts: false, .. } = observation.what else {
         return None;
     };

@@ -10,13 +10,13 @@ mod writes;
 use crate::stores::is_acknowledged_write;
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
-use netsplit_base::summary::{Better, Line};
+use netsplit_base::summary::{Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
-    ChartDefinition, Course, Facts, Loss, LossDefinition, MetricDefinition, Observer, Shown,
-    VerdictDefinition, no_note, quantiles, share,
+    ChartDefinition, DisplayPriority, EvaluationContext, Loss, LossDefinition, MetricDefinition,
+    Observer, TimeAxis, VerdictDefinition, checked_ratio, no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
@@ -69,8 +69,8 @@ const METRICS: [MetricDefinition; 6] = [
         id: "updates_lost",
         name: "Lost updates",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of counter increments and set additions that were lost in a merge, over the whole run. An update counts as lost if a replica received it but the merged value does not include it.",
         applies: has_counters_or_sets,
@@ -81,8 +81,8 @@ const METRICS: [MetricDefinition; 6] = [
         id: "items_back",
         name: "Resurrected items",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::First,
+        better: Polarity::Lower,
+        shown: DisplayPriority::First,
         line: None,
         text: "Number of times that a merge of replica states brought a deleted item back into a set (a resurrected item), over the whole run.",
         applies: has_counters_or_sets,
@@ -93,14 +93,14 @@ const METRICS: [MetricDefinition; 6] = [
         id: "conflicts",
         name: "Conflicting writes",
         unit: Unit::Share,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Conflict rate: the percentage of multi-leader writes in the measurement window that were concurrent with another write to the same key.",
         applies: has_multi_leader_store,
         measure: |facts| {
             let (conflicting, total, _) = conflict_counts(facts);
-            share(conflicting, total)
+            checked_ratio(conflicting, total)
         },
         note: no_note,
     },
@@ -108,14 +108,14 @@ const METRICS: [MetricDefinition; 6] = [
         id: "conflicts_found",
         name: "Conflicts detected",
         unit: Unit::Share,
-        better: Better::Higher,
-        shown: Shown::Later,
+        better: Polarity::Higher,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Percentage of conflicting writes that a replica kept as siblings for the application to resolve. Last-write-wins (LWW) never reports a conflict: it silently discards one of the concurrent writes.",
         applies: has_multi_leader_store,
         measure: |facts| {
             let (conflicting, _, detected) = conflict_counts(facts);
-            share(detected, conflicting)
+            checked_ratio(detected, conflicting)
         },
         note: no_note,
     },
@@ -123,8 +123,8 @@ const METRICS: [MetricDefinition; 6] = [
         id: "everywhere",
         name: "Replication time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The 99th percentile of the time that a multi-leader write took to reach every replica, in the measurement window. If a write never reaches every replica, its replication time is measured until the run ends.",
         applies: has_multi_leader_store,
@@ -135,8 +135,8 @@ const METRICS: [MetricDefinition; 6] = [
         id: "convergence",
         name: "Convergence time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: Some(("differing", "keys")),
         text: "Convergence time: the time from the last fault until every replica of a multi-leader store had received all earlier writes. Convergence time is not reported if the replicas never caught up.",
         applies: |plan| has_multi_leader_store(plan) && last_fault_end(plan).is_some(),
@@ -167,7 +167,7 @@ fn is_causal(plan: &Plan) -> bool {
 }
 
 /// The numbers of conflicting writes, all writes and detected conflicts in the measured window.
-fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
+fn conflict_counts(facts: &EvaluationContext<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
     let mut conflicting = 0;
     let mut total = 0;
@@ -185,7 +185,7 @@ fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
     (conflicting, total, detected)
 }
 
-fn full_replication_p99(facts: &Facts<'_>) -> Option<f64> {
+fn full_replication_p99(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let end = censoring_time(facts);
     let mut replication_delays = Vec::new();
@@ -210,7 +210,7 @@ fn last_fault_end(plan: &Plan) -> Option<Instant> {
 }
 
 /// The time from the end of the last fault until every replica had all earlier writes.
-fn convergence_time(facts: &Facts<'_>) -> Option<Span> {
+fn convergence_time(facts: &EvaluationContext<'_>) -> Option<Span> {
     let healed_at = last_fault_end(facts.plan)?;
     let writes = facts.get::<AllWrites>();
     let catch_up_time = |store: &WriteHistory| {
@@ -222,8 +222,8 @@ fn convergence_time(facts: &Facts<'_>) -> Option<Span> {
 }
 
 /// The number of keys that differ between replicas over time, summed over all stores.
-fn divergence_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let time_bins = Course::of(facts.recording);
+fn divergence_chart_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
+    let time_bins = TimeAxis::of(facts.recording);
     let mut divergent_key_counts = vec![0.0; time_bins.bins() + 1];
     for store in &facts.get::<AllWrites>().0 {
         let mut changes = store.divergent_key_counts.iter().peekable();
@@ -239,7 +239,7 @@ fn divergence_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Acknowledged register writes that lost to a concurrent write.
-fn losses(facts: &Facts<'_>) -> Vec<Loss> {
+fn losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     let writes = facts.get::<AllWrites>();
     writes
         .0
@@ -249,7 +249,7 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
         .collect()
 }
 
-fn store_losses(facts: &Facts<'_>, store: &WriteHistory) -> Vec<Loss> {
+fn store_losses(facts: &EvaluationContext<'_>, store: &WriteHistory) -> Vec<Loss> {
     let acknowledged_values = acknowledged_write_values(facts, store);
     // All attempts of a request write the same value, which survives if any attempt does.
     let mut by_value: Vec<&AcceptedWrite> =
@@ -273,7 +273,7 @@ fn store_losses(facts: &Facts<'_>, store: &WriteHistory) -> Vec<Loss> {
 }
 
 /// The values of a store's acknowledged writes, sorted.
-fn acknowledged_write_values(facts: &Facts<'_>, store: &WriteHistory) -> Vec<u32> {
+fn acknowledged_write_values(facts: &EvaluationContext<'_>, store: &WriteHistory) -> Vec<u32> {
     let node = facts.plan.shape.processes[store.first_process as usize].node;
     let calls = facts.calls_of(node as usize);
     let acknowledged_calls = calls.iter().filter(|call| is_acknowledged_write(call));
@@ -283,7 +283,7 @@ fn acknowledged_write_values(facts: &Facts<'_>, store: &WriteHistory) -> Vec<u32
 }
 
 /// The number of acknowledged writes that exist only on replicas that are down at the end of the run.
-pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count_stranded = |store: &WriteHistory| {
         let is_stranded = |(write, _): &(u32, &AcceptedWrite)| store.holders(*write).all(is_down);

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
@@ -36,7 +36,7 @@ pub(super) fn build_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<d
 }
 
 impl NodeTable for MultiLeaderTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let values = self.current_values(moment);
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let rows = (0..node_info.members()).map(|replica| StateTableRow {
@@ -59,7 +59,7 @@ impl NodeTable for MultiLeaderTable {
 
 impl MultiLeaderTable {
     /// Scans backwards for the merged values that have not been replaced since.
-    fn current_values(&self, moment: &Moment<'_>) -> ValuesByKey {
+    fn current_values(&self, moment: &RunSnapshot<'_>) -> ValuesByKey {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);

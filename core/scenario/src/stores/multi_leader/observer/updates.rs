@@ -8,8 +8,8 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::{Derived, Facts, Judgement};
-use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext};
+use netsplit_machines::replication::multi_leader::{ITEMS, Update, VersionVector};
 
 use super::causes::{attribute_write, is_last_write_wins};
 use super::guarantees::writer_request;
@@ -29,7 +29,7 @@ pub(super) struct UndoneUpdates {
 }
 
 impl Derived for UndoneUpdates {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut undone = Self::default();
         for store in &facts.get::<AllWrites>().0 {
             let mut audit = UpdateChecker::default();
@@ -89,17 +89,22 @@ impl UndoneUpdates {
     }
 }
 
-pub(super) fn check_updates_preserved(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_updates_preserved(facts: &EvaluationContext<'_>) -> CheckResult {
     let first_violation = facts.get::<UndoneUpdates>().first_violation.clone();
     let pass_summary = "On every replica, each counter and set reflected all the updates that the replica had received.";
     let summary = first_violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
     let update_count =
         facts.get::<AllWrites>().0.iter().map(|store| store.applied_updates.len()).sum();
-    Judgement::checked(update_count, "counter or set updates", summary.to_owned(), first_violation)
-        .unless_unfinished(
-            facts.get::<UndoneUpdates>().unchecked_replicas,
-            "replicas with missing updates",
-        )
+    CheckResult::checked(
+        update_count,
+        "counter or set updates",
+        summary.to_owned(),
+        first_violation,
+    )
+    .unless_unfinished(
+        facts.get::<UndoneUpdates>().unchecked_replicas,
+        "replicas with missing updates",
+    )
 }
 
 /// Name of an item of a set.
@@ -122,7 +127,7 @@ enum Mismatch {
 #[derive(Default)]
 struct UpdateChecker {
     /// For each replica, the version vectors of the writes that it has merged and of their dependencies.
-    version_vectors: SortedMap<u32, (Vector, Vector)>,
+    version_vectors: SortedMap<u32, (VersionVector, VersionVector)>,
     /// For each replica that lacks a causal dependency, the time since which it has lacked one.
     incomplete_since: SortedMap<u32, Instant>,
     /// The applied updates, keyed by replica and key.
@@ -229,7 +234,7 @@ fn causally_follows(later: &AcceptedWrite, earlier: &AcceptedWrite) -> bool {
 }
 
 fn mismatch_evidence(
-    facts: &Facts<'_>,
+    facts: &EvaluationContext<'_>,
     store: &WriteHistory,
     applied: &AppliedUpdate,
     mismatch: Mismatch,

@@ -10,10 +10,12 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
-use netsplit_machines::replication::multi_leader::{Dot, MultiLeaderSettings, Update, Vector};
+use netsplit_machines::replication::multi_leader::{
+    Dot, MultiLeaderSettings, Update, VersionVector,
+};
 
 /// A write that a replica accepted from a client.
 #[derive(Clone, Copy, Debug)]
@@ -25,7 +27,7 @@ pub(super) struct AcceptedWrite {
     pub(super) at: Instant,
     sequence_number: u32,
     /// The version vector of the writes that the replica had merged when it accepted this write.
-    pub(super) dependencies: Vector,
+    pub(super) dependencies: VersionVector,
     /// The number of replicas at which the write is a current value.
     current_replica_count: u32,
     /// The time since which no replica has had the write as a current value.
@@ -107,14 +109,14 @@ pub(super) struct WriteHistory {
 pub(super) struct AllWrites(pub(super) Vec<WriteHistory>);
 
 impl Derived for AllWrites {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let stores = facts.plan.nodes_with::<MultiLeaderSettings>();
         Self(stores.map(|(store, _)| WriteHistory::of(facts, store)).collect())
     }
 }
 
 impl WriteHistory {
-    pub(super) fn of(facts: &Facts<'_>, store: &NodeShape) -> Self {
+    pub(super) fn of(facts: &EvaluationContext<'_>, store: &NodeShape) -> Self {
         let mut builder = WritesBuilder::new(store);
         for (sequence_number, observation) in facts.observations_of(store).enumerate() {
             builder.observe(sequence_number as u32, observation);
@@ -210,7 +212,7 @@ struct WritesBuilder {
     /// Indices of writes by replica and number.
     write_indices: Vec<Vec<u32>>,
     /// Writes that each replica has merged.
-    version_vectors: Vec<Vector>,
+    version_vectors: Vec<VersionVector>,
     key_states: SortedMap<(u32, u32), KeyState>,
     key_progress: SortedMap<u32, KeyProgress>,
     /// Number of keys whose values differ between replicas.
@@ -239,7 +241,7 @@ impl WritesBuilder {
                 diverged_key: None,
             },
             write_indices: vec![Vec::new(); members as usize],
-            version_vectors: vec![Vector::default(); members as usize],
+            version_vectors: vec![VersionVector::default(); members as usize],
             key_states: SortedMap::new(),
             key_progress: SortedMap::new(),
             divergent_key_count: 0,
@@ -311,7 +313,7 @@ impl WritesBuilder {
             self.key_progress.entry(accepted.key).or_default().pending_merges += 1;
         }
         self.key_states.retain(|(holder, _), _| *holder != replica);
-        self.version_vectors[replica as usize] = Vector::default();
+        self.version_vectors[replica as usize] = VersionVector::default();
         self.disks[replica as usize] += members;
     }
 
@@ -430,7 +432,7 @@ impl WritesBuilder {
         at: Instant,
         local_replica: u32,
         write: u32,
-        dependencies: &Vector,
+        dependencies: &VersionVector,
     ) {
         let merged = &self.version_vectors[local_replica as usize];
         if merged.includes(dependencies) {

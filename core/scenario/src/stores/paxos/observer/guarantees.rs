@@ -6,18 +6,18 @@
 //! Source: Lamport 2001, "Paxos made simple", section 2.1.
 
 use netsplit_base::summary::Evidence;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
 
 use super::AllDecrees;
 use super::decrees::{Decrees, Violation, ViolationKind};
 use super::log_lines::{describe_ballot, describe_value};
 
-pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_agreement(facts: &EvaluationContext<'_>) -> CheckResult {
     let stores = facts.get::<AllDecrees>();
     let worst_store = stores.0.iter().min_by_key(|(_, store)| store.first_violation.is_none());
     let Some((label, store)) = worst_store else {
-        return Judgement::empty("Paxos stores");
+        return CheckResult::empty("Paxos stores");
     };
     let first_violation = store.first_violation.as_ref();
     let evidence = first_violation.map(|violation| evidence_of(facts.plan, store, violation));
@@ -27,7 +27,7 @@ pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
     };
     let decrees = stores.0.iter().flat_map(|(_, store)| store.instances());
     let chosen_count = decrees.filter(|decree| decree.chosen.is_some()).count();
-    Judgement::checked(chosen_count, "chosen values", format!("{label}: {summary}"), evidence)
+    CheckResult::checked(chosen_count, "chosen values", format!("{label}: {summary}"), evidence)
 }
 
 fn pass_summary(store: &Decrees) -> String {

@@ -1,12 +1,15 @@
 //! Log lines for Paxos ballots, promises and values, in the terminology of Lamport's paper.
 
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
 
 /// Describes a process's step in a decree.
-pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
+pub(super) fn log_line(
+    facts: &EvaluationContext<'_>,
+    observation: &Observation,
+) -> Option<(String, bool)> {
     let Observed::Decree { decree, ballot, change } = observation.what else {
         return None;
     };

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed};
@@ -49,7 +49,7 @@ pub(super) fn build_table(
 }
 
 impl NodeTable for PaxosTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let parts = self.process_states(moment);
         let last_decree = parts.keys().map(|(decree, _)| *decree).max().unwrap_or(0);
         let columns = last_decree.saturating_sub(MAX_DECREES - 1).max(1)..=last_decree;
@@ -83,7 +83,7 @@ impl NodeTable for PaxosTable {
 }
 
 impl PaxosTable {
-    fn process_states(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), ProcessState> {
+    fn process_states(&self, moment: &RunSnapshot<'_>) -> SortedMap<(u32, u32), ProcessState> {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
@@ -109,7 +109,7 @@ impl PaxosTable {
         process_states
     }
 
-    fn cell(&self, moment: &Moment<'_>, decree: u32, part: ProcessState) -> Cell {
+    fn cell(&self, moment: &RunSnapshot<'_>, decree: u32, part: ProcessState) -> Cell {
         let ballot_name = |ballot| describe_ballot(moment.plan, self.decrees.first_process, ballot);
         let chosen = self.decrees.get(decree).and_then(|instance| instance.chosen.as_ref());
         let chosen = chosen.filter(|chosen| chosen.at <= moment.at);

@@ -2,7 +2,7 @@
 //!
 //! The model ignores faults, repair and overlapping writes, which explain any difference from the measured curve.
 
-use netsplit_base::luck::{Draw, DrawKey, Entity, Luck, Purpose, Sampler, Seed};
+use netsplit_base::random::{Draw, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Job;
@@ -11,7 +11,7 @@ use netsplit_engine::kernel::LinkProfile;
 use netsplit_engine::observer::ExpectationDefinition;
 use netsplit_engine::plan::{NodeSettings, Op, Plan};
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_machines::replication::quorum::{QuorumSettings, Ring, Trip, fresh_after};
+use netsplit_machines::replication::quorum::{QuorumSettings, Ring, WarsLatencies, fresh_after};
 
 /// Number of Monte Carlo trials, each a write followed by a read.
 const TRIALS: u64 = 1_000;
@@ -53,7 +53,7 @@ struct FreshnessModel<'a> {
 
 /// The random draws of one trial.
 struct TrialDraws {
-    randomness: Luck,
+    randomness: Rng,
     draw_index: u64,
 }
 
@@ -102,7 +102,7 @@ impl<'a> FreshnessModel<'a> {
     /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
     fn min_fresh_age(&self, trial: u64) -> Span {
         let mut draws =
-            TrialDraws { randomness: Luck::new(Seed(1)), draw_index: trial * DRAWS_PER_TRIAL };
+            TrialDraws { randomness: Rng::new(Seed(1)), draw_index: trial * DRAWS_PER_TRIAL };
         let (start, end) = self.plan.shape.routes[self.caller_route].endpoints;
         let mut pick_coordinator = || start + draws.draw().below(end - start);
         let writer = pick_coordinator();
@@ -116,14 +116,14 @@ impl<'a> FreshnessModel<'a> {
             let answer = delay(reader, MessageKind::Value);
             let fsync = self.node.fsync.as_ref();
             let fsync_time = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
-            Trip {
+            WarsLatencies {
                 write: write + self.service_time(Job::Write, &mut draws) + fsync_time,
                 acknowledgement,
                 read: read + self.service_time(Job::Read, &mut draws),
                 answer,
             }
         };
-        let mut trips: Vec<Trip> = self.ring.replicas_of(trial as u32).map(trip).collect();
+        let mut trips: Vec<WarsLatencies> = self.ring.replicas_of(trial as u32).map(trip).collect();
         let min_age = fresh_after(&mut trips, self.settings.write, self.settings.read);
         let caller_link = self.link_profile(self.caller_route, 0, reader);
         let client_latency =

@@ -4,7 +4,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::summary::Line;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{Derived, Facts, quantiles};
+use netsplit_engine::observer::{Derived, EvaluationContext, quantiles};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 
@@ -22,7 +22,7 @@ struct Hint {
 struct Hints(Vec<Hint>);
 
 impl Derived for Hints {
-    fn of(facts: &Facts<'_>) -> Self {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
         let mut hints = Vec::new();
         let mut pending_hints = SortedMap::new();
         for observation in observations(facts) {
@@ -45,7 +45,7 @@ impl Derived for Hints {
     }
 }
 
-fn observations<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a Observation> {
+fn observations<'a>(facts: &EvaluationContext<'a>) -> impl Iterator<Item = &'a Observation> {
     let stores = quorum_stores(facts.plan);
     stores.flat_map(move |(store, _)| facts.observations_of(store))
 }
@@ -59,7 +59,7 @@ fn hint_count_changes(hints: &Hints) -> Vec<(Instant, i64)> {
 }
 
 /// The peak number of hints in the measured window.
-pub(super) fn peak_hint_count(facts: &Facts<'_>) -> i64 {
+pub(super) fn peak_hint_count(facts: &EvaluationContext<'_>) -> i64 {
     let (from, to) = facts.window();
     let mut pending_count = 0;
     let mut peak = 0;
@@ -77,7 +77,7 @@ pub(super) fn peak_hint_count(facts: &Facts<'_>) -> i64 {
 }
 
 /// The p99 handoff delay of the hints created in the measured window.
-pub(super) fn handoff_delay_p99(facts: &Facts<'_>) -> Option<f64> {
+pub(super) fn handoff_delay_p99(facts: &EvaluationContext<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let hints = facts.get::<Hints>();
     let measured_hints = hints.0.iter().filter(|hint| (from..to).contains(&hint.stored_at));
@@ -88,7 +88,7 @@ pub(super) fn handoff_delay_p99(facts: &Facts<'_>) -> Option<f64> {
 }
 
 /// A chart line of the pending hints of each store.
-pub(super) fn chart_lines(facts: &Facts<'_>) -> Vec<Line> {
+pub(super) fn chart_lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let mut hints_by_process: SortedMap<u32, SortedSet<(u8, u32)>> = SortedMap::new();
     let hint_counts = observations(facts).filter_map(|observation| {
         let held_hints = hints_by_process.entry(observation.process).or_default();

@@ -9,7 +9,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::QuorumStore;
-use netsplit_engine::observer::{Facts, Loss};
+use netsplit_engine::observer::{EvaluationContext, Loss};
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::Observed;
 
@@ -18,7 +18,7 @@ use super::under_replicated::{Version, stored_version};
 
 /// The acknowledged writes by key and value. If a write was retried, its last call is used.
 fn acknowledged_writes<'a>(
-    facts: &Facts<'a>,
+    facts: &EvaluationContext<'a>,
     store: &NodeShape,
 ) -> SortedMap<(u32, u32), &'a StoreCall> {
     let node = facts.plan.shape.processes[store.first as usize].node;
@@ -27,7 +27,7 @@ fn acknowledged_writes<'a>(
     writes.map(|call| ((call.key, call.value), call)).collect()
 }
 
-pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
+pub(super) fn find_losses(facts: &EvaluationContext<'_>) -> Vec<Loss> {
     let stores = quorum_stores(facts.plan);
     let store_losses = |(store, _)| {
         let mut losses = erased_writes(facts, store);
@@ -40,7 +40,7 @@ pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
 }
 
 /// The acknowledged writes, by key and value, whose last copy was erased while no disk had a newer version.
-fn erased_writes(facts: &Facts<'_>, store: &NodeShape) -> SortedMap<(u32, u32), Loss> {
+fn erased_writes(facts: &EvaluationContext<'_>, store: &NodeShape) -> SortedMap<(u32, u32), Loss> {
     let mut losses = SortedMap::new();
     let is_wipe = |seen: &Observation| matches!(seen.what, Observed::Crashed { .. });
     if !facts.observations_of(store).any(is_wipe) {
@@ -75,7 +75,7 @@ fn erased_writes(facts: &Facts<'_>, store: &NodeShape) -> SortedMap<(u32, u32), 
 }
 
 /// The writes that were acknowledged although an earlier write still had the highest version on any disk.
-fn discarded_writes(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
+fn discarded_writes(facts: &EvaluationContext<'_>, store: &NodeShape) -> Vec<Loss> {
     // For each key, the history of its highest version.
     let mut winners: SortedMap<u32, Vec<(Instant, Version)>> = SortedMap::new();
     for observation in facts.observations_of(store) {
@@ -110,7 +110,7 @@ fn discarded_writes(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
 }
 
 /// The number of keys whose newest acknowledged write exists only on processes that are down at the end of the run.
-pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
+pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
     let is_down = |process| facts.recording.unfinished.is_unready(process);
     let count_stranded = |(store, quorums): (&NodeShape, QuorumStore)| {
         let writes = acknowledged_writes(facts, store);

@@ -8,12 +8,13 @@ pub(crate) mod under_replicated;
 
 pub(crate) use losses::stranded_writes;
 
-use netsplit_base::summary::Better;
+use netsplit_base::summary::Polarity;
 use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{
-    ChartDefinition, LossDefinition, MetricDefinition, Observer, Shown, VerdictDefinition, no_note,
+    ChartDefinition, DisplayPriority, LossDefinition, MetricDefinition, Observer,
+    VerdictDefinition, no_note,
 };
 use netsplit_engine::plan::Plan;
 
@@ -58,8 +59,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "lacking",
         name: "Under-replicated writes",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Under-replicated writes: the number of writes that are still missing from a replica of a quorum store at the end of the run. An under-replicated write is counted once for each replica that has neither that write nor a newer version of its key. Writes stored after the measurement window do not count as under-replicated.",
         applies: has_quorum_store,
@@ -70,8 +71,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "hints",
         name: "Peak pending hints",
         unit: Unit::Count,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "The peak number of writes that spare nodes or coordinators held for hinted handoff in the measurement window. For hinted handoff, a node keeps only the newest write (hint) for each combination of key and unreachable replica.",
         applies: has_hints,
@@ -82,8 +83,8 @@ const METRICS: [MetricDefinition; 3] = [
         id: "handed_over",
         name: "Hinted handoff time",
         unit: Unit::Seconds,
-        better: Better::Lower,
-        shown: Shown::Later,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
         line: None,
         text: "Hinted handoff time (p99): how long a write stayed on a spare node or coordinator before it reached its intended replica, in the measurement window. If a write never reaches its intended replica, its hinted handoff time is measured until the run ends.",
         applies: has_hints,

@@ -6,7 +6,7 @@ use std::ops::Range;
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::panel::{Cell, StateTable, StateTableRow, Tone};
 use netsplit_engine::internal::QuorumStore;
-use netsplit_engine::observer::{Moment, NodeTable};
+use netsplit_engine::observer::{NodeTable, RunSnapshot};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Observed;
@@ -55,7 +55,7 @@ fn spare_processes(plan: &Plan, node: u32) -> Range<u32> {
 }
 
 impl NodeTable for QuorumTable {
-    fn at(&self, moment: &Moment<'_>) -> StateTable {
+    fn at(&self, moment: &RunSnapshot<'_>) -> StateTable {
         let versions = self.newest_versions(moment);
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let rows = (0..node_info.members()).map(|replica| {
@@ -83,7 +83,11 @@ impl NodeTable for QuorumTable {
 
 impl QuorumTable {
     /// The rows of the spare nodes, if there are any.
-    fn spare_rows(&self, versions: &ReplicaVersions, moment: &Moment<'_>) -> Vec<StateTableRow> {
+    fn spare_rows(
+        &self,
+        versions: &ReplicaVersions,
+        moment: &RunSnapshot<'_>,
+    ) -> Vec<StateTableRow> {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let hints = self.latest_hints(moment);
         let rows = spare_processes(moment.plan, self.node).map(|spare| {
@@ -106,7 +110,7 @@ impl QuorumTable {
     }
 
     /// The intended replica and the value of the latest hint, keyed by spare node and key.
-    fn latest_hints(&self, moment: &Moment<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
+    fn latest_hints(&self, moment: &RunSnapshot<'_>) -> SortedMap<(u32, u32), (u8, u32)> {
         let spares = spare_processes(moment.plan, self.node);
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
@@ -133,7 +137,7 @@ impl QuorumTable {
     }
 
     /// The newest versions of the recently written keys, from a scan of recent observations.
-    fn newest_versions(&self, moment: &Moment<'_>) -> ReplicaVersions {
+    fn newest_versions(&self, moment: &RunSnapshot<'_>) -> ReplicaVersions {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);

@@ -5,7 +5,7 @@ use netsplit_base::summary::{Evidence, Line};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::writer_of;
-use netsplit_engine::observer::{Course, Derived, Facts, IN_TRANSIT, Judgement};
+use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, IN_TRANSIT, TimeAxis};
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::Ring;
@@ -143,8 +143,8 @@ impl ReplicaVersions {
 struct AllReplicaVersions(Vec<ReplicaVersions>);
 
 impl Derived for AllReplicaVersions {
-    fn of(facts: &Facts<'_>) -> Self {
-        let time_bins = Course::of(facts.recording);
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        let time_bins = TimeAxis::of(facts.recording);
         let store_versions = |store: &NodeShape, ring| {
             let mut versions = ReplicaVersions::new(store, ring);
             for observation in facts.observations_of(store) {
@@ -163,14 +163,14 @@ impl Derived for AllReplicaVersions {
 }
 
 /// Counts the writes from before the cool-down that are missing at the end of the run, once for each replica that lacks them.
-pub(super) fn count_missing_writes(facts: &Facts<'_>) -> usize {
+pub(super) fn count_missing_writes(facts: &EvaluationContext<'_>) -> usize {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
     versions.0.iter().map(|store| store.missing_writes(to).count()).sum()
 }
 
 /// A chart line of the missing writes of each replica.
-pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
+pub(super) fn lines(facts: &EvaluationContext<'_>) -> Vec<Line> {
     let processes = &facts.plan.shape.topology.processes;
     let versions = facts.get::<AllReplicaVersions>();
     let lines = versions.0.iter().flat_map(|store| {
@@ -183,7 +183,7 @@ pub(super) fn lines(facts: &Facts<'_>) -> Vec<Line> {
 }
 
 /// Checks that every replica ends the run with every measured write, or a newer version of its key.
-pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
+pub(super) fn check_convergence(facts: &EvaluationContext<'_>) -> CheckResult {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
     let cutoff = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
@@ -205,7 +205,7 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let summary = violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
     let keys = versions.0.iter().flat_map(|store| store.keys.values());
     let written_keys = keys.filter(|key| key.durable_history.iter().any(|(_, at)| *at < to));
-    Judgement::checked(written_keys.count(), "stored writes", summary.to_owned(), violation)
+    CheckResult::checked(written_keys.count(), "stored writes", summary.to_owned(), violation)
         .unless_unfinished(count_missing_writes(facts), "replication of writes")
         .of_final_state(facts)
 }

@@ -1,6 +1,6 @@
 //! Candidate fixes that change call policies.
 
-use netsplit_base::params::Share;
+use netsplit_base::params::Ratio;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
@@ -135,8 +135,8 @@ pub(super) fn retry_limit_fixes(system: &System<'_>, call: &Call<'_>) -> Vec<Can
         [("active", "share", "limit on retries in flight"), ("budget", "ratio", "retry budget")];
     let mut fixes = Vec::new();
     for (limit, key, label) in limits {
-        let old = parse_parameter::<Share>(&system.policies(call)["retry"][limit][key]);
-        for new in [Share(0.2), Share(0.5), Share(1.0)] {
+        let old = parse_parameter::<Ratio>(&system.policies(call)["retry"][limit][key]);
+        for new in [Ratio(0.2), Ratio(0.5), Ratio(1.0)] {
             if old.is_some_and(|old| old.0 < new.0) {
                 let remedy = format!("Raise the {label} of {} to {new}", call.name);
                 let field = format!("retry.{limit}.{key}");

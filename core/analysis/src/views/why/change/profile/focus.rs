@@ -7,7 +7,7 @@ use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::internal::Lineage;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::Harm;
@@ -60,7 +60,7 @@ impl Profile {
 impl Profiler {
     /// A profiler with the harms that may explain `ids`, which follows no request yet.
     fn untraced(run: &Run, seed: u32, ids: &[String]) -> Self {
-        let facts = Facts::new(&run.plan, &run.recording);
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
         let mut harms = Vec::new();
         let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
         for (harm, metric) in Harm::ALL {

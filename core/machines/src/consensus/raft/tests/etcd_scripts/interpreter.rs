@@ -7,8 +7,8 @@ use netsplit_base::time::{Instant, Span};
 
 use super::super::super::super::Sessions;
 use super::super::super::{
-    Configuration, Durable, Input, Log, Members, Parameters, Position, RaftMessage, Role, Snapshot,
-    Timer, Transition,
+    Configuration, Durable, Input, Log, Members, Parameters, Position, RaftMessage,
+    Reconfiguration, Role, Snapshot, Timer,
 };
 use super::super::{Journal, Replica, TestEffect, TestInput, write_request};
 use super::{command_of, numbers};
@@ -54,7 +54,7 @@ impl Node {
         let is_joint = ids('v').and(ids('r')).len() > 1
             || arguments.iter().any(|word| word.ends_with("plicit"));
         self.replica.parameters.transition =
-            if is_joint { Transition::Joint } else { Transition::OneByOne };
+            if is_joint { Reconfiguration::Joint } else { Reconfiguration::OneByOne };
         let members = self.replica.configuration().members;
         self.step(Input::Members(members.and(ids('v')).without(ids('r'))));
     }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_engine::driver::Runtime;
-use netsplit_machines::transactions::two_phase::Key;
+use netsplit_machines::transactions::two_phase::BranchId;
 
 use super::super::idempotency::IdempotencyKey;
 use super::super::transactions::fencing_token;
@@ -22,7 +22,7 @@ pub(in super::super) struct Checkpoint {
     /// The number of keys that have a value.
     pub(in super::super) key_count: u64,
     /// The prepare records without a decision.
-    pub(in super::super) in_doubt: SortedMap<Key, Rc<Record>>,
+    pub(in super::super) in_doubt: SortedMap<BranchId, Rc<Record>>,
 }
 
 /// A key by which a primary looks up a commit.
@@ -31,7 +31,7 @@ pub(in super::super) enum CommitLookupKey {
     /// The commit with the highest fencing token of a lock.
     Fence(u32),
     Idempotency(IdempotencyKey),
-    Branch(Key),
+    Branch(BranchId),
 }
 
 impl Wal {

@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::recording::{Guarded, Told};
+use netsplit_engine::recording::{BreakerCall, BreakerResult};
 use netsplit_engine::vocabulary::{BreakerState, Cause, Feedback};
-use netsplit_machines::resilience::{BreakerSettings, Trip, Window};
+use netsplit_machines::resilience::{BreakerSettings, TripCondition, Window};
 
 use super::{BreakerEvent, SequencedEvent, StateChange};
 
@@ -149,8 +149,8 @@ impl ReferenceBreaker {
     }
 
     /// Empties the window if its kind or duration has changed.
-    fn sync_window(&mut self, trip: Trip) {
-        let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
+    fn sync_window(&mut self, trip: TripCondition) {
+        let (TripCondition::Failures { window, .. } | TripCondition::Rate { window, .. }) = trip;
         let length = match window {
             Window::Time(length) => Some(length),
             Window::Calls(_) | Window::Interval(_) => None,
@@ -178,7 +178,7 @@ impl ReferenceBreaker {
 
     fn check_rejection(
         &mut self,
-        call: &Guarded,
+        call: &BreakerCall,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
         self.rejected_calls += 1;
@@ -194,7 +194,12 @@ impl ReferenceBreaker {
         }
     }
 
-    fn record_result(&mut self, call: &Guarded, result: &Told, settings: &BreakerSettings) {
+    fn record_result(
+        &mut self,
+        call: &BreakerCall,
+        result: &BreakerResult,
+        settings: &BreakerSettings,
+    ) {
         if result.shows == Feedback::Nothing {
             // Free the probe's slot.
             self.admitted_probes = self.admitted_probes.saturating_sub(1);
@@ -222,8 +227,8 @@ impl ReferenceBreaker {
         }
     }
 
-    fn add_to_window(&mut self, now: Instant, failed: bool, slow: bool, trip: Trip) {
-        let (Trip::Failures { window, .. } | Trip::Rate { window, .. }) = trip;
+    fn add_to_window(&mut self, now: Instant, failed: bool, slow: bool, trip: TripCondition) {
+        let (TripCondition::Failures { window, .. } | TripCondition::Rate { window, .. }) = trip;
         let (capacity, start) = match window {
             Window::Calls(calls) => (calls as usize, Instant::ZERO),
             Window::Time(length) => {
@@ -248,14 +253,14 @@ impl ReferenceBreaker {
         }
     }
 
-    fn is_threshold_reached(&self, trip: Trip, is_full: bool) -> bool {
+    fn is_threshold_reached(&self, trip: TripCondition, is_full: bool) -> bool {
         let total = self.window.len() as u64;
         let (failed_calls, slow_calls) = self.failed_and_slow_counts;
         let reaches_rate =
             |count: u64, thousandths: u32| count * 1000 >= u64::from(thousandths) * total;
         match trip {
-            Trip::Failures { count, .. } => failed_calls >= u64::from(count),
-            Trip::Rate { failures, slow, minimum_calls, .. } => {
+            TripCondition::Failures { count, .. } => failed_calls >= u64::from(count),
+            TripCondition::Rate { failures, slow, minimum_calls, .. } => {
                 let is_too_slow = slow.is_some_and(|threshold| reaches_rate(slow_calls, threshold));
                 (is_full || total >= u64::from(minimum_calls))
                     && (reaches_rate(failed_calls, failures) || is_too_slow)

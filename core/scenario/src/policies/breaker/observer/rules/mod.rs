@@ -13,9 +13,9 @@ use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::Timetable;
-use netsplit_engine::observer::{Facts, Judgement};
+use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Guarded, Recording};
+use netsplit_engine::recording::{BreakerCall, Recording};
 use netsplit_engine::vocabulary::{BreakerState, Cause, NO_REQUEST, Observed};
 use netsplit_machines::resilience::BreakerSettings;
 
@@ -34,8 +34,8 @@ struct SequencedEvent {
 
 #[derive(Clone, Copy, Debug)]
 enum BreakerEvent {
-    Asked(Guarded),
-    Finished(Guarded),
+    Asked(BreakerCall),
+    Finished(BreakerCall),
     Changed(StateChange),
 }
 
@@ -48,10 +48,10 @@ struct StateChange {
 }
 
 /// Checks the breakers of a recording.
-pub fn check(facts: &Facts<'_>) -> Judgement {
+pub fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let mut models = SortedMap::new();
     match replay(facts.plan, &breaker_events(facts.recording), &mut models) {
-        Ok(()) => Judgement::checked(
+        Ok(()) => CheckResult::checked(
             models.len(),
             "calls through a circuit breaker",
             summary(&models),
@@ -59,7 +59,7 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
         ),
         Err((step, violation)) => {
             let evidence = evidence(facts.plan, &step, violation);
-            Judgement::failed(evidence.says.clone(), evidence)
+            CheckResult::failed(evidence.says.clone(), evidence)
         }
     }
 }

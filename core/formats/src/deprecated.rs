@@ -1,0 +1,3 @@
+//! Released paths that have a replacement.
+
+pub(crate) mod renamed;
