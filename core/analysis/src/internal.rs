@@ -1,20 +1,20 @@
 //! Items that only other Netsplit crates need. They are not part of the public API and may change in any release.
 
+pub use crate::diagnosis::answer::{
+    Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
+    default_caveats, unset_defaults,
+};
+pub use crate::diagnosis::cause::callouts::measure_causes;
+pub use crate::diagnosis::cause::change::{
+    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, Profile, Profiler, Scope,
+};
+pub use crate::diagnosis::trigger::find_triggers;
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;
 pub use crate::experiment::store::{
     Detail, Picture, PlannedRun, RecordedRun, RunKey, RunStore, StoredRun, View,
 };
-pub use crate::guidance::advisor::diagnosis::answer::{
-    Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
-    default_caveats, unset_defaults,
-};
-pub use crate::guidance::advisor::diagnosis::triggers::find_triggers;
 pub use crate::guidance::simulator::run_job_with_caveats;
 pub use crate::guidance::stress::experiments::without_incidents;
 pub use crate::guidance::stress::finding::finding_cause;
-pub use crate::views::why::callouts::measure_causes;
-pub use crate::views::why::change::{
-    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, Profile, Profiler, Scope,
-};

@@ -34,6 +34,7 @@
 
 #[doc(hidden)]
 mod deprecated;
+mod diagnosis;
 mod distinct;
 
 pub mod experiment;

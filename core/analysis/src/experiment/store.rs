@@ -23,8 +23,8 @@ use netsplit_model::replay::{Replay, narration};
 use netsplit_model::scenario::{Document, POSITIONS};
 
 use super::seeds::{Design, RunResults};
+use crate::diagnosis::cause::change::{Profile, Profiler};
 use crate::views::Viewer;
-use crate::views::why::change::{Profile, Profiler};
 
 /// Estimated bytes of a run's metrics, verdicts and figure.
 const RESULT_BYTES: usize = 32_000;

@@ -6,11 +6,11 @@
 use netsplit_base::params::Issues;
 use netsplit_model::scenario::Document;
 
-use super::advisor::diagnosis::{Failure, diagnose};
 use super::advisor::{self, Advice};
 use super::assessment::{Assessment, assess, ranked};
 use super::effect::MeasuredEffect;
 use super::simulator::Simulator;
+use crate::diagnosis::{Failure, diagnose};
 
 /// The maximum number of passes in each stage. A change may expose a mistake, or make another change safe.
 const MAX_PASSES: usize = 8;

@@ -13,10 +13,14 @@ mod space_time;
 #[cfg(test)]
 mod tests;
 mod time_range;
-pub(crate) mod why;
 
 use std::sync::Arc;
 
+pub use crate::diagnosis::cause::{
+    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group,
+    LatencyBreakdown, LatencyCategory, LatencyComponent, RequestQuery, RequestSample, Waterfall,
+    WaterfallSpan,
+};
 pub use excerpt::{DependencyEdge, Excerpt, excerpt};
 pub use netsplit_base::internal::csv_cell;
 pub use operations::{Bar, Lane, Operations, OperationsQuery, Source};
@@ -25,11 +29,6 @@ pub use space_time::{
     SpaceTimeQuery, StatusSpan,
 };
 pub use time_range::TimeRange;
-pub use why::{
-    EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group,
-    LatencyBreakdown, LatencyCategory, LatencyComponent, RequestQuery, RequestSample, Waterfall,
-    WaterfallSpan,
-};
 
 use netsplit_base::internal::SortedMap;
 use netsplit_engine::plan::Plan;

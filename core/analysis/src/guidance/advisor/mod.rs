@@ -9,7 +9,6 @@ mod calls;
 mod chains;
 mod cycles;
 mod deployment;
-pub(crate) mod diagnosis;
 mod evidence;
 pub(super) mod hidden_harm;
 mod nodes;

@@ -14,9 +14,9 @@ use serde::Serialize;
 use super::caveats;
 use super::experiments::Experiment;
 use super::harm::{ComparisonMode, Degradation};
+use crate::diagnosis::answer::Diagnosis;
+use crate::diagnosis::{Incident, find_incident_fix};
 use crate::guidance::Assessment;
-use crate::guidance::advisor::diagnosis::answer::Diagnosis;
-use crate::guidance::advisor::diagnosis::{Incident, find_incident_fix};
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::simulator::{Run, Sample, Simulator};
 

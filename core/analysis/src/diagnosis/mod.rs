@@ -3,11 +3,10 @@
 //! [`answer`] does so for one run, with few reruns. [`diagnose`] uses the same steps on more seeds, with a larger budget.
 
 pub(crate) mod answer;
+pub(crate) mod cause;
 mod check;
-mod cures;
-mod search;
-mod symptoms;
-pub(crate) mod triggers;
+mod fix;
+pub(crate) mod trigger;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
@@ -15,16 +14,16 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
-use super::resources::Resource;
-use super::{Advice, Change};
 use crate::experiment;
+use crate::guidance::advisor::resources::Resource;
+use crate::guidance::advisor::{Advice, Change};
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 use answer::Diagnosis;
 use check::Check;
-use cures::Leads;
-use search::FixSearch;
-use triggers::{TriggerSearch, Triggers};
+use fix::cures::Leads;
+use fix::search::FixSearch;
+use trigger::{TriggerSearch, Triggers};
 
 /// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
@@ -54,7 +53,7 @@ pub struct Failure {
 }
 
 impl Failure {
-    pub(in crate::guidance) fn is_passed_by(&self, sample: &Sample) -> bool {
+    pub(crate) fn is_passed_by(&self, sample: &Sample) -> bool {
         let mut unmet_checks = Check::unmet_in(sample).into_iter();
         unmet_checks.all(|check| check.name != self.check)
     }
@@ -154,17 +153,17 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
 }
 
 /// A degradation that a stress test caused.
-pub(in crate::guidance) struct Incident<'a> {
-    pub(in crate::guidance) title: &'a str,
+pub(crate) struct Incident<'a> {
+    pub(crate) title: &'a str,
     /// The SLOs that the incident violates.
-    pub(in crate::guidance) violated_slos: &'a [String],
-    pub(in crate::guidance) bottleneck: Option<Resource>,
+    pub(crate) violated_slos: &'a [String],
+    pub(crate) bottleneck: Option<Resource>,
     /// Scores the degradation that remains in a run.
-    pub(in crate::guidance) degradation_score: &'a dyn Fn(&Run) -> f64,
+    pub(crate) degradation_score: &'a dyn Fn(&Run) -> f64,
 }
 
 /// Returns the best fix for an incident, and whether it removes the degradation on every seed.
-pub(in crate::guidance) fn find_incident_fix(
+pub(crate) fn find_incident_fix(
     sample: &Sample,
     incident: &Incident<'_>,
     simulator: &Simulator<'_>,

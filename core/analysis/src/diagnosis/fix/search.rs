@@ -11,9 +11,9 @@ use netsplit_model::internal::cause::Family;
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
 
-use super::Incident;
-use super::check::Check;
 use super::cures::{self, CandidateFix, Leads};
+use crate::diagnosis::Incident;
+use crate::diagnosis::check::Check;
 use crate::guidance::advisor::system::System;
 use crate::guidance::effect::{MeasuredEffect, RegressionSeverity};
 use crate::guidance::simulator::{Run, Sample, Simulator};
@@ -53,7 +53,7 @@ const INCIDENT_RUN_BUDGET: f64 = 12.0;
 const MIN_EVENT_BUDGET: f64 = 5e5;
 
 /// The search for one check.
-pub(super) struct FixSearch<'a> {
+pub(crate) struct FixSearch<'a> {
     check: &'a Check,
     baseline: &'a Sample,
     leads: Leads,
@@ -71,11 +71,11 @@ pub(super) struct FixSearch<'a> {
 }
 
 /// The result of a search.
-pub(super) struct SearchResult {
+pub(crate) struct SearchResult {
     /// The best combination of changes, if any helped.
-    pub(super) best_fix: Option<CandidateFix>,
+    pub(crate) best_fix: Option<CandidateFix>,
     /// True if these changes make the check pass on every seed.
-    pub(super) passes: bool,
+    pub(crate) passes: bool,
     tried_count: usize,
     is_exhausted: bool,
 }
@@ -91,7 +91,7 @@ impl fmt::Display for SearchResult {
 }
 
 impl<'a> FixSearch<'a> {
-    pub(super) fn new(
+    pub(crate) fn new(
         check: &'a Check,
         baseline: &'a Sample,
         leads: Leads,
@@ -112,7 +112,7 @@ impl<'a> FixSearch<'a> {
     }
 
     /// Configures the search to stop at the first change that resolves an incident.
-    pub(super) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
+    pub(crate) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
         let events =
             (INCIDENT_RUN_BUDGET * self.baseline.runs[0].events as f64).max(MIN_EVENT_BUDGET);
         Self {
@@ -165,7 +165,7 @@ impl<'a> FixSearch<'a> {
     }
 
     /// Searches for a fix that loses no requests or data, and falls back to a lossy fix. `known_fixes`, which fixed other checks, are tried first.
-    pub(super) fn run(mut self, known_fixes: &[CandidateFix]) -> SearchResult {
+    pub(crate) fn run(mut self, known_fixes: &[CandidateFix]) -> SearchResult {
         // Allow losses for an incident, because its gap already counts lost requests and data.
         let max_harm =
             self.incident.map_or(RegressionSeverity::Overhead, |_| RegressionSeverity::Loss);

@@ -14,27 +14,27 @@ const SATURATION_THRESHOLD: f64 = 0.9;
 const QUEUE_TIME_THRESHOLD: f64 = 0.3;
 
 /// The attempts of one call that failed with the same outcome.
-pub(super) struct FailedAttempts {
-    pub(super) route: u16,
+pub(crate) struct FailedAttempts {
+    pub(crate) route: u16,
     /// `None` for attempts that were never answered.
-    pub(super) outcome: Option<Outcome>,
+    pub(crate) outcome: Option<Outcome>,
     count: u64,
     /// True if the callee only propagates the failures of its own downstream calls.
     is_propagated: bool,
 }
 
 /// The symptoms of one run.
-pub(super) struct Symptoms {
+pub(crate) struct Symptoms {
     /// Failed attempts, with root causes before propagated failures, then by descending count.
-    pub(super) failed_attempts: Vec<FailedAttempts>,
+    pub(crate) failed_attempts: Vec<FailedAttempts>,
     /// Saturated connection pools whose callee is not saturated.
-    pub(super) saturated_pools: Vec<ResourceUsage>,
+    pub(crate) saturated_pools: Vec<ResourceUsage>,
     /// Saturated nodes, the busiest first, but callees before the callers that wait for them.
-    pub(super) saturated_nodes: Vec<u16>,
+    pub(crate) saturated_nodes: Vec<u16>,
 }
 
 impl Symptoms {
-    pub(super) fn of(system: &System<'_>, run: &Run) -> Self {
+    pub(crate) fn of(system: &System<'_>, run: &Run) -> Self {
         let failed = failed_attempts(system, run);
         let rejects_requests = |node: u16| {
             let mut rejections =

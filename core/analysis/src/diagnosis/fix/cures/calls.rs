@@ -7,9 +7,9 @@ use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, bottleneck_fixes};
+use crate::diagnosis::fix::symptoms::FailedAttempts;
 use crate::guidance::advisor::calls::{allows_fallback, deduplication_fix, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
-use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::{Call, System, format_duration, parse_parameter};
 

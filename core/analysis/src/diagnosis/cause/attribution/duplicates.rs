@@ -4,9 +4,9 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
 
 use super::reaches_processes;
-use crate::views::why::call_tree::{Attempt, Call, CallTree};
-use crate::views::why::conditions::{node_of, outage_delay};
-use crate::views::why::critical_path::TracedRun;
+use crate::diagnosis::cause::call_tree::{Attempt, Call, CallTree};
+use crate::diagnosis::cause::conditions::{node_of, outage_delay};
+use crate::diagnosis::cause::critical_path::TracedRun;
 
 impl TracedRun<'_> {
     /// The reason why a write that had reached a node, or an event that led to it, was sent again.

@@ -60,7 +60,7 @@ pub struct Profile {
     pub(super) latencies: Vec<MeasuredRequest>,
     pub(super) traces: Vec<Trace>,
     /// The parts of each harm, each with the place where the harm shows.
-    pub(in crate::views::why) harms: SortedMap<Harm, Vec<(Part, Place)>>,
+    pub(in crate::diagnosis::cause) harms: SortedMap<Harm, Vec<(Part, Place)>>,
     /// The harms whose parts are a weighted sample.
     pub(super) sampled_harms: Vec<Harm>,
     /// By id of a failed verdict: the harm that a request of its counterexample suffers.

@@ -14,9 +14,9 @@ use serde::ser::{Serialize, SerializeStruct, Serializer};
 use serde_json::Value;
 
 use super::check::Check;
-use super::cures::{CandidateFix, Leads};
-use super::search::FixSearch;
-use super::triggers::{TriggerSearch, Triggers};
+use crate::diagnosis::fix::cures::{CandidateFix, Leads};
+use crate::diagnosis::fix::search::FixSearch;
+use crate::diagnosis::trigger::{TriggerSearch, Triggers};
 use crate::experiment::seeds::Design;
 use crate::experiment::{self, Run};
 use crate::guidance::effect::MeasuredEffect;

@@ -9,7 +9,7 @@ use netsplit_model::internal::standard_path;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, bottleneck_fixes, calls, nodes};
-use crate::guidance::advisor::diagnosis::triggers::Triggers;
+use crate::diagnosis::trigger::Triggers;
 use crate::guidance::advisor::nodes::describe_fix;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::{Call, System, parameter_path, parse_parameter};
@@ -19,7 +19,7 @@ const UNRELATED_RANK: usize = 10;
 
 /// What the diagnosis knows about a failure. Places are names, because a candidate fix can renumber processes and routes.
 #[derive(Default)]
-pub(in crate::guidance::advisor::diagnosis) struct Leads {
+pub(in crate::diagnosis) struct Leads {
     sites: Vec<Site>,
     /// The nodes that the triggers hit.
     triggered_nodes: Vec<String>,
@@ -34,11 +34,7 @@ struct Site {
 }
 
 impl Leads {
-    pub(in crate::guidance::advisor::diagnosis) fn new(
-        plan: &Plan,
-        causes: &[Cause],
-        triggers: &Triggers,
-    ) -> Self {
+    pub(in crate::diagnosis) fn new(plan: &Plan, causes: &[Cause], triggers: &Triggers) -> Self {
         let topology = &plan.shape.topology;
         let node_name =
             |place: Place| topology.nodes[usize::from(place.node(&plan.shape))].name.clone();

@@ -10,24 +10,24 @@ use netsplit_model::internal::standard_path;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
-use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms};
+use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
 use crate::guidance::simulator::Run;
-pub(super) use leads::Leads;
+pub(crate) use leads::Leads;
 
 /// The maximum number of failing calls, and of saturated nodes, for which fixes are proposed.
 const MAX_SYMPTOMS: usize = 3;
 
 /// A candidate change, and the lab that shows its pattern.
 #[derive(Clone, PartialEq, Debug)]
-pub(super) struct CandidateFix {
-    pub(super) change: Change,
-    pub(super) lab: &'static str,
+pub(crate) struct CandidateFix {
+    pub(crate) change: Change,
+    pub(crate) lab: &'static str,
 }
 
 impl CandidateFix {
@@ -44,7 +44,7 @@ impl CandidateFix {
     }
 
     /// True if this fix changes only the design. Faults, load, SLOs, service times and error rates state the problem.
-    pub(super) fn keeps_problem(&self) -> bool {
+    pub(crate) fn keeps_problem(&self) -> bool {
         self.paths().all(|path| match path.split('.').collect::<Vec<_>>()[..] {
             ["nodes", _, "read" | "write"] => false,
             ["nodes" | "calls", _, ref keys @ ..] => !keys
@@ -54,12 +54,12 @@ impl CandidateFix {
         })
     }
 
-    pub(super) fn apply_to(&self, document: &Document) -> Option<Document> {
+    pub(crate) fn apply_to(&self, document: &Document) -> Option<Document> {
         with_settings(document, &self.change.settings).ok()
     }
 
     /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
-    pub(super) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
+    pub(crate) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
         let is_still_needed = |step: &&Self| !step.paths().all(|path| self.sets(path));
         let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
         steps.push(self);
@@ -67,13 +67,13 @@ impl CandidateFix {
     }
 
     /// True if this fix overwrites only some settings of `earlier`, so that their descriptions would conflict.
-    pub(super) fn contradicts(&self, earlier: &Self) -> bool {
+    pub(crate) fn contradicts(&self, earlier: &Self) -> bool {
         let is_overwritten = |path| self.sets(path);
         earlier.paths().any(is_overwritten) && !earlier.paths().all(is_overwritten)
     }
 
     /// Merges several fixes; `None` if `steps` is empty.
-    pub(super) fn merge_all(steps: &[Self]) -> Option<Self> {
+    pub(crate) fn merge_all(steps: &[Self]) -> Option<Self> {
         let lab = steps.first()?.lab;
         let changes = || steps.iter().map(|step| &step.change);
         let remedies = distinct(changes().map(|change| change.description.as_str()));
@@ -83,7 +83,7 @@ impl CandidateFix {
 }
 
 /// The candidate fixes that add capacity to a saturated resource.
-pub(super) fn bottleneck_fixes(system: &System<'_>, resource: Resource) -> Vec<CandidateFix> {
+pub(crate) fn bottleneck_fixes(system: &System<'_>, resource: Resource) -> Vec<CandidateFix> {
     match resource {
         Resource::Cpu(node) => nodes::capacity_fixes(system, node),
         Resource::Threads(node) => {
@@ -112,7 +112,7 @@ const GENERAL_RULES: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "en
 
 /// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. `leads` is `None` if a
 /// stress test injected the fault; fixes for its symptoms then come before general advice.
-pub(super) fn candidate_fixes(
+pub(crate) fn candidate_fixes(
     system: &System<'_>,
     check: &Check,
     run: &Run,
