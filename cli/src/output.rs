@@ -3,7 +3,7 @@
 use std::io::{self, ErrorKind, IsTerminal, Write};
 
 use netsplit_core::input::update_source;
-use netsplit_core::internal::standardized;
+use netsplit_core::internal::scenario::standardized;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::{Document, is_yaml};
 use serde::Serialize;

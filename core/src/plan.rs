@@ -9,12 +9,9 @@ use netsplit_machines::consensus::raft::Parameters;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
 #[doc(hidden)]
-pub use crate::deprecated::plan::{OrchestratorSettings, ParticipantSettings, SagaStepPlan};
+pub use crate::deprecated::plan::{OrchestratorSettings, OrderPlan, ParticipantSettings};
 #[doc(hidden)]
 pub use netsplit_engine::plan::{Load as Demand, Op as StepPlan};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::plan::*;
 
 #[doc(hidden)]
 #[deprecated = "use `plan::DynamicTarget`"]

@@ -4,10 +4,10 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner::Run;
-use netsplit_model::scenario::Document;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::DIAGRAM;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 
 use crate::chart::{self, ChartOptions};
 use crate::diagram::{Diagram, Marks};
@@ -72,7 +72,7 @@ impl<'a> Renderer<'a> {
             let diagram = self.diagram.get_or_init(|| {
                 Diagram::new(
                     self.run.summary.topology.clone(),
-                    netsplit_model::internal::latencies(&self.run.plan, at),
+                    netsplit_replay::internal::latencies(&self.run.plan, at),
                 )
             });
             return Ok(diagram.draw(&self.sheet, &self.replay.frame(at), &Marks::default()).scene);
@@ -82,7 +82,7 @@ impl<'a> Renderer<'a> {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found(
                 "figure",
-                netsplit_model::internal::Query::parse(id).id,
+                netsplit_replay::internal::Query::parse(id).id,
                 [DIAGRAM.to_owned()].into_iter().chain(ids),
             )
         })?;

@@ -1,6 +1,6 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
-use netsplit_model::figures::Figure;
+use netsplit_replay::figures::Figure;
 
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;

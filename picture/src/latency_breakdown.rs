@@ -7,7 +7,7 @@ use netsplit_analysis::views::{
 };
 use netsplit_base::panel::Tone;
 use netsplit_base::unit::Unit;
-use netsplit_model::figures::request::Lane;
+use netsplit_replay::figures::request::Lane;
 
 use crate::geometry::{Point, Rect};
 use crate::typography::{Face, display_text};
@@ -188,7 +188,7 @@ fn lane_for_row(row: &WaterfallSpan, end: f64) -> Lane {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_analysis::views::LatencyCategory;
+    use netsplit_replay::figures::request::LatencyCategory;
 
     use super::*;
 

@@ -5,11 +5,12 @@ use std::fmt::Write as _;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Summary;
 use netsplit_formats::block::Resolved;
-use netsplit_model::figures::{self, DIAGRAM};
-use netsplit_model::internal::question;
 use netsplit_model::link::Link;
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::{Document, Scenario, Try, change, changed};
+use netsplit_replay::figures;
+use netsplit_scenario::editing::{change, changed};
+use netsplit_scenario::internal::{DIAGRAM, question};
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::{Document, Scenario, Try};
 use netsplit_session::internal::{
     Clip, Finder, Finding, FindingOptions, differing_metric, step_comparison, worst_run,
 };

@@ -1,7 +1,7 @@
 //! The rows of a waterfall, for the latency breakdown.
 
 use netsplit_base::panel::Tone;
-use netsplit_model::figures::request::{Lane, LatencyCategory};
+use netsplit_replay::figures::request::{Lane, LatencyCategory};
 
 use crate::geometry::{Point, Rect};
 use crate::scene::{Anchor, Element};

@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
-use netsplit_core::internal::{DefaultCurves, HOME_CURVES};
+use netsplit_core::internal::session::{DefaultCurves, HOME_CURVES};
 use netsplit_core::params::Issues;
 use netsplit_core::presets::{self, Preset};
 

@@ -5,7 +5,9 @@ use std::sync::Arc;
 use netsplit_core::experiment;
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
-use netsplit_core::internal::{Clip, Finding, FindingOptions, opening_figure, question};
+use netsplit_core::internal::replay::opening_figure;
+use netsplit_core::internal::scenario::question;
+use netsplit_core::internal::session::{Clip, Finding, FindingOptions};
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::presets::{GalleryEntry, Preset};
 use netsplit_core::replay::Replay;
@@ -62,7 +64,7 @@ impl Snapshot {
         let figure_id = opening_figure(&document);
         let replay = (figure_id != DIAGRAM)
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
-            .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run));
+            .inspect(|replay| netsplit_core::internal::analysis::measure_causes(replay, &run));
         let still_figure = |clip: &Clip| {
             replay
                 .as_ref()?

@@ -2,8 +2,7 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::internal::INTRODUCTION_HEADLINE;
-use netsplit_core::internal::SUBJECTS;
+use netsplit_core::internal::session::{INTRODUCTION_HEADLINE, SUBJECTS};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;

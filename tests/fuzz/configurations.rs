@@ -4,7 +4,7 @@ use std::sync::LazyLock;
 
 use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
 use netsplit_core::input::InputError;
-use netsplit_core::internal::WholeCall;
+use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::params::Issues;
 
 use crate::choices::Choices;

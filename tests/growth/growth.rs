@@ -13,7 +13,7 @@
 
 use std::env;
 
-use netsplit_core::internal::Diagnosis;
+use netsplit_core::internal::analysis::Diagnosis;
 use netsplit_core::scenario::Document;
 use netsplit_tests::{counted, labs};
 use serde_json::{Value, json};

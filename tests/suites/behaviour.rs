@@ -9,8 +9,8 @@
 use std::fs;
 
 use netsplit_core::experiment;
-use netsplit_core::internal::Profiler;
-use netsplit_core::internal::cause::Harm;
+use netsplit_core::internal::analysis::Profiler;
+use netsplit_core::internal::scenario::cause::Harm;
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::labs;
 use rayon::prelude::*;

@@ -4,7 +4,8 @@
 
 use netsplit_core::config_export::{Format, export_selected};
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
-use netsplit_core::internal::{WholeCall, merge};
+use netsplit_core::internal::interop::merge;
+use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::params::{Field, Kind, Param};
 use netsplit_core::scenario::{self, Document, Limit};
 use serde_json::{Value, json};

@@ -164,7 +164,7 @@ impl CombinationMatrix {
         };
         let baseline =
             run(&baseline).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
-        let display_path = netsplit_core::internal::standard_path(&path);
+        let display_path = netsplit_core::internal::scenario::standard_path(&path);
         let notice = with_setting.notices.iter().find(|notice| notice.starts_with(&display_path));
         let notice = notice.and_then(|notice| notice.split_once(": "));
         if common_results(&with_setting) == common_results(&baseline) {

@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::{Answer, Diagnosis};
+use netsplit_core::internal::analysis::{Answer, Diagnosis};
 use netsplit_core::scenario::{Document, change};
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::architecture::architecture;

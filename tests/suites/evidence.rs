@@ -1,8 +1,10 @@
 //! The strength of evidence behind a pass: confidence bounds, warnings, sampled runs and the cost of an incident.
 
 use netsplit_core::experiment;
-use netsplit_core::internal::tested::confidence;
-use netsplit_core::internal::{CaveatCode, default_caveats, evaluate};
+use netsplit_core::internal::analysis::default_caveats;
+use netsplit_core::internal::base::CaveatCode;
+use netsplit_core::internal::scenario::evaluate;
+use netsplit_core::internal::scenario::tested::confidence;
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::dice::Dice;

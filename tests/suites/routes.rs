@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::formats::Format;
-use netsplit_core::internal::{CaveatCode, recorded_accesses};
+use netsplit_core::internal::base::CaveatCode;
+use netsplit_core::internal::engine::accesses as recorded_accesses;
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::verdicts::checker::{CheckOptions, check};
@@ -187,8 +188,10 @@ fn a_failover_loses_the_commits_of_two_phase_commit_unless_replication_is_synchr
 
 fn warning_codes(design: &Value) -> Vec<CaveatCode> {
     let run = run(design);
-    let (_, caveats) =
-        netsplit_core::internal::evaluate(&EvaluationContext::new(&run.plan, &run.recording));
+    let (_, caveats) = netsplit_core::internal::scenario::evaluate(&EvaluationContext::new(
+        &run.plan,
+        &run.recording,
+    ));
     caveats.iter().filter(|caveat| caveat.slo.is_some()).map(|caveat| caveat.code).collect()
 }
 

@@ -2,13 +2,13 @@
 
 mod search;
 
-use netsplit_core::experiment;
 use netsplit_core::input::{self, print_source, update_source};
-use netsplit_core::internal::{inactive_parameters, result_id, with_units};
+use netsplit_core::internal::base::result_id;
+use netsplit_core::internal::scenario::{inactive_parameters, with_units};
 use netsplit_core::plan::Slo;
 use netsplit_core::scenario::{self, Document, apply, parameters};
 use netsplit_core::summary::{CheckOutcome, Summary};
-use netsplit_core::{evaluation, presets};
+use netsplit_core::{evaluation, experiment, presets};
 use serde_json::{Value, json};
 
 const BASE_SCENARIO: &str = "v: 1

@@ -1,6 +1,6 @@
 //! Tests that each of a lab's initial sliders clearly changes a displayed metric, unless the lab lists the slider under `immune_to`.
 
-use netsplit_core::internal::{
+use netsplit_core::internal::session::{
     coarse_scale, default_controls, default_metrics, is_clear_change, is_immune, opening_controls,
 };
 use netsplit_core::presets;

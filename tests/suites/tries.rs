@@ -5,7 +5,7 @@ mod findings;
 mod introductions;
 
 use netsplit_core::experiment::{lint, validate_tries};
-use netsplit_core::internal::step_comparison;
+use netsplit_core::internal::session::step_comparison;
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, StepTarget, Try, changed};
 use netsplit_core::summary::{CheckOutcome, Summary, Verdict};

@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::{Finding, FindingOptions};
+use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_picture::export::Renderer;

@@ -91,7 +91,7 @@ fn parse_fault_range(text: &str) -> Result<(u32, u32), String> {
     let range = from.parse().ok().zip(to.parse().ok());
     let range = range.filter(|(from, to)| from <= to && *to <= MAX_FAULTS);
     range.ok_or_else(|| {
-        format!("expected a number up to {MOST_FAULTS}, or an ascending range such as 0..3")
+        format!("expected a number up to {MAX_FAULTS}, or an ascending range such as 0..3")
     })
 }
 

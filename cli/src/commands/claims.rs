@@ -4,7 +4,8 @@ mod caveats;
 mod documents;
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
-use netsplit_core::internal::{outcome_word, run_claims};
+use netsplit_core::internal::analysis::run_claims;
+use netsplit_core::internal::session::outcome_word;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::CheckOutcome;
@@ -14,9 +15,8 @@ use serde::Serialize;
 
 use crate::arguments::Claims;
 use crate::markdown::is_markdown;
-use crate::output;
 use crate::progress::Progress;
-use crate::source;
+use crate::{output, source};
 use caveats::ClaimCaveats;
 
 /// The result of one claim, as it is printed.

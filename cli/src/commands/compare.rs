@@ -3,7 +3,8 @@
 use netsplit_core::experiment::seeds::{
     self, Design, Domain, Estimate, PairedComparison, RunResults,
 };
-use netsplit_core::internal::{Caveat, ChangeStudy, Scope};
+use netsplit_core::internal::analysis::{ChangeStudy, Scope};
+use netsplit_core::internal::base::Caveat;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
@@ -16,11 +17,9 @@ use super::study::{
     run_seed, warn_unused_seed,
 };
 use crate::arguments::Compare;
-use crate::output;
 use crate::progress::Progress;
-use crate::source;
 use crate::table::Table;
-use crate::trials;
+use crate::{output, source, trials};
 
 /// One compared metric in the JSON output.
 #[derive(Serialize)]

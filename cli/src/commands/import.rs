@@ -2,7 +2,8 @@
 
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
 use netsplit_core::input::InputError;
-use netsplit_core::internal::{WholeCall, merge};
+use netsplit_core::internal::interop::merge;
+use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::scenario::{change, read_json};
 use netsplit_core::session::drop_defaults;

@@ -1,7 +1,7 @@
 //! `link`: encodes a scenario as a URL.
 
 use netsplit_core::experiment;
-use netsplit_core::internal::linked_step;
+use netsplit_core::internal::model::linked_step;
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
 use netsplit_core::time::Span;

@@ -2,15 +2,14 @@
 
 use std::sync::OnceLock;
 
-use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::{self, Advice};
 use netsplit_core::guidance::{self, Assessment, Failure, FixReport, Job, Rating, Simulator};
-use netsplit_core::internal::{Caveat, CaveatCode, notice_text, standard_path};
-use netsplit_core::params::Issues;
-use netsplit_core::params::counted;
+use netsplit_core::internal::base::{Caveat, CaveatCode};
+use netsplit_core::internal::scenario::{notice_text, standard_path};
+use netsplit_core::params::{Issues, counted};
 use netsplit_core::plan::{Notice, Plan};
-use netsplit_core::products;
 use netsplit_core::scenario::Document;
+use netsplit_core::{experiment, products};
 use serde_json::{Value, json};
 
 use super::study::{assumption_caveats, print_run_caveats, run_jobs};

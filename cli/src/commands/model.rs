@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use netsplit_core::internal::{is_pod_usage, standardized};
+use netsplit_core::internal::interop::is_pod_usage;
+use netsplit_core::internal::scenario::standardized;
 use netsplit_core::params::{Issue, Issues, counted};
 use netsplit_core::system_import::{EntryFit, FitReport, Importer};
 use netsplit_core::unit::Unit;

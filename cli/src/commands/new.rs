@@ -49,5 +49,5 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
     if new.json {
         return output::print_json(design.value());
     }
-    output::print_json(&netsplit_core::internal::standardized(design.value()))
+    output::print_json(&netsplit_core::internal::scenario::standardized(design.value()))
 }

@@ -4,7 +4,8 @@ mod posters;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::{Finder, Finding, FindingOptions, linked_step, step_comparison};
+use netsplit_core::internal::model::linked_step;
+use netsplit_core::internal::session::{Finder, Finding, FindingOptions, step_comparison};
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::replay::narration;

@@ -5,7 +5,9 @@ use std::sync::OnceLock;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
-use netsplit_core::internal::{Caveat, CaveatCode, finding_cause, plan_caveats, without_incidents};
+use netsplit_core::internal::analysis::{finding_cause, without_incidents};
+use netsplit_core::internal::base::{Caveat, CaveatCode};
+use netsplit_core::internal::scenario::plan_caveats;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;

@@ -5,7 +5,9 @@ use std::time::Duration;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::{Caveat, Diagnosis, MAX_EVENTS_TO_TRACE, default_caveats, evaluate};
+use netsplit_core::internal::analysis::{Diagnosis, MAX_EVENTS_TO_TRACE, default_caveats};
+use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::evaluate;
 use netsplit_core::link::Link;
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::params::Issues;
@@ -16,10 +18,9 @@ use netsplit_core::summary::CheckOutcome;
 use rayon::prelude::*;
 
 use crate::arguments::{Run, max_events};
-use crate::files;
-use crate::output;
 use crate::progress::Progress;
 use crate::report::{self, Report};
+use crate::{files, output};
 
 /// The number of events between progress updates, which gives a few updates per second.
 const EVENTS_PER_SLICE: u32 = 100_000;

@@ -6,9 +6,9 @@ use std::sync::OnceLock;
 use netsplit_core::assumptions::Assumptions;
 use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::{
-    Caveat, CaveatCode, plan_caveats, run_design_with_caveats, run_job_with_caveats,
-};
+use netsplit_core::internal::analysis::{run_design_with_caveats, run_job_with_caveats};
+use netsplit_core::internal::base::{Caveat, CaveatCode};
+use netsplit_core::internal::scenario::plan_caveats;
 use netsplit_core::link::DEFAULT_SEED;
 use netsplit_core::plan::Plan;
 use netsplit_core::scenario::Document;

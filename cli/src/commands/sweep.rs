@@ -6,7 +6,7 @@ use netsplit_core::assumptions::is_cost;
 use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Threshold;
-use netsplit_core::internal::Caveat;
+use netsplit_core::internal::base::Caveat;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::cell;
 use netsplit_core::summary::{CheckOutcome, Metric};
@@ -18,10 +18,9 @@ use super::study::{
     run_seed, warn_unused_seed,
 };
 use crate::arguments::{OutputFormat, Sweep};
-use crate::output;
 use crate::progress::Progress;
 use crate::table::Table;
-use crate::trials;
+use crate::{output, trials};
 
 /// The metrics to show if `--metric` is not given.
 const DEFAULT_METRICS: [&str; 3] = ["availability", "goodput", "p99"];

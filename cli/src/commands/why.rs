@@ -1,19 +1,18 @@
 //! `why`: explains tail latency, failed requests and delayed events, or traces one request.
 
 use netsplit_core::experiment;
-use netsplit_core::internal::cause::Harm;
-use netsplit_core::internal::{Answer, Diagnosis};
+use netsplit_core::internal::analysis::{Answer, Diagnosis};
+use netsplit_core::internal::scenario::cause::Harm;
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::unit::Unit;
 use netsplit_core::views::{EventDelays, Failures, LatencyBreakdown, Waterfall};
 use serde::Serialize;
 
-use crate::arguments;
 use crate::output::{self, sanitize, sanitize_line};
 use crate::progress::Progress;
-use crate::report;
 use crate::table::Table;
+use crate::{arguments, report};
 
 /// Prints the latency breakdown.
 ///

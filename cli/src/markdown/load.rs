@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use netsplit_core::block::{Block, BlockError, Resolved, Source};
-use netsplit_core::internal::poster_name;
+use netsplit_core::internal::formats::poster_name;
 use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::presets;
 

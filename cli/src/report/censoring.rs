@@ -1,7 +1,7 @@
 //! Finds censored durations: the run ended before the event that they wait for.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::Harm;
+use netsplit_core::internal::scenario::cause::Harm;
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::summary::CheckOutcome;
 

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::internal::{Answer, Caveat};
+use netsplit_core::internal::analysis::Answer;
+use netsplit_core::internal::base::Caveat;
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };

@@ -60,7 +60,7 @@ fn verdict_case(verdict: &Verdict, summary: &Summary) -> TestCase {
     let is_objective = summary
         .objectives
         .iter()
-        .any(|slo| netsplit_core::internal::names_verdict(&slo.want, &verdict.id));
+        .any(|slo| netsplit_core::internal::base::names_verdict(&slo.want, &verdict.id));
     let outcome_label = match verdict.holds {
         CheckOutcome::No if !is_objective => "Failed",
         CheckOutcome::Undecided if !is_objective => "Inconclusive",

@@ -17,7 +17,9 @@ pub(crate) use text::{failed_slos_text, text_report};
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::{Answer, Caveat, Diagnosis, Fix, report_with_codes};
+use netsplit_core::internal::analysis::{Answer, Diagnosis, Fix};
+use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::formats::report_with_codes;
 use netsplit_core::recording::Digest;
 use netsplit_core::run_export::markdown_text;
 use netsplit_core::scenario::Scenario;

@@ -1,7 +1,7 @@
 //! The tables that `--verbose` adds to the report of a run.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::outcome_word;
+use netsplit_core::internal::session::outcome_word;
 use netsplit_core::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};

@@ -1,6 +1,8 @@
 //! The short report of a run: its key metrics, each SLO with its answer, and the result.
 
-use netsplit_core::internal::{Answer, Caveat, CaveatCode, names_verdict, outcome_word};
+use netsplit_core::internal::analysis::Answer;
+use netsplit_core::internal::base::{Caveat, CaveatCode, names_verdict};
+use netsplit_core::internal::session::outcome_word;
 use netsplit_core::params::counted;
 use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary, Verdict};
 

@@ -2,7 +2,3 @@
 
 pub use crate::config_import::merge::merge;
 pub use crate::system_import::manifests::top::is_pod_usage;
-pub use netsplit_formats::internal::{
-    block_revisions, page_truncation, pinned_engine, poster_name, report_with_codes,
-    resolve_with_revisions, run_case, with_engine,
-};

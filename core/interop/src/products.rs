@@ -3,8 +3,9 @@
 
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
 use netsplit_formats::internal::yaml;
-use netsplit_model::internal::WholeCall;
-use netsplit_model::scenario::{Document, apply, canonical_path, change, read_json};
+use netsplit_scenario::editing::{apply, change};
+use netsplit_scenario::internal::WholeCall;
+use netsplit_scenario::scenario::{Document, canonical_path, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -182,8 +183,9 @@ impl Policy {
 #[cfg(test)]
 mod tests {
     use netsplit_model::presets;
-    use netsplit_model::runner;
-    use netsplit_model::scenario::{apply, parameters};
+    use netsplit_scenario::editing::apply;
+    use netsplit_scenario::runner;
+    use netsplit_scenario::scenario::parameters;
     use serde_json::json;
 
     use super::*;

@@ -6,12 +6,12 @@
 
 #![expect(clippy::disallowed_types, reason = "a real driver needs a real clock")]
 
-use netsplit_machines::random::{DrawKey, Entity, Purpose, Rng, Seed};
+use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
+use netsplit_base::time::{Instant, Span};
 use netsplit_machines::resilience::{
     BreakerSettings, CallKind, CircuitBreaker, Failure, Method, Retry, State, TripCondition,
     first_illegal,
 };
-use netsplit_machines::time::{Instant, Span};
 use std::io::{self, BufRead, BufReader, Write};
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, TcpStream};
 use std::thread;

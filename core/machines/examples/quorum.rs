@@ -11,10 +11,10 @@ mod timers;
 #[path = "io/wal.rs"]
 mod wal;
 
+use netsplit_base::time::Span;
 use netsplit_machines::replication::quorum::{
     Input, Output, Quorum, QuorumMessage, QuorumReply, QuorumSettings, Versioned,
 };
-use netsplit_machines::time::Span;
 use network::{Caller, Peers};
 use serde::{Deserialize, Serialize};
 use std::path::Path;

@@ -12,7 +12,7 @@ mod timers;
 #[path = "io/wal.rs"]
 mod wal;
 
-use netsplit_machines::machine::Output;
+use netsplit_base::machine::Output;
 use netsplit_machines::transactions::saga::{
     Command, Input, Orchestrator, Participant, Phase, SagaOutcome, SagaSettings, transfer,
 };

@@ -1,8 +1,8 @@
 //! Tests of the `serde` feature.
 
+use netsplit_base::machine::Output;
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::{CommandId, Sessions, multi_paxos, paxos, raft};
-use netsplit_machines::machine::Output;
 use netsplit_machines::replication::{in_sync, leader_follower, multi_leader, quorum};
 use netsplit_machines::transactions::{saga, two_phase};
 use serde::{Serialize, de::DeserializeOwned};

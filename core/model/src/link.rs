@@ -14,12 +14,12 @@ pub(crate) mod view;
 
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_base::time::Span;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::internal::moves_since;
+use netsplit_scenario::scenario::{ControlState, Document, POSITIONS, controls, differences};
 use serde_json::Value;
 
 use crate::presets;
-use crate::scenario::{ControlState, Document, POSITIONS, apply, controls, differences};
-
-use netsplit_scenario::internal::moves_since;
 pub use netsplit_scenario::internal::{RESERVED_NAMES, is_reserved};
 pub use packed::{pack, unpack};
 pub use prefix::LinkPrefix;

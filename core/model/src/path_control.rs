@@ -1,9 +1,9 @@
 //! Builds the control for a parameter that a link or an embedded block names by its path.
 
 use netsplit_base::params::Kind;
-
-use crate::runner;
-use crate::scenario::{ControlState, Document, Widget, apply, canonical_path, parameters};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{ControlState, Document, Widget, canonical_path, parameters};
 
 /// The slider runs from the original value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;

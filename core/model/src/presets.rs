@@ -13,9 +13,8 @@ pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search, search_with_keywords};
 
 use netsplit_base::params::{Issue, Issues, capitalize};
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
-
-use crate::scenario::Document;
 
 #[doc(hidden)]
 pub use crate::deprecated::renamed::presets::*;

@@ -5,9 +5,9 @@
 //!
 //! Run limits are stored in the `Document` but not in its JSON, so an experiment that edits a clone honours the caller's limits.
 
+pub use netsplit_scenario::editing::{apply, change, changed};
 #[doc(hidden)]
 pub use netsplit_scenario::internal::Locks;
-pub use netsplit_scenario::internal::{apply, change, changed};
 pub use netsplit_scenario::scenario::*;
 
 #[doc(hidden)]

@@ -5,12 +5,13 @@
 use netsplit_base::internal::NameSource;
 use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
-
-use crate::internal::{IMMUNE_TO, SLIDERS, dangling_controls, slider_names};
-use crate::scenario::{
-    Control, ControlState, Document, Widget, changed, controls, global_controls,
+use netsplit_replay::figures;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::internal::{IMMUNE_TO, SLIDERS, dangling_controls, slider_names};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{
+    Control, ControlState, Document, Widget, controls, global_controls,
 };
-use crate::{figures, runner};
 
 /// The maximum number of controls in an embedded view.
 const MAX_EMBED_CONTROLS: usize = 3;

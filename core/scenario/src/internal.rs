@@ -1,7 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
 pub use crate::challenge::Locks;
-pub use crate::editing::{apply, change, changed};
 pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::confidence::binomial_test_rejects;
 pub use crate::evaluation::defaults::{default_notices, symptom_ids};

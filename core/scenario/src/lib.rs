@@ -4,7 +4,7 @@
 //!
 //! | modules | contents |
 //! |---|---|
-//! | `editing`, `challenge` | changes that need the whole model to be validated |
+//! | [`editing`], `challenge` | changes that need the whole model to be validated |
 //! | [`runner`] | plans, simulates and evaluates in one call |
 //! | [`evaluation`] | computes metrics, charts and verdicts from a recording |
 //! | `assumptions` | the guesses that a result depends on |
@@ -26,7 +26,7 @@ pub mod assumptions;
 mod cause;
 mod censoring;
 mod challenge;
-mod editing;
+pub mod editing;
 pub mod evaluation;
 #[doc(hidden)]
 pub mod internal;

@@ -43,7 +43,7 @@ pub mod outcome {
 
 pub(crate) mod plan {
     pub use netsplit_model::node_kinds::saga::{
-        OrchestratorSettings, ParticipantSettings, SagaStepPlan,
+        OrchestratorSettings, ParticipantSettings, SagaStepPlan as OrderPlan,
     };
 }
 

@@ -3,7 +3,3 @@
 pub(crate) mod root {
     pub use crate::{payload_store as letters, random as luck};
 }
-
-pub(crate) mod plan {
-    pub use crate::plan::SagaStepPlan as OrderPlan;
-}

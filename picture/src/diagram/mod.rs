@@ -11,7 +11,7 @@ pub use key::key;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_model::internal::Architecture;
+use netsplit_replay::internal::Architecture;
 
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};

@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_model::internal::drawing::Style;
+use netsplit_replay::internal::drawing::Style;
 
 use super::targets::ClickTargets;
 use crate::geometry::{Point, Rect};

@@ -1,6 +1,6 @@
 //! Keeps lines from crossing labels.
 
-use netsplit_model::internal::drawing::Style;
+use netsplit_replay::internal::drawing::Style;
 
 use super::canvas::{Canvas, Paint};
 use crate::geometry::{Point, Rect};

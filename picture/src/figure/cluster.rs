@@ -2,7 +2,7 @@
 //!
 //! All wires lie inside the ellipse and all captions outside. A position depends only on the numbers of servers and clients.
 
-use netsplit_model::internal::drawing::{Card, Drawing, Label, Style, Token};
+use netsplit_replay::internal::drawing::{Card, Drawing, Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::markers::{self, Marker};

@@ -1,7 +1,7 @@
 //! Draws cards, the wires between them, and the requests on their way.
 
-use netsplit_model::figures::ring::Ring;
-use netsplit_model::internal::drawing::{Content, Drawing, Stop, Token, Wire};
+use netsplit_replay::figures::ring::Ring;
+use netsplit_replay::internal::drawing::{Content, Drawing, Stop, Token, Wire};
 
 use super::canvas::{Canvas, Layer};
 use super::card::CardLayout;

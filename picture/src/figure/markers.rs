@@ -1,6 +1,6 @@
 //! Draws the markers of requests and messages, and their labels.
 
-use netsplit_model::internal::drawing::{Label, Style, Token};
+use netsplit_replay::internal::drawing::{Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols::{self, SIDES};

@@ -20,8 +20,8 @@ pub(crate) mod targets;
 pub(crate) mod text;
 pub(crate) mod wires;
 
-use netsplit_model::figures::{Body, Figure};
-use netsplit_model::internal::drawing::{self, Style};
+use netsplit_replay::figures::{Body, Figure};
+use netsplit_replay::internal::drawing::{self, Style};
 
 use crate::geometry::Rect;
 use crate::layout::Sheet;

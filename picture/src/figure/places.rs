@@ -1,6 +1,6 @@
 //! Draws where cards are: in regions and zones, and on the sides of a network partition.
 
-use netsplit_model::internal::drawing::{Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Drawing, Label, Style};
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols;

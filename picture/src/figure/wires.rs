@@ -1,6 +1,6 @@
 //! Draws the wires between cards: calls as lines, events as dashes, and each with an arrow towards its callee.
 
-use netsplit_model::internal::drawing::{Drawing, Emphasis, Style, Wire};
+use netsplit_replay::internal::drawing::{Drawing, Emphasis, Style, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::card::CardLayout;

@@ -6,7 +6,7 @@
 use std::iter::repeat;
 
 use netsplit_base::sort;
-use netsplit_model::internal::drawing::Drawing;
+use netsplit_replay::internal::drawing::Drawing;
 
 use super::demand::{
     CARD_GAP, FLAT_HEIGHT, Flex, ONE_ROW_HEIGHT, distribute, movable_size, wanted_size,

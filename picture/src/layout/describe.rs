@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_model::internal::Architecture;
+use netsplit_replay::internal::Architecture;
 
 use super::{
     Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, SCREEN_WIDTH, Sheet,

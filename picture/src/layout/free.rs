@@ -1,6 +1,6 @@
 //! Nodes at the positions that their author gave them, and the curves between their facing sides.
 
-use netsplit_model::internal::drawing::{Card, Drawing};
+use netsplit_replay::internal::drawing::{Card, Drawing};
 
 use super::demand::{CARD_GAP, MOVABLE_LIMIT, SMALL_HEIGHT, dense_size, movable_size};
 use super::grid::{BAND_HEADING, BAND_PADDING};

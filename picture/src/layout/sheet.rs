@@ -1,7 +1,7 @@
 //! The room that a picture has, and the placement of cards in it.
 
 use netsplit_base::topology::Topology;
-use netsplit_model::internal::drawing::Drawing;
+use netsplit_replay::internal::drawing::Drawing;
 
 use super::grid::Grid;
 use super::{Direction, free};

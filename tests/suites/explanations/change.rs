@@ -1,7 +1,7 @@
 //! Tests that the explanation of a setting change names the known cause.
 
 use netsplit_core::experiment::seeds::Design;
-use netsplit_core::internal::{ChangeStudy, Scope};
+use netsplit_core::internal::analysis::{ChangeStudy, Scope};
 use netsplit_core::{presets, scenario};
 
 /// Returns two explanations: one for applying a setting to a lab, and one for reverting it.

@@ -1,8 +1,8 @@
 //! Tests that the per-cause parts of a `Harm` (failures, stale reads and so on) sum to its metric, and never depend on later events.
 
 use netsplit_core::experiment::{self, Run};
-use netsplit_core::internal::cause::{Harm, Part};
-use netsplit_core::internal::{Profile, Profiler};
+use netsplit_core::internal::analysis::{Profile, Profiler};
+use netsplit_core::internal::scenario::cause::{Harm, Part};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
@@ -142,9 +142,10 @@ fn a_quorum_write_takes_one_sync_and_one_round_trip() {
 fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
-    netsplit_core::internal::measure_causes(&replay, &run);
+    netsplit_core::internal::analysis::measure_causes(&replay, &run);
     let query =
-        netsplit_core::internal::Query { id: figure, is_playing: true, focus: None }.to_string();
+        netsplit_core::internal::replay::Query { id: figure, is_playing: true, focus: None }
+            .to_string();
     let frames =
         (8..20).map(|quarter| replay.figure(&query, Instant::from_secs(f64::from(quarter) / 4.0)));
     format!("{:?}", frames.collect::<Vec<_>>())

@@ -1,7 +1,7 @@
 //! Plants a weakness in one of two similar nodes, and tests that the comparison names the right node, mechanism and setting.
 
 use netsplit_core::experiment::seeds::{self, Design};
-use netsplit_core::internal::{Change, ChangeStudy, Scope};
+use netsplit_core::internal::analysis::{Change, ChangeStudy, Scope};
 use netsplit_core::presets;
 use netsplit_core::scenario::{self, Document};
 use netsplit_tests::dice::Dice;

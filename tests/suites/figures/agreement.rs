@@ -1,8 +1,8 @@
 //! A figure agrees with the timeline and the numbers beside it.
 
 use netsplit_core::figures::Body;
-use netsplit_core::internal::drawing::{Drawing, Style};
-use netsplit_core::internal::{Focus, Query};
+use netsplit_core::internal::replay::drawing::{Drawing, Style};
+use netsplit_core::internal::replay::{Focus, Query};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;

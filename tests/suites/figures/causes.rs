@@ -1,6 +1,6 @@
 //! A callout names a measured cause, and only while that cause lasts.
 
-use netsplit_core::internal::measure_causes;
+use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_tests::labs;

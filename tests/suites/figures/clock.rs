@@ -1,8 +1,8 @@
 //! A paused figure is the exact state at the cursor. The recording and the frame are the oracles.
 
 use netsplit_core::figures::Body;
-use netsplit_core::internal::drawing::{self, Style};
-use netsplit_core::internal::{Focus, Query, episode};
+use netsplit_core::internal::replay::drawing::{self, Style};
+use netsplit_core::internal::replay::{Focus, Query, episode};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::time::{Instant, Span};

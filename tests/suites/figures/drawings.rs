@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::drawing::{self, Drawing, Stop, Style};
-use netsplit_core::internal::{Query, opening_figure};
+use netsplit_core::internal::replay::drawing::{self, Drawing, Stop, Style};
+use netsplit_core::internal::replay::{Query, opening_figure};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Document, changed};
@@ -77,7 +77,7 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
 fn the_callout_follows_the_run() {
     let callout = |id, settings: &[_], figure, seconds| {
         let (run, replay) = run_lab(id, settings);
-        netsplit_core::internal::measure_causes(&replay, &run);
+        netsplit_core::internal::analysis::measure_causes(&replay, &run);
         drawing_at(&replay, figure, seconds).callout.text
     };
     assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");

@@ -1,7 +1,8 @@
 //! The system figure and the diagram fit their column, keep their nodes in place, and show where those run.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::{SYSTEM, latencies, measure_causes};
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::{SYSTEM, latencies};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
@@ -16,8 +17,7 @@ use rayon::prelude::*;
 use serde_json::{Value, json};
 
 use super::drawings::playback_query;
-use super::shapes;
-use super::text_boxes;
+use super::{shapes, text_boxes};
 
 const NAMES: [&str; 10] = [
     "api",
@@ -310,7 +310,7 @@ fn an_authors_positions_win() {
 fn a_large_system_opens_only_the_path_to_its_problem() {
     let pictures = Pictures::of(&labs::document(seeded_design(1, 32)));
     let figure = pictures.replay.figure(SYSTEM, Instant::from_secs(2.0)).expect("offered");
-    let cards = &netsplit_core::internal::drawing::of(&figure).cards;
+    let cards = &netsplit_core::internal::replay::drawing::of(&figure).cards;
     let open: Vec<_> = cards.iter().filter(|card| !card.is_small).collect();
     assert!(cards.len() == 32 && open.len() < 8 && open.iter().any(|card| card.is_down));
     let [scene, _] = pictures.at(2.0, 840.0);

@@ -1,6 +1,6 @@
 //! Stepping visits the run's real messages, and losing one does what its menu says. The trace is the oracle.
 
-use netsplit_core::internal::drawing::{Delivery, Message};
+use netsplit_core::internal::replay::drawing::{Delivery, Message};
 use netsplit_core::recording::TraceEvent;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;

@@ -2,8 +2,9 @@
 
 use netsplit_core::block::Block;
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::drawing::{Delivery, Drawing, Lane, Style};
-use netsplit_core::internal::{Focus, Query, episode, measure_causes};
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::drawing::{Delivery, Drawing, Lane, Style};
+use netsplit_core::internal::replay::{Focus, Query, episode};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::vocabulary::Observed;

@@ -2,7 +2,7 @@
 
 use netsplit_core::figures::request::{Lane, LatencyCategory, RequestTrace};
 use netsplit_core::figures::{Body, Figure};
-use netsplit_core::internal::{Finder, FindingOptions};
+use netsplit_core::internal::session::{Finder, FindingOptions};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
 use netsplit_core::{presets, scenario};

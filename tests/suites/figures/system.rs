@@ -1,8 +1,8 @@
 //! The system figure and its relatives show bulkheads, breakers and causes as the run has them, and keep their words legible.
 
 use netsplit_core::experiment::{self, Run};
-use netsplit_core::internal::drawing::{Card, Content, Drawing, Style};
-use netsplit_core::internal::measure_causes;
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::drawing::{Card, Content, Drawing, Style};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;

@@ -1,10 +1,10 @@
 //! One finding drives each screen: it has the cause that the step teaches, and its witness is drawn within the loop.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::drawing::{self, Drawing, Style};
-use netsplit_core::internal::{
-    Finder, Finding, FindingOptions, Lesson, measure_causes, step_comparison,
-};
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
+use netsplit_core::internal::scenario::Lesson;
+use netsplit_core::internal::session::{Finder, Finding, FindingOptions, step_comparison};
 use netsplit_core::link::Link;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;

@@ -1,7 +1,7 @@
 //! Each page of a lab's introduction describes the messages that its loop shows.
 
-use netsplit_core::internal::Clip;
-use netsplit_core::internal::drawing::{self, Delivery};
+use netsplit_core::internal::replay::drawing::{self, Delivery};
+use netsplit_core::internal::session::Clip;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;

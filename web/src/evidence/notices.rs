@@ -1,7 +1,7 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
 use netsplit_base::params::Issue;
-use netsplit_model::internal::standard_path;
+use netsplit_scenario::internal::standard_path;
 use yew::prelude::*;
 
 use crate::store::{State, finding};

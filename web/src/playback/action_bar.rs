@@ -2,7 +2,7 @@
 //! and reset.
 
 use netsplit_analysis::internal::distinct;
-use netsplit_model::internal::drawing::{self, Message};
+use netsplit_replay::internal::drawing::{self, Message};
 use yew::prelude::*;
 
 use crate::store::options::PictureLayout;

@@ -1,7 +1,7 @@
 //! The fault menu's choices that depend on the run: losing a message, crashing its receiver, partitioning a pair of replicas, and ending a fault.
 
 use netsplit_base::time::Span;
-use netsplit_model::internal::drawing::{self, Delivery, Drawing, Message};
+use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
 use netsplit_session::internal::MessageTiming;
 use netsplit_session::session::EditCommand;
 use serde_json::{Value, json};

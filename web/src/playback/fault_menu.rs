@@ -3,8 +3,8 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_model::figures::Figure;
-use netsplit_model::internal::drawing::Message;
 use netsplit_model::scenario::read_json;
+use netsplit_replay::internal::drawing::Message;
 use netsplit_session::session::Design;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;

@@ -1,10 +1,10 @@
 //! Draws the figure of a mechanism, such as a hash ring, at the size of its container.
 
 use netsplit_model::figures::Figure;
-use netsplit_model::internal::drawing::{self, Message};
 use netsplit_picture::figure::SMALLEST;
 use netsplit_picture::internal::{Drawn, Sheet, draw_figure};
 use netsplit_picture::scene as picture;
+use netsplit_replay::internal::drawing::{self, Message};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 

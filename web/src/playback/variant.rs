@@ -6,7 +6,7 @@ use std::rc::Rc;
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_model::internal::Query;
+use netsplit_replay::internal::Query;
 use netsplit_session::internal::{FindingKey, FindingRequest, Update};
 use netsplit_session::session::{
     Design, EditCommand, EditResult, Request, Response, ScenarioRequest,

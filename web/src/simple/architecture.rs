@@ -1,7 +1,7 @@
 //! The button that swaps a protocol's figure for the architecture, and back.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::SYSTEM;
+use netsplit_replay::internal::SYSTEM;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch, DispatchExt, StateHandle};

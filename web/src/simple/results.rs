@@ -4,8 +4,8 @@ use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::time::Span;
-use netsplit_model::internal::cause::Harm;
 use netsplit_model::scenario::Widget;
+use netsplit_scenario::internal::cause::Harm;
 use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
 

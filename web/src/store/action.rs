@@ -3,8 +3,8 @@
 use netsplit_analysis::views::RequestQuery;
 use netsplit_base::frame::Frame;
 use netsplit_base::panel::LogFilter;
-use netsplit_model::internal::Focus;
 use netsplit_model::scenario::{ControlState, StepTarget};
+use netsplit_replay::internal::Focus;
 use netsplit_session::editor::Edit;
 use netsplit_session::internal::{DefaultCurves, Update};
 use netsplit_session::session::{Design, EditCommand, Response, Source};

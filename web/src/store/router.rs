@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use netsplit_model::internal::drawing::{self, Drawing};
+use netsplit_replay::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Curve, Update};
 use netsplit_session::session::{EditCommand, Response};
 

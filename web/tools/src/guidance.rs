@@ -3,12 +3,12 @@
 //! Arguments and results are JSON.
 
 use netsplit_core::experiment;
-use netsplit_core::guidance::advisor;
 use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
-    self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator,
+    self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
-use netsplit_core::internal::{Answer, Diagnosis, apply_fix};
+use netsplit_core::internal::analysis::{Answer, Diagnosis};
+use netsplit_core::internal::session::apply_fix;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};

@@ -6,7 +6,8 @@ use std::io::BufReader;
 
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, InputError};
-use netsplit_core::internal::{WholeCall, merge};
+use netsplit_core::internal::interop::merge;
+use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::latency_import::{self, LatencyOptions};
 use netsplit_core::params::Issues;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! Draws the poster of a block for the remark plugin.
 
 use netsplit_core::block::{Block, BlockError, Source};
-use netsplit_core::internal::{block_revisions, poster_name, resolve_with_revisions};
+use netsplit_core::internal::formats::{block_revisions, poster_name, resolve_with_revisions};
 use netsplit_core::presets::Revision;
 use netsplit_picture::internal::Poster;
 use serde_json::json;

@@ -4,7 +4,7 @@ use js_sys::Function;
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::Advice;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator};
-use netsplit_core::internal::finding_cause;
+use netsplit_core::internal::analysis::finding_cause;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};

@@ -2,7 +2,8 @@
 
 use std::fmt::Write as _;
 
-use netsplit_core::internal::{Caveat, Caveats, pooled_warnings};
+use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::{Caveats, pooled_warnings};
 use serde::Serialize;
 
 use crate::output::sanitize_line;

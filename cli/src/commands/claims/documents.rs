@@ -1,10 +1,12 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
 use netsplit_core::block::{Case, Resolved};
-use netsplit_core::internal::{
-    Caveats, block_revisions, default_caveats, outcome_word, page_truncation, pinned_engine,
-    run_case, with_engine,
+use netsplit_core::internal::analysis::default_caveats;
+use netsplit_core::internal::formats::{
+    block_revisions, page_truncation, pinned_engine, run_case, with_engine,
 };
+use netsplit_core::internal::scenario::Caveats;
+use netsplit_core::internal::session::outcome_word;
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
 use netsplit_core::summary::{CheckOutcome, ObjectiveResult, Summary};

@@ -3,8 +3,8 @@
 pub(crate) mod experiment {
     pub use crate::experiment::{
         Probability as Chance, Reseed as OtherLuck, TracedRerun as Inquiry, TrialId as TrialNumber,
-        applicable_faults as mishaps, causality as inevitable, evaluate as judge,
-        evaluate_recording as judge, latency_breakdown as why,
+        applicable_faults as mishaps, causality as inevitable, evaluate_recording as judge,
+        latency_breakdown as why,
     };
 }
 

@@ -5,11 +5,13 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::Recording;
-use netsplit_model::internal::cause::Cause;
-use netsplit_model::internal::{
+use netsplit_scenario::editing::change;
+use netsplit_scenario::internal::cause::Cause;
+use netsplit_scenario::internal::{
     default_notices, input_text, is_custom_design, standard_entry, standard_path, symptom_ids,
 };
-use netsplit_model::scenario::{Document, change};
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
 use serde_json::Value;
 
@@ -17,8 +19,8 @@ use super::check::Check;
 use crate::diagnosis::fix::cures::{CandidateFix, Leads};
 use crate::diagnosis::fix::search::FixSearch;
 use crate::diagnosis::trigger::{TriggerSearch, Triggers};
+use crate::experiment;
 use crate::experiment::seeds::Design;
-use crate::experiment::{self, Run};
 use crate::guidance::effect::MeasuredEffect;
 use crate::guidance::simulator::{Job, Sample, Simulator};
 use crate::internal::{CauseChain, Profile};

@@ -3,7 +3,7 @@
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_model::internal::cause::Family;
+use netsplit_scenario::internal::cause::Family;
 
 use super::Failure;
 use crate::guidance::simulator::{Sample, check_results};

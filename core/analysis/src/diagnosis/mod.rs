@@ -11,7 +11,7 @@ pub(crate) mod trigger;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use crate::experiment;

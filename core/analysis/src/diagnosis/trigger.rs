@@ -2,8 +2,8 @@
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::plan::Plan;
-use netsplit_model::internal::fault_sentence;
-use netsplit_model::scenario::{Document, Open, Workload};
+use netsplit_scenario::internal::fault_sentence;
+use netsplit_scenario::scenario::{Document, Open, Workload};
 use serde_json::Value;
 
 use super::check::Check;

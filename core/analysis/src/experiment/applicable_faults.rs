@@ -3,10 +3,9 @@
 use std::slice::from_ref;
 
 use netsplit_base::params::{Field, Issue, Issues, Path};
-use netsplit_model::internal::has_service_time;
-use netsplit_model::scenario::{
-    ControlState, Document, Fault, FaultKind, Widget, apply, parameters,
-};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::internal::has_service_time;
+use netsplit_scenario::scenario::{ControlState, Document, Fault, FaultKind, Widget, parameters};
 use serde_json::{Value, json};
 
 use super::plan;

@@ -9,8 +9,8 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_model::replay::Replay;
-use netsplit_model::scenario::Document;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::scenario::Document;
 
 use super::seeds::Estimate;
 use super::trial::{Experiment, Reseed, Trial, TrialId, TrialResult};

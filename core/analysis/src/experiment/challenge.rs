@@ -3,9 +3,9 @@
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
-use netsplit_model::internal::{Caveats, pooled_warnings};
 use netsplit_model::presets;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::{Caveats, pooled_warnings};
+use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
 use super::optimize::validate::require_fault_targets;

@@ -7,9 +7,10 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Catalogue, Plan, Slo};
 use netsplit_engine::recording::Level;
-use netsplit_model::internal::{Caveats, RunCaveats, evaluate};
-use netsplit_model::runner::objective_of;
-use netsplit_model::scenario::{Claim, Document, changed};
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::internal::{Caveats, RunCaveats, evaluate};
+use netsplit_scenario::runner::objective_of;
+use netsplit_scenario::scenario::{Claim, Document};
 use serde_json::{Value, json};
 
 use super::improvement::{Improvement, RunResults};

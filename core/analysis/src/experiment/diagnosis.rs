@@ -6,8 +6,8 @@ use netsplit_base::internal::Caveat;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_model::internal::{evaluate, skip_fault_free_run};
-use netsplit_model::runner::record;
+use netsplit_scenario::internal::{evaluate, skip_fault_free_run};
+use netsplit_scenario::runner::record;
 
 use super::Run;
 use super::seeds::{Design, RunResults};

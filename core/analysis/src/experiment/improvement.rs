@@ -7,9 +7,10 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Verdict};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_model::evaluation;
-use netsplit_model::internal::{is_incident_metric, skip_fault_free_run};
-use netsplit_model::scenario::{Claim, Document, changed};
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::{is_incident_metric, skip_fault_free_run};
+use netsplit_scenario::scenario::{Claim, Document};
 
 use super::{plan, record};
 

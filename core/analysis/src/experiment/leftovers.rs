@@ -1,7 +1,7 @@
 //! Removes the controls, suggested experiments (`story.tries`) and claims that an edit has left with dangling references.
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::lint;

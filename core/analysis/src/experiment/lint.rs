@@ -3,7 +3,7 @@
 use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{Notice, Plan, Slo};
 use netsplit_machines::resilience::BreakerSettings;
-use netsplit_model::scenario::{Document, Scenario};
+use netsplit_scenario::scenario::{Document, Scenario};
 
 use super::{catalogue, plan, validate_claims, validate_tries};
 

@@ -41,9 +41,9 @@ pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_clai
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
 pub(crate) use leftovers::{drop_dangling_items, drop_unplannable_items};
 pub use lint::lint;
-pub(crate) use netsplit_model::internal::backlog;
-use netsplit_model::runner::record;
-pub use netsplit_model::runner::{
+pub(crate) use netsplit_scenario::internal::backlog;
+use netsplit_scenario::runner::record;
+pub use netsplit_scenario::runner::{
     Run, catalogue, evaluate_recording, objective, plan, run, run_sampled, simulation, summarise,
     summarise_plan,
 };

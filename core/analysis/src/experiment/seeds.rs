@@ -8,10 +8,11 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_model::evaluation;
-use netsplit_model::internal::Caveats;
-use netsplit_model::runner::{objective_of, record};
-use netsplit_model::scenario::{Document, change};
+use netsplit_scenario::editing::change;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::Caveats;
+use netsplit_scenario::runner::{objective_of, record};
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::backlog::{self, Backlog};

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 /// Maximum number of values in a range.

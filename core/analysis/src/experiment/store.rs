@@ -17,10 +17,10 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
-use netsplit_model::figures::Figure;
-use netsplit_model::internal::{evaluate, is_incident_metric, skip_fault_free_run};
-use netsplit_model::replay::{Replay, narration};
-use netsplit_model::scenario::{Document, POSITIONS};
+use netsplit_replay::figures::Figure;
+use netsplit_replay::replay::{Replay, narration};
+use netsplit_scenario::internal::{evaluate, is_incident_metric, skip_fault_free_run};
+use netsplit_scenario::scenario::{Document, POSITIONS};
 
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};

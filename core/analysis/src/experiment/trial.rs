@@ -7,7 +7,7 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Level;
 use netsplit_engine::simulation::Simulation;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::violated::evaluate_checks;
@@ -29,7 +29,7 @@ pub struct Trial {
 
 /// Serialises a document as a JSON string, which works with every serde format.
 pub(super) mod text {
-    use netsplit_model::scenario::Document;
+    use netsplit_scenario::scenario::Document;
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
 

@@ -2,9 +2,10 @@
 
 use netsplit_base::params::{Issues, Path, join_names, shorten};
 use netsplit_engine::plan::{Plan, check_type};
-use netsplit_model::internal::Lesson;
-use netsplit_model::internal::cause::Mechanism;
-use netsplit_model::scenario::{Document, StepTarget, Try, changed};
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::internal::Lesson;
+use netsplit_scenario::internal::cause::Mechanism;
+use netsplit_scenario::scenario::{Document, StepTarget, Try};
 
 use super::{catalogue, plan};
 

@@ -6,8 +6,8 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo, check_type};
 use netsplit_engine::recording::Recording;
-use netsplit_model::evaluation;
-use netsplit_model::runner::objective_of;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::runner::objective_of;
 
 use super::{Inconclusive, RequestGoal, TrialResult, catalogue};
 

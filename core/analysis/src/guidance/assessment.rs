@@ -3,7 +3,7 @@
 use std::cmp::Ordering;
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
 use super::advisor::{self, Advice};

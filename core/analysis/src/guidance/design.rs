@@ -14,7 +14,7 @@ mod backends;
 mod tests;
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 
 use super::guide::{Answers, Decision, Guide};
@@ -59,7 +59,7 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
         "story": builder.story(),
     }))?;
     // With one zone per region, the latency between zones is unused, so remove the setting.
-    let notices = crate::experiment::plan(&document)?.notices;
+    let notices = netsplit_scenario::runner::plan(&document)?.notices;
     if notices.iter().any(|notice| notice.path == ZONE_LATENCY_PATH) {
         document.set(ZONE_LATENCY_PATH, Value::Null)?;
     }

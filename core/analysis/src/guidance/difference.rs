@@ -6,7 +6,7 @@ use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

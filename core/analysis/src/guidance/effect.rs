@@ -5,10 +5,11 @@
 
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Plan, Slo};
-use netsplit_model::assumptions::{Assumptions, is_cost};
-use netsplit_model::evaluation;
-use netsplit_model::internal::cause::{Family, Harm};
+use netsplit_scenario::assumptions::is_cost;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::cause::{Family, Harm};
 
 use super::simulator::Sample;
 use crate::distinct::distinct;
@@ -72,7 +73,7 @@ const AVAILABILITY_WEIGHT: f64 = 10.0;
 
 /// The severity of a regression, from least to most severe.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
-pub(super) enum RegressionSeverity {
+pub(crate) enum RegressionSeverity {
     #[default]
     None,
     /// Higher latency or resource use.
@@ -85,14 +86,14 @@ pub(super) enum RegressionSeverity {
 
 /// The measured improvements and regressions of a change.
 #[derive(Clone, Debug, Default)]
-pub(super) struct MeasuredEffect {
+pub(crate) struct MeasuredEffect {
     pub(super) improvements: Vec<String>,
     pub(super) all_regressions: Vec<String>,
-    pub(super) severity: RegressionSeverity,
+    pub(crate) severity: RegressionSeverity,
     /// The regressions that count as harm.
     pub(super) harmful_regressions: Vec<String>,
     /// A sentence on each clear regression of a main metric, whether or not it counts as harm.
-    pub(super) costs: Vec<String>,
+    pub(crate) costs: Vec<String>,
     /// Reasons why harm cannot be ruled out.
     pub(super) inconclusive_reasons: Vec<String>,
     /// Weighted improvements minus weighted regressions.
@@ -103,7 +104,7 @@ pub(super) struct MeasuredEffect {
 
 impl MeasuredEffect {
     /// Compares two samples that ran on the same seeds. `key_metrics` are reported first.
-    pub(super) fn from_samples(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
+    pub(crate) fn from_samples(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
         if before.is_truncated() || after.is_truncated() {
             return Self::unknown("a run was truncated".to_owned());
         }

@@ -4,7 +4,7 @@
 //! regressions within the tolerance cannot add up.
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 use super::advisor::{self, Advice};
 use super::assessment::{Assessment, assess, ranked};

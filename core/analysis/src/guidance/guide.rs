@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{self, Issue, Issues, declare, join_names, shorten, unknown};
-use netsplit_model::scenario::read_json;
+use netsplit_scenario::scenario::read_json;
 use serde_json::Value;
 
 pub use super::needs::{NEEDS, Need, Pattern};

@@ -7,9 +7,8 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
-use netsplit_model::internal::may_cost_more;
-
-use crate::experiment::backlog::{self, Backlog};
+use netsplit_scenario::internal::backlog::{self, Backlog};
+use netsplit_scenario::internal::may_cost_more;
 
 /// The reported quantiles, as (name, quantile, minimum number of requests).
 pub(super) const QUANTILES: [(&str, f64, u32); 3] =

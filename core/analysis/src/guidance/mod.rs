@@ -4,10 +4,10 @@
 //! runs.
 
 pub mod advisor;
-mod assessment;
+pub(crate) mod assessment;
 mod design;
 mod difference;
-mod effect;
+pub(crate) mod effect;
 mod fix;
 pub mod guide;
 mod measurements;

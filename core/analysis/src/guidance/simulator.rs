@@ -10,10 +10,9 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_model::assumptions::is_unconfirmed_pass;
-use netsplit_model::internal::{evaluate, skip_fault_free_run};
-use netsplit_model::runner::record;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run};
+use netsplit_scenario::runner::record;
+use netsplit_scenario::scenario::Document;
 
 use super::measurements::Measurements;
 use crate::experiment::{self, seeds::RunResults};
@@ -34,12 +33,12 @@ pub struct Job {
 }
 
 /// The result of a job.
-pub(super) struct Run {
+pub(crate) struct Run {
     summary: Summary,
-    pub(super) seed: u32,
+    pub(crate) seed: u32,
     pub(super) measurements: Arc<Measurements>,
     /// The indices of the SLOs that were met, but whose result depends on an assumed capacity.
-    pub(super) unconfirmed_slos: Vec<usize>,
+    pub(crate) unconfirmed_slos: Vec<usize>,
 }
 
 impl std::ops::Deref for Run {
@@ -72,7 +71,7 @@ impl Run {
     }
 
     /// The value of a metric, or 0 if it has none.
-    pub(super) fn metric_or_zero(&self, id: &str) -> f64 {
+    pub(crate) fn metric_or_zero(&self, id: &str) -> f64 {
         self.metric(id).and_then(|metric| metric.value).unwrap_or(0.0)
     }
 }
@@ -126,11 +125,11 @@ struct RunLimit<'a> {
 
 /// A design and its runs.
 #[derive(Clone)]
-pub(super) struct Sample {
-    pub(super) document: Document,
-    pub(super) plan: Arc<Plan>,
+pub(crate) struct Sample {
+    pub(crate) document: Document,
+    pub(crate) plan: Arc<Plan>,
     /// One summary for each seed, in the order of the seeds.
-    pub(super) runs: Vec<Rc<Run>>,
+    pub(crate) runs: Vec<Rc<Run>>,
 }
 
 impl<'a> Simulator<'a> {
@@ -151,7 +150,7 @@ impl<'a> Simulator<'a> {
     }
 
     /// Starts the seeds at that of a finished run of `document`, reuses that run, and allows at most `max_runs` others.
-    pub(super) fn repeating(
+    pub(crate) fn repeating(
         mut self,
         document: &Document,
         (run, seed): (&experiment::Run, u32),
@@ -170,12 +169,12 @@ impl<'a> Simulator<'a> {
         Self { first_seed: seed, run_limit: Some(run_limit), ..self }
     }
 
-    pub(super) fn limits_runs(&self) -> bool {
+    pub(crate) fn limits_runs(&self) -> bool {
         self.run_limit.is_some()
     }
 
     /// True if the limit has prevented a run.
-    pub(super) fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.run_limit.as_ref().is_some_and(|limit| limit.has_refused_a_run.get())
     }
 
@@ -199,17 +198,17 @@ impl<'a> Simulator<'a> {
     }
 
     /// The number of events that the search for one fix may simulate.
-    pub(super) fn event_budget(&self) -> f64 {
+    pub(crate) fn event_budget(&self) -> f64 {
         self.event_budget
     }
 
     /// Events simulated so far.
-    pub(super) fn simulated_events(&self) -> f64 {
+    pub(crate) fn simulated_events(&self) -> f64 {
         self.simulated_events.get() as f64
     }
 
     /// Runs a design on all seeds.
-    pub(super) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
+    pub(crate) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
         let mut sample = Sample::without_runs(document)?;
         let seeds = (0..self.seeds).map(|offset| self.first_seed.wrapping_add(offset));
         let jobs: Vec<_> = seeds.map(|seed| (&sample, seed)).collect();
@@ -224,12 +223,12 @@ impl<'a> Simulator<'a> {
     }
 
     /// Like [`Self::run_on_seed`], but leaves enough runs to confirm one design on the other seeds.
-    pub(super) fn screen(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+    pub(crate) fn screen(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
         self.run_reserving(documents, seed, self.seeds.saturating_sub(1))
     }
 
     /// The summary of one run, without its series.
-    pub(super) fn summary(&self, document: &Document, seed: u32) -> Option<Summary> {
+    pub(crate) fn summary(&self, document: &Document, seed: u32) -> Option<Summary> {
         let sample = self.run_on_seed(std::slice::from_ref(document), seed).pop()??;
         Some(sample.runs[0].summary.clone())
     }
@@ -290,7 +289,7 @@ fn without_series(summary: Summary) -> Summary {
 }
 
 /// Lists a run's SLOs, then its other verdicts, as (name, outcome, message). In a truncated run, a pass becomes inconclusive.
-pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckOutcome, &str)> {
+pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckOutcome, &str)> {
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
@@ -315,12 +314,12 @@ impl Sample {
     }
 
     /// The run for `seed`. `self` must contain the runs of all seeds.
-    pub(super) fn run(&self, seed: u32) -> &Rc<Run> {
+    pub(crate) fn run(&self, seed: u32) -> &Rc<Run> {
         &self.runs[seed.wrapping_sub(self.runs[0].seed) as usize]
     }
 
     /// Returns a sample with only the run for `seed`. `self` must contain the runs of all seeds.
-    pub(super) fn on_seed(&self, seed: u32) -> Self {
+    pub(crate) fn on_seed(&self, seed: u32) -> Self {
         Self {
             document: self.document.clone(),
             plan: Arc::clone(&self.plan),
@@ -328,7 +327,7 @@ impl Sample {
         }
     }
 
-    pub(super) fn is_truncated(&self) -> bool {
+    pub(crate) fn is_truncated(&self) -> bool {
         self.runs.iter().any(|run| run.truncated.is_some())
     }
 

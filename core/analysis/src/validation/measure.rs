@@ -5,11 +5,11 @@ use netsplit_base::summary::{CheckOutcome, NodeSummary, RouteSummary};
 use netsplit_base::time::Span;
 use netsplit_engine::observer::{EvaluationContext, quantiles};
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::evaluation::{self, requests};
+use netsplit_scenario::evaluation::{self, requests};
+use netsplit_scenario::runner::Run;
 use serde_json::{Value, json};
 
 use super::Quantity;
-use crate::experiment::Run;
 
 /// An expression that selects a measurement of a run.
 ///

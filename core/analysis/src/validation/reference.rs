@@ -3,12 +3,14 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
+use netsplit_engine::plan::RunLimits;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{Document, RunLimits};
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::{Measure, Quantity, Row, Statistic, Tolerance};
-use crate::experiment::{self, Run};
+use crate::experiment;
 
 declare! {
     /// A group of reference results and the scenarios that reproduce them.

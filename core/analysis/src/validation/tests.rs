@@ -26,7 +26,7 @@ fn every_reference_can_be_run_and_opened_from_a_link() {
             assert!(names.insert(name.clone()), "{name} stands there twice");
             for run in [1, reference.runs] {
                 let document = topic.document(reference, run).unwrap();
-                let plan = crate::experiment::plan(&document);
+                let plan = netsplit_scenario::runner::plan(&document);
                 assert!(plan.is_ok(), "{name}: {}", plan.err().unwrap_or_default());
             }
             let link = topic.link(reference).unwrap();

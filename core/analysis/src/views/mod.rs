@@ -18,11 +18,11 @@ use std::sync::Arc;
 
 pub use crate::diagnosis::cause::{
     EventDelays, EventPart, EventStage, Explanation, FailureCause, Failures, Group,
-    LatencyBreakdown, LatencyCategory, LatencyComponent, RequestQuery, RequestSample, Waterfall,
-    WaterfallSpan,
+    LatencyBreakdown, LatencyComponent, RequestQuery, RequestSample, Waterfall, WaterfallSpan,
 };
 pub use excerpt::{DependencyEdge, Excerpt, excerpt};
 pub use netsplit_base::internal::csv_cell;
+pub use netsplit_replay::figures::request::LatencyCategory;
 pub use operations::{Bar, Lane, Operations, OperationsQuery, Source};
 pub use space_time::{
     CausalRelation, CausalSelection, DeliveryStatus, MessageArrow, ProcessEvent, SpaceTime,
@@ -45,8 +45,8 @@ pub use crate::deprecated::renamed::views::*;
 /// Builds the views of one run for any time range. Data that the views share is computed once, on first use.
 #[derive(Debug)]
 pub struct Viewer {
-    plan: Arc<Plan>,
-    recording: Arc<Recording>,
+    pub(crate) plan: Arc<Plan>,
+    pub(crate) recording: Arc<Recording>,
     causal_trace: Option<CausalTrace>,
     /// Cached lane assignments by `(store, key)`. A `None` store means client requests, and a `None` key means all keys.
     lanes: SortedMap<(Option<u32>, Option<u32>), LaneAssignment>,

@@ -367,7 +367,7 @@ impl Viewer {
         lanes
     }
 
-    pub(super) fn operation_bar(&self, store: Option<u32>, number: u32) -> Bar {
+    pub(crate) fn operation_bar(&self, store: Option<u32>, number: u32) -> Bar {
         let operation = self.operation(store, number);
         let caller = self.caller_label(operation.request);
         Bar {

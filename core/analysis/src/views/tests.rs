@@ -4,11 +4,12 @@ use std::collections::BTreeSet;
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::recording::TraceEvent;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 
 use super::causal_trace::{CausalTrace, DeliveryOutcome, EventKind};
 use super::*;
-use crate::experiment::{self, Run};
+use crate::experiment;
 
 /// Runs closed-loop and open-loop clients against a service and a replicated store, with packet loss, repeated attempts and faults.
 fn run(seed: u32) -> Run {

@@ -19,7 +19,5 @@ mod minimal;
 mod settings;
 pub mod workloads;
 
-use netsplit_base::params::counted;
-
 #[doc(hidden)]
 pub use crate::deprecated::renamed::verdicts::*;

@@ -8,9 +8,9 @@ use netsplit_base::summary::{CheckOutcome, ObjectiveResult, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, RunLimits, Slo, check_type};
 use netsplit_engine::recording::{Level, Recording};
-use netsplit_model::internal::{Caveats, evaluate, skip_fault_free_run};
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::{Caveats, evaluate, skip_fault_free_run};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::Variant;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::internal::{logged_keys, nearest_key, with_key_log};
 use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Scenario, StepTarget};
+use netsplit_scenario::scenario::{Scenario, StepTarget};
 use serde_json::{Map, Value};
 
 use super::Source;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::sort;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_model::scenario::{Document, controls, global_controls};
+use netsplit_scenario::scenario::{Document, controls, global_controls};
 use serde_json::Value;
 
 use super::Block;
@@ -76,7 +76,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
 fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
     let mut states = controls(document, original);
     states.extend(global_controls(document, original));
-    states.retain(netsplit_model::scenario::ControlState::is_changed);
+    states.retain(netsplit_scenario::scenario::ControlState::is_changed);
     states.into_iter().map(|control| control.name).collect()
 }
 

@@ -4,13 +4,14 @@ use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
-use netsplit_model::internal::cause::Harm;
-use netsplit_model::internal::{Origin, path_control};
+use netsplit_model::internal::path_control;
 use netsplit_model::link::{DEFAULT_SEED, Link};
-use netsplit_model::scenario::{
-    Document, Scenario, StepTarget, Try, change, global_controls, located,
-};
-use netsplit_model::{evaluation, figures, runner};
+use netsplit_replay::figures;
+use netsplit_scenario::editing::change;
+use netsplit_scenario::internal::Origin;
+use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_controls, located};
+use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
 
 use super::keys::{self, Keys, Step};

@@ -3,7 +3,7 @@
 use std::fmt;
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_model::scenario::{position_of, read_json, strict_json};
+use netsplit_scenario::scenario::{position_of, read_json, strict_json};
 use serde_json::Value;
 
 use crate::input::scenario_json;

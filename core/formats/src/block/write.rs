@@ -2,7 +2,7 @@
 
 use netsplit_engine::ENGINE;
 use netsplit_model::link::{DEFAULT_SEED, Link};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 
 use crate::input::print_map;

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use netsplit_base::params::{Issue, Issues, shorten};
-use netsplit_model::scenario::{Document, LONGEST, is_yaml, located};
+use netsplit_scenario::scenario::{Document, LONGEST, is_yaml, located};
 use serde_json::Value;
 
 use super::tree::{self, Content, Node, Position};

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::fmt;
 
 use netsplit_base::params::shorten;
-use netsplit_model::scenario::strict_json;
+use netsplit_scenario::scenario::strict_json;
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 use serde_json::Value;
 

@@ -21,8 +21,8 @@ use netsplit_checker::history::Completion;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Outcome, Verb};
-use netsplit_model::evaluation::{completion, deciding_history, session_history, users_of};
-use netsplit_model::runner::Run;
+use netsplit_scenario::evaluation::{completion, deciding_history, session_history, users_of};
+use netsplit_scenario::runner::Run;
 use serde_json::{Value, json};
 
 /// An event of the history.

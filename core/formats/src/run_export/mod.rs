@@ -19,7 +19,7 @@ pub use report::{markdown_text, report};
 use std::str::FromStr;
 
 use netsplit_base::params::{Issue, choose};
-use netsplit_model::runner::Run;
+use netsplit_scenario::runner::Run;
 use serde::{Deserialize, Serialize};
 
 #[doc(hidden)]

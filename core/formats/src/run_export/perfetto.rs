@@ -4,7 +4,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::TraceEvent;
-use netsplit_model::runner::Run;
+use netsplit_scenario::runner::Run;
 use serde_json::{Value, json};
 
 /// The trace as JSON.

@@ -1,7 +1,7 @@
 //! Omits the values that an importer assumed from an export, where they would overwrite the real system's settings.
 
 use netsplit_base::params::{Issues, join_names};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value};
 
 const ASSUMED_DEFAULTS_NOTE: &str = "This scenario was imported, so its default policies are assumed and are not exported. Merge this output with your existing configuration.";

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHost};
+use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Jitter, RetryHost};
 use serde_json::{Value, json};
 
 use super::outliers::{

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Hedge, RetryHost};
+use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Hedge, RetryHost};
 use serde_json::{Value, json};
 
 use super::policies::{

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Call, Eject};
+use netsplit_scenario::scenario::{Call, Eject};
 use serde_json::{Value, json};
 
 use super::envoy::{

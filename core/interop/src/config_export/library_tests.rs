@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Field, Issues, Path};
 use netsplit_model::presets;
-use netsplit_model::scenario::Call;
+use netsplit_scenario::scenario::Call;
 use serde_json::{Value, json};
 
 use super::{Format, export, export_call};

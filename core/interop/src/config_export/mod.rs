@@ -20,9 +20,9 @@ mod yaml;
 use std::str::FromStr;
 
 use netsplit_base::params::{Issues, choose};
-use netsplit_model::policies::breaker::params::Counted;
-use netsplit_model::runner;
-use netsplit_model::scenario::{Call, Document, RetryHost};
+use netsplit_scenario::policies::breaker::params::Counted;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::{Call, Document, RetryHost};
 
 use policies::CallPolicies;
 

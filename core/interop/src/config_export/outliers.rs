@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Call, CheckType, Eject, Failed};
+use netsplit_scenario::scenario::{Call, CheckType, Eject, Failed};
 use serde_json::json;
 
 use super::Difference;

@@ -5,8 +5,8 @@ use std::iter;
 
 use netsplit_base::params::Field;
 use netsplit_base::time::{SECOND, Span};
-use netsplit_model::internal::WholeCall;
-use netsplit_model::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
+use netsplit_scenario::internal::WholeCall;
+use netsplit_scenario::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
 
 /// A call with its policies.
 pub(super) struct CallPolicies {

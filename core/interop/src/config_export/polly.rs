@@ -3,7 +3,7 @@
 use std::fmt::Display;
 
 use netsplit_base::time::Span;
-use netsplit_model::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
+use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
 
 use super::policies::{
     CallPolicies, counts_slow_calls, has_adaptive_limit, has_bulkhead_queue,

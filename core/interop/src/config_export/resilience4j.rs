@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::{SECOND, Span};
-use netsplit_model::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
+use netsplit_scenario::scenario::{Balance, Call, Fallback, Jitter, Limit, Retry};
 
 use super::envoy::percent;
 use super::policies::{

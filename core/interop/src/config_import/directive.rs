@@ -7,10 +7,10 @@ use std::fmt;
 
 use netsplit_base::params::{join_names, shorten};
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 
 use super::fields::Notes;
 use super::message::{NOT_MODELLED, parse_documents};
-use crate::input::InputError;
 
 /// A line and a column, both counted from 1.
 #[derive(Clone, Copy, Debug)]

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Failed;
+use netsplit_scenario::scenario::Failed;
 use serde_json::{Map, Value};
 
 use super::directive::child_path;

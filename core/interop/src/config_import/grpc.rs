@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Ratio, shorten};
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
@@ -13,7 +14,6 @@ use super::ImportOptions;
 use super::fields::{CallJson, Fields, Notes, UNAVAILABLE_FAILURES};
 use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
 use super::names::check_policy_count;
-use crate::input::InputError;
 
 /// The keys that only a service config has.
 const CONFIG_KEYS: &[&str] =

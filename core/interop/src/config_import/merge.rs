@@ -1,14 +1,14 @@
 //! Merges imported policies into the existing policies of a call.
 
 use netsplit_base::params::{Field, Issues};
-use netsplit_model::internal::WholeCall;
-use netsplit_model::scenario::Call;
+use netsplit_formats::input::InputError;
+use netsplit_scenario::internal::WholeCall;
+use netsplit_scenario::scenario::Call;
 use serde_json::{Value, json};
 
 use super::proxy::MAX_POOL_SIZE;
 use super::{Import, ImportFormat, names, remove_at_path, value_settings};
 use crate::config_export::Format;
-use crate::input::InputError;
 
 /// The scenario changes that merge imported policies into a call's existing policies.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -4,11 +4,11 @@
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
+use netsplit_formats::internal::yaml;
 use serde_json::Value;
 
 use super::fields::{Fields, Notes, is_same_key, parse_number};
-use crate::input::InputError;
-use netsplit_formats::internal::yaml;
 
 /// The note for a valid setting that the simulation does not model.
 pub(super) const NOT_MODELLED: &str = "not modelled";

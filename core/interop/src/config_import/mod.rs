@@ -27,14 +27,14 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issues, join_names, shorten};
 use netsplit_formats::internal::ambiguous;
-use netsplit_model::internal::WholeCall;
+use netsplit_scenario::internal::WholeCall;
 use serde_json::Value;
 
 use crate::config_export::Format;
-use crate::input::InputError;
 use fields::{CallJson, Notes};
 pub use format::ImportFormat;
 pub use merge::Merge;
+use netsplit_formats::input::InputError;
 
 /// The call policies imported from a configuration.
 #[derive(Clone, PartialEq, Debug)]

@@ -5,12 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 use serde_json::Value;
 
 use super::fields::{CallJson, Notes};
 use super::proxy::Policy;
-use crate::input::InputError;
 
 /// Maximum number of routes, clusters and methods in one input.
 const MAX_POLICIES: usize = 10_000;

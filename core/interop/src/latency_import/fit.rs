@@ -7,7 +7,7 @@ use netsplit_base::time::Span;
 use super::request::{ImportRequest, ResolvedUnit, ambiguous_unit_error};
 use super::values::{HOUR, MILLISECOND, RawLatency};
 use super::{EmpiricalDistribution, LatencyImport};
-use crate::input::InputError;
+use netsplit_formats::input::InputError;
 
 /// A cumulative probability and the latency at that probability.
 pub(super) type Point = (f64, Span);

@@ -3,6 +3,7 @@
 use std::io::Read;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use quick_xml::Reader;
 use quick_xml::events::{BytesStart, Event};
 
@@ -11,7 +12,6 @@ use super::request::ImportRequest;
 use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::{Input, MAX_BYTES};
 use super::values::{MILLISECOND, Notation};
-use crate::input::InputError;
 
 const FORMAT: &str = "JMeter XML results";
 

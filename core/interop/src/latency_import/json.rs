@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 use serde::de::IgnoredAny;
 use serde_json::{Deserializer, Map, Value as Json};
@@ -20,7 +21,6 @@ use super::table::{Column, check_not_percentiles, choose_column};
 use super::values::{
     MILLISECOND, NANOSECOND, Notation, RawLatency, SECOND, parse_unit_cell, percent_to_probability,
 };
-use crate::input::InputError;
 
 /// The number of leading records that are inspected to choose the latency field.
 const PREVIEW_ROWS: usize = 100;

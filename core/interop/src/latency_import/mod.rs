@@ -47,8 +47,8 @@ use netsplit_base::params::shorten;
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 
-use crate::input::InputError;
 use fit::ExtractedLatencies;
+use netsplit_formats::input::InputError;
 use request::ImportRequest;
 use stream::Input;
 use table::Layout;

@@ -2,6 +2,7 @@
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 
 use super::fit::{ExtractedLatencies, quoted_label};
 use super::names::TokenizedName;
@@ -10,7 +11,6 @@ use super::values::{
     Notation, RawLatency, SECOND, is_interior_quantile, is_mean, parse_percentile,
     parse_unit_suffix,
 };
-use crate::input::InputError;
 
 const FORMAT: &str = "a list of percentiles";
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
 use super::fit::{ExtractedLatencies, counted, quoted_label};
@@ -11,7 +12,6 @@ use super::names::TokenizedName;
 use super::request::{ImportRequest, ambiguous_unit_error, exactly_one, not_found_error};
 use super::stream::Input;
 use super::values::{MILLISECOND, RawLatency, SECOND, percent_to_probability};
-use crate::input::InputError;
 
 /// Maximum number of series of histograms and summaries that match the selection.
 const MAX_SERIES: usize = 20_000;

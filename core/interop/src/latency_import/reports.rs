@@ -12,7 +12,7 @@ use super::request::ImportRequest;
 use super::values::{
     MILLISECOND, Notation, RawLatency, is_mean, parse_percentile, percent_to_probability,
 };
-use crate::input::InputError;
+use netsplit_formats::input::InputError;
 
 /// A tool whose report can be read.
 pub(super) struct Tool {

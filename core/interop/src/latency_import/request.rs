@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
 use super::LatencyOptions;
 use super::values::MILLISECOND;
-use crate::input::InputError;
 
 /// The options of one import.
 pub(super) struct ImportRequest<'a> {

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use hdrhistogram::Histogram;
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 
 use super::fit::{ExtractedLatencies, Point, check_range, counted, quoted_label};
 use super::request::{ResolvedUnit, not_found_error};
 use super::values::{HOUR, RawLatency};
-use crate::input::InputError;
 
 /// Percentiles are exact for up to this many samples. With more samples they have four significant digits.
 const MAX_EXACT_SAMPLES: usize = 100_000;

@@ -2,7 +2,7 @@
 
 use std::io::{self, BufRead, Cursor, Read};
 
-use crate::input::InputError;
+use netsplit_formats::input::InputError;
 
 /// Maximum size of a line, of a table row, and of a format that is not streamed.
 pub(super) const MAX_BYTES: usize = 2_000_000;

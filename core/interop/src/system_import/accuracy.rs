@@ -3,8 +3,8 @@
 use std::fs::File;
 
 use netsplit_base::time::Instant;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 use super::{Importer, Model};

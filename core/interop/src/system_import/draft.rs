@@ -1,7 +1,7 @@
 //! A scenario under construction, with the provenance of its values.
 
 use netsplit_base::params::{Field, Issues};
-use netsplit_model::scenario::{Document, Provenance};
+use netsplit_scenario::scenario::{Document, Provenance};
 use serde_json::{Value, json};
 
 use super::slug::SlugAllocator;

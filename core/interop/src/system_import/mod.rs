@@ -37,14 +37,14 @@ mod traces;
 use std::io::{BufRead, BufReader, Read};
 
 use netsplit_base::params::{Issue, Issues, counted};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
-use crate::input::Decoder;
 use fit::capacity::Capacity;
 use fit::graph::Graph;
 use fit::load::Load;
 use fit::scenario::TraceFit;
 use manifests::{Manifests, TopSamples};
+use netsplit_formats::input::Decoder;
 pub use report::{EntryFit, FileRead, FitReport, QuantileFit, WorkloadRead};
 use traces::{SpanForest, Spans, Visits};
 

@@ -1,7 +1,7 @@
 //! Stores the recorded load and the main assumed values in the scenario, so that later commands can detect when they extrapolate.
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Map, json};
 
 use super::draft::ScenarioDraft;

@@ -2,7 +2,7 @@
 
 #![expect(clippy::disallowed_types, reason = "a real driver needs a real clock")]
 
-use netsplit_machines::time::{Instant, Span};
+use netsplit_base::time::{Instant, Span};
 use std::collections::BTreeMap;
 use std::sync::mpsc::{Receiver, RecvTimeoutError};
 

@@ -16,7 +16,7 @@ mod timers;
 #[path = "../io/wal.rs"]
 mod wal;
 
-use netsplit_checker::CheckOutcome;
+use netsplit_base::summary::CheckOutcome;
 use netsplit_checker::verdicts::checker::{CheckOptions, check};
 use server::{Packet, Status};
 use std::path::{Path, PathBuf};

@@ -4,12 +4,12 @@ use crate::network::{self, Caller, Peers};
 use crate::timers::{Event, Timers};
 use crate::wal::Wal;
 use crate::{NODES, Result};
+use netsplit_base::machine::Output;
 use netsplit_machines::consensus::ClientCommand;
 use netsplit_machines::consensus::key_value::{Command, KeyValue};
 use netsplit_machines::consensus::raft::{
     Durable, Index, Input, Members, Parameters, Raft, RaftMessage, Role, Timer,
 };
-use netsplit_machines::machine::Output;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 

@@ -2,10 +2,10 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_scenario::internal::Origin;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::{DEFAULT_SEED, Link, pack, preset_document, query_parameter};
-use crate::scenario::Document;
 
 /// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
 pub const CHANGED_FROM: &str = "changed-from";

@@ -13,10 +13,10 @@ use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_base::sort;
 use netsplit_engine::ENGINE;
 use netsplit_scenario::internal::Origin;
+use netsplit_scenario::scenario::Document;
 
 use super::{Link, query_pairs, query_parameter};
 use crate::presets::{self, Revision};
-use crate::scenario::Document;
 
 const CURRENT_ENGINE: u32 = match u32::from_str_radix(ENGINE, 10) {
     Ok(number) => number,

@@ -5,9 +5,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 use netsplit_base::params::{Issue, Issues};
+use netsplit_scenario::scenario::read_json;
 use serde_json::Value;
-
-use crate::scenario::read_json;
 
 /// The maximum decompressed size of a scenario, in bytes.
 const MAX_UNPACKED_BYTES: usize = 1_000_000;

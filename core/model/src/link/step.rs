@@ -1,10 +1,11 @@
 //! The lesson step that a link opens. `step` applies the step's settings, which the link's other settings override; `in-step` shows only the step's
 //! text.
 
+use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::Origin;
+use netsplit_scenario::scenario::{Document, Try};
 
 use super::Link;
-use crate::scenario::{Document, Try, changed};
 
 /// The link parameter that opens a step without applying its settings.
 pub const IN_STEP: &str = "in-step";

@@ -2,15 +2,16 @@
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::internal::{control_names, hosting};
+use netsplit_scenario::scenario::Tab;
 
 use super::baseline::CHANGED_FROM;
 use super::focus::{ACTED, FOLLOW, read_acted, read_follow};
 use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::path_control;
-use crate::scenario::{Tab, apply};
 use crate::story::figure_list_if_unknown;
-use netsplit_scenario::internal::{control_names, hosting};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
@@ -111,7 +112,10 @@ impl Link {
             }),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),
-            "figure" => figure_list_if_unknown(value, &crate::runner::plan(&self.document).ok()?),
+            "figure" => figure_list_if_unknown(
+                value,
+                &netsplit_scenario::runner::plan(&self.document).ok()?,
+            ),
             _ => None,
         }
     }

@@ -4,11 +4,11 @@ mod groups;
 mod replicas;
 mod transactions;
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// One service publishes orders and another consumes them. `topic` overrides the topic's settings.
 fn broker_scenario(topic: &Value, storage: &str, faults: &Value) -> Document {

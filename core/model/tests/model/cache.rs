@@ -2,11 +2,11 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::internal::tested::plan::Settings;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::metric_value;
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs clients that read and write through a service. `handler` defines how the service uses the cache.
 fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> Run {

@@ -1,10 +1,10 @@
 //! Clusters: crash detection, false positives from pauses, and leadership.
 
+use netsplit_scenario::runner::{plan, run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{plan, run};
-use netsplit_model::scenario::Document;
 
 const DETECTORS: [&str; 4] = ["timeout", "phi", "probe", "swim"];
 

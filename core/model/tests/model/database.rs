@@ -6,9 +6,9 @@ use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
 use crate::measured::{self, metric_value};
-use netsplit_model::node_kinds::database::params;
-use netsplit_model::runner::{Run, plan, run};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::node_kinds::database::params;
+use netsplit_scenario::runner::{Run, plan, run};
+use netsplit_scenario::scenario::Document;
 
 /// A bank in which each row holds a couple's two accounts and two wallets. Ann uses one account and Bob uses the other. An account may be overdrawn as
 /// long as the combined balance is not negative.

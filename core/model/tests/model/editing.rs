@@ -1,6 +1,6 @@
 //! Tests of `editing`.
 
-use netsplit_model::scenario::*;
+use netsplit_scenario::editing::change;
 
 #[test]
 fn every_invalid_setting_is_reported() {

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_engine::recording::{NodeTotals, NodeWindow, ProcessSeries, Recording, RouteSeries};
-use serde_json::{Value, json};
-
 use netsplit_engine::observer::{DisplayPriority, EvaluationContext};
-use netsplit_model::evaluation::*;
+use netsplit_engine::recording::{NodeTotals, NodeWindow, ProcessSeries, Recording, RouteSeries};
 use netsplit_model::presets;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::evaluation::*;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
+use serde_json::{Value, json};
 
 #[test]
 fn no_two_metrics_share_a_name() {

@@ -2,13 +2,11 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
-use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::tested::little::check;
-
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::recording::NodeTotals;
-use netsplit_model::scenario::Document;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{NodeTotals, Recording};
+use netsplit_scenario::internal::tested::little::check;
+use netsplit_scenario::scenario::Document;
 
 /// A plan with one client (process 0) and a service of three processes.
 fn service_plan() -> Plan {
@@ -20,7 +18,7 @@ fn service_plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
+    netsplit_scenario::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 /// A ten-second recording in which the service handled 20 requests, each taking half a second.

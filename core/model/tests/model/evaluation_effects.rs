@@ -1,10 +1,10 @@
 //! Tests of `evaluation::effects`.
 
+use netsplit_scenario::runner::run;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::metric_value;
-use netsplit_model::runner::run;
-use netsplit_model::scenario::Document;
 
 /// Ten writes per second pass through `app` to `db`, 100 ms away. Clients make up to three attempts.
 fn count_duplicates(changes: &[(&str, Value)]) -> f64 {

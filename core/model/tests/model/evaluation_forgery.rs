@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 
 /// Sends ten genuine and five forged writes through a load balancer and a service to a store. Each hop takes 1 ms.
 fn run_with_forgeries(changes: &[(&str, Value)]) -> Run {

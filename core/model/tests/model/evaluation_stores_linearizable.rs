@@ -6,7 +6,7 @@ use netsplit_engine::observer::Derived;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::evaluation::completion;
+use netsplit_scenario::evaluation::completion;
 use netsplit_scenario::internal::tested::history::{for_checker, value};
 use netsplit_scenario::internal::tested::linearizable::StoresVerdict;
 
@@ -16,7 +16,7 @@ use netsplit_checker::history::Completion;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Verb;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 fn store_call(kind: Verb, outcome: Option<Outcome>, attempts: u16) -> StoreCall {
     StoreCall {
@@ -88,7 +88,7 @@ fn two_store_plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "web", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
+    netsplit_scenario::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 #[test]

@@ -1,10 +1,9 @@
 //! Session verdicts of simulated stores.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 /// Returns the read-your-writes and monotonic-reads verdicts for users who share a few keys on replicas 50 ms apart.
 fn session_verdicts(replication: &Value, balance: &str, workload: &Value) -> [CheckOutcome; 2] {

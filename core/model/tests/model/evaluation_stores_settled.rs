@@ -1,9 +1,8 @@
 //! Tests of `evaluation::stores::settled`.
 
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 /// Returns the time a write takes to settle when it goes to one store directly and to another asynchronously.
 fn settle_time(worker_steps: &Value) -> f64 {

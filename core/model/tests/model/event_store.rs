@@ -1,10 +1,10 @@
 //! End-to-end tests of event stores and projections: restart cost, recovery from bugs, and read visibility.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{self, metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs users against an event store, with these setting overrides and faults.
 fn run_accounts(settings: &Value, faults: &Value) -> Run {

@@ -1,11 +1,11 @@
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
-use netsplit_model::figures::Body;
-use netsplit_model::figures::consensus::*;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::consensus::*;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 fn lab_replay(lab: &str) -> Replay {

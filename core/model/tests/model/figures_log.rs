@@ -1,13 +1,12 @@
 //! Tests each cause of consumer lag in a scenario whose numbers can be derived by hand.
 
 use netsplit_base::time::Instant;
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::log::Subscription;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::figures::Body;
-use netsplit_model::figures::log::Subscription;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 fn replay(scenario: Value, changes: &[(&str, Value)]) -> Replay {
     let mut document = Document::from_value(scenario).unwrap();

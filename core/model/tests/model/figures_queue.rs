@@ -1,12 +1,11 @@
 use netsplit_base::time::Instant;
-use serde_json::{Value, json};
-
-use netsplit_model::figures::Body;
-use netsplit_model::figures::queue::{GateState, Message, Queue};
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::queue::{GateState, Message, Queue};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
+use serde_json::{Value, json};
 
 fn replay(document: &Document) -> Replay {
     let run = runner::run(document, 1).unwrap();

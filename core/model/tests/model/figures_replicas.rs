@@ -2,18 +2,17 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-
-use netsplit_model::figures::Body;
-use netsplit_model::figures::replicas::Replicas;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::{runner, scenario};
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::replicas::Replicas;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::{editing, runner};
 
 /// The figure of a lab at every quarter second.
 fn replica_frames(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
     let mut document = presets::find(lab).unwrap().document();
     for (name, value) in settings {
-        scenario::apply(&mut document, name, value).unwrap();
+        editing::apply(&mut document, name, value).unwrap();
     }
     let run = runner::run(&document, 1).unwrap();
     let quarter_seconds = (run.plan.duration.as_secs() * 4.0) as u32;

@@ -2,18 +2,17 @@
 
 use netsplit_base::time::Instant;
 use netsplit_machines::traffic::Placement;
-use netsplit_replay::internal::tested::index::ring_position;
-
-use netsplit_model::figures::Body;
-use netsplit_model::figures::ring::Ring;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::{runner, scenario};
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::ring::Ring;
+use netsplit_replay::internal::tested::index::ring_position;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::{editing, runner};
 
 /// The figure before a fourth shard joins, during the migration, and after it.
 fn migration_frames(placement: &str) -> [Ring; 3] {
     let mut document = presets::find("partitioning").unwrap().document();
-    scenario::apply(&mut document, "by", placement).unwrap();
+    editing::apply(&mut document, "by", placement).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
     [0.0, 7.0, 25.0].map(|at| match replay.figure("ring", Instant::from_secs(at)).unwrap().body {

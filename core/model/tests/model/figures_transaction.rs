@@ -1,10 +1,10 @@
 use netsplit_base::time::Instant;
-use netsplit_model::figures::Body;
-use netsplit_model::figures::transaction::*;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
-use netsplit_model::scenario::apply;
+use netsplit_replay::figures::Body;
+use netsplit_replay::figures::transaction::*;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::runner;
 
 fn figures_at<const N: usize>(lab: &str, id: &str, instants: [f64; N]) -> [Transaction; N] {
     figures_with(lab, &[], id, instants)

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::Change;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Payment and inventory both consume orders, and each releases its reservation if the other rejects the order.
 fn ledger_scenario(rule: &str, faults: &Value) -> Document {

@@ -1,11 +1,11 @@
 //! Tests a rate limiter that all processes of a service share.
 
 use crate::measured::Counts;
-use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
-use netsplit_model::runner::{plan, run};
-use netsplit_model::scenario::Document;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::runner::{plan, run};
+use netsplit_scenario::scenario::Document;
 
 /// Builds a service whose three processes call the limiter before each request. The load is 100 requests per second for 10 s.
 fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {

@@ -5,8 +5,8 @@ use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{plan, run};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner::{plan, run};
+use netsplit_scenario::scenario::Document;
 
 /// Each request makes two payments from an account that holds 100 dollars. A payment checks the balance, deducts the amount and records it.
 fn payments_scenario(changes: &[(&str, Value)]) -> Document {

@@ -2,8 +2,7 @@
 
 use netsplit_base::summary::{CheckOutcome, Verdict};
 use netsplit_engine::vocabulary::Outcome;
-
-use netsplit_model::runner::Run;
+use netsplit_scenario::runner::Run;
 
 /// Value of a metric.
 pub(crate) fn metric_value(run: &Run, id: &str) -> f64 {

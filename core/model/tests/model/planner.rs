@@ -1,7 +1,8 @@
 //! Tests of `planner`.
 
 use netsplit_base::time::Span;
-use netsplit_model::{presets, runner};
+use netsplit_model::presets;
+use netsplit_scenario::runner;
 
 #[test]
 fn time_bins_have_round_widths_and_a_bounded_count() {
@@ -13,7 +14,7 @@ fn time_bins_have_round_widths_and_a_bounded_count() {
             "nodes": { "users": { "kind": "client" }, "db": { "kind": "store" } },
             "workload": { "users": { "loop": "open", "to": "db", "rate": "10/s" } },
         });
-        let document = netsplit_model::scenario::Document::from_value(scenario).unwrap();
+        let document = netsplit_scenario::scenario::Document::from_value(scenario).unwrap();
         assert_eq!(runner::plan(&document).unwrap().bin, bin);
     }
     for preset in presets::all() {

@@ -1,11 +1,10 @@
 //! Tests of `planner::balancing`.
 
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
-use netsplit_model::runner;
-
 use crate::measured::metric_value;
-use netsplit_model::scenario::Document;
 
 /// Sends 100 evenly spaced reads per second, over 20 keys, through a load balancer to `node`.
 fn balancer_scenario(call: &Value, node: &Value) -> Document {

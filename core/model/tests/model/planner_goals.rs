@@ -1,14 +1,12 @@
 //! Tests of `planner::goals`.
 
-use netsplit_base::time::Span;
-use netsplit_engine::plan::Comparison;
-
 use netsplit_base::params::Path;
-use netsplit_engine::plan::{Notice, Slo};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::{Comparison, Notice, Slo};
 
 #[test]
 fn slos_parse_in_common_notations() {
-    let catalogue = netsplit_model::runner::catalogue();
+    let catalogue = netsplit_scenario::runner::catalogue();
     let parse = |text| Slo::parse(text, &catalogue);
     let goal = parse("p99 <= 250ms").unwrap();
     assert_eq!(
@@ -33,7 +31,7 @@ fn slos_parse_in_common_notations() {
 
 #[test]
 fn trivially_true_or_false_slos_are_reported() {
-    let catalogue = netsplit_model::runner::catalogue();
+    let catalogue = netsplit_scenario::runner::catalogue();
     let notice = |slo: &str| {
         let goal = Slo::parse(slo, &catalogue).unwrap();
         let path = Path::root().child("objectives");

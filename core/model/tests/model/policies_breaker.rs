@@ -5,8 +5,8 @@ use netsplit_engine::vocabulary::{BreakerState, Observed, Outcome};
 use serde_json::json;
 
 use crate::measured::verdict_passed;
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 
 /// One user makes three calls, 100 ms apart, to a service that is down for the first 2 s. An attempt is refused after 2 ms.
 fn run_with_breaker(counting_mode: &str, failures: u32, open_duration: &str) -> Run {

@@ -14,7 +14,7 @@ use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{BreakerCall, Recording};
 use netsplit_engine::vocabulary::{Cause, Observed};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 /// Builds a plan with one caller whose circuit breaker has the given settings.
 fn breaker_plan(breaker: &serde_json::Value) -> Plan {
@@ -32,7 +32,7 @@ fn plan_with_faults(breaker: &serde_json::Value, faults: &serde_json::Value) -> 
         "workload": { "users": { "loop": "open", "to": "a", "rate": "1/s" } },
         "faults": faults
     });
-    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
+    netsplit_scenario::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 fn check_recording(plan: &Plan, recording: &Recording) -> CheckResult {

@@ -1,10 +1,10 @@
 //! The cost of new connections, with and without TLS.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{assert_verdicts_pass, metric_value};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// One user sends three requests, 1 s apart. A round trip takes 20 ms, a request 5 ms of work and a new connection 3 ms.
 fn run_three_requests(tls: &str, reuse: bool, faults: &Value) -> Run {

@@ -1,10 +1,10 @@
 //! End-to-end service discovery tests: a dead instance receives calls until every cached list has dropped it.
 
+use netsplit_scenario::runner::{plan, run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::metric_value;
-use netsplit_model::runner::{plan, run};
-use netsplit_model::scenario::Document;
 
 /// Three instances with a 1 s heartbeat and a 5 s TTL, whose callers refresh their lists every 2 s.
 fn registry_scenario(changes: &[(&str, Value)]) -> Document {

@@ -1,8 +1,8 @@
 //! Tests of `replay`.
 
 use netsplit_model::presets;
-use netsplit_model::replay::*;
-use netsplit_model::runner;
+use netsplit_replay::replay::*;
+use netsplit_scenario::runner;
 use std::sync::Arc;
 
 #[test]

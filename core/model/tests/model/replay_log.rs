@@ -3,8 +3,8 @@
 use netsplit_base::panel::{EventKind, LogFilter};
 use netsplit_base::time::Instant;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
 
 #[test]
 #[ignore = "slow: cargo xtask test"]

@@ -2,11 +2,11 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{self, assert_verdicts_pass, metric_value};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs four shards behind a router; the fourth becomes active at 4 s. `changes` overrides settings by path.
 fn run_sharded(changes: &[(&str, Value)]) -> Result<Run, String> {

@@ -3,16 +3,16 @@
 use std::sync::Arc;
 
 use netsplit_base::random::Seed;
+use netsplit_engine::plan::RunLimits;
 use netsplit_engine::recording::Budget;
 use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_scenario::scenario::Document;
 
 use serde_json::json;
 
-use netsplit_model::scenario::{Document, RunLimits};
-
 fn simulation(scenario: serde_json::Value) -> Simulation {
     let document = Document::from_value(scenario).unwrap();
-    let plan = netsplit_model::runner::plan(&document).unwrap();
+    let plan = netsplit_scenario::runner::plan(&document).unwrap();
     Simulation::new(Arc::new(plan), Seed(1))
 }
 

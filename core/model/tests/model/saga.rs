@@ -6,13 +6,13 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::{Outcome, Verb};
 use netsplit_machines::transactions::saga;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::node_kinds::saga::observer::{Saga, sagas};
+use netsplit_scenario::runner::{Run, run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{assert_verdicts_pass, verdict};
-use netsplit_model::node_kinds::saga::observer::{Saga, sagas};
-use netsplit_model::replay::Replay;
-use netsplit_model::runner::{Run, run};
-use netsplit_model::scenario::Document;
 
 const VERDICTS: [&str; 3] = ["all-or-compensated", "money-conserved", "nothing-stuck"];
 

@@ -2,19 +2,19 @@
 
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::saga::{Effect, Phase};
-use netsplit_model::node_kinds::saga::observer::{Saga, SagaStep};
 use netsplit_scenario::internal::tested::saga_guarantees::{
     all_or_compensated, dollars, money_conserved, nothing_stuck,
 };
+use netsplit_scenario::node_kinds::saga::observer::{Saga, SagaStep};
 
 use Effect::{Acted, Compensated, Refused};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::BalanceChange;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
-use netsplit_model::node_kinds::saga::params::BalanceChange;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 const COMPLETED: Phase = Phase::Ended(SagaOutcome::Completed);
 const COMPENSATED: Phase = Phase::Ended(SagaOutcome::Compensated);
@@ -35,7 +35,7 @@ fn transfer_plan() -> Plan {
         },
         "workload": { "users": { "loop": "open", "to": "transfer", "rate": "1/s" } }
     });
-    netsplit_model::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
+    netsplit_scenario::runner::plan(&Document::from_value(scenario_json).unwrap()).unwrap()
 }
 
 fn atomicity_verdict(sagas: &[Saga]) -> CheckResult {

@@ -1,6 +1,7 @@
-use netsplit_model::scenario::*;
+use netsplit_scenario::editing::apply;
 use netsplit_scenario::internal::tested::pattern::each_schema;
 use netsplit_scenario::internal::tested::table::KEYS;
+use netsplit_scenario::scenario::*;
 use serde_json::json;
 
 use netsplit_base::params::Field;
@@ -51,7 +52,7 @@ fn every_option_with_a_space_has_an_alias() {
             .chain(schema.as_array().into_iter().flatten())
             .for_each(assert_aliases_exist);
     }
-    assert_aliases_exist(&netsplit_model::scenario::annotated_schema());
+    assert_aliases_exist(&netsplit_scenario::scenario::annotated_schema());
 }
 
 #[test]
@@ -61,7 +62,7 @@ fn every_lab_is_written_in_standard_terms() {
         let document = lab.document();
         assert!(source_value != *document.value(), "{}", lab.id);
         assert!(
-            source_value == netsplit_model::internal::standardized(document.value()),
+            source_value == netsplit_scenario::internal::standardized(document.value()),
             "{}",
             lab.id
         );
@@ -157,7 +158,7 @@ fn two_spellings_of_a_key_are_refused() {
 fn an_error_has_the_spelling_and_position_of_the_source() {
     let text = "{ \"v\": 1, \"nodes\": {}, \"workload\": {}, \"slos\": [\n{ \"want\": 5 }] }";
     let issues = Document::parse(text).unwrap().scenario().unwrap_err();
-    assert_eq!(netsplit_model::scenario::position_of(text, &issues.0[0].path), (2, 3));
+    assert_eq!(netsplit_scenario::scenario::position_of(text, &issues.0[0].path), (2, 3));
     assert_eq!(located(text, issues).0[0].path, "slos.0.want");
 }
 

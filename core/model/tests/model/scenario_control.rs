@@ -1,6 +1,7 @@
 //! Tests of reading and setting control values.
 
-use netsplit_model::scenario::*;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::*;
 use serde_json::Value;
 
 fn document() -> Document {

@@ -1,6 +1,6 @@
 //! Tests of `scenario::document`.
 
-use netsplit_model::scenario::*;
+use netsplit_scenario::scenario::*;
 use serde_json::Value;
 use std::sync::Arc;
 

@@ -7,10 +7,10 @@ use netsplit_base::params::{Field, Issues, Path, declare};
 use netsplit_base::time::Span;
 use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::plan::Plan;
-use netsplit_model::internal::{Group, NodeKeys, WholeCall, put, take};
-use netsplit_model::scenario::{self, Document, Scenario};
-use netsplit_model::{planner, runner};
 use netsplit_scenario::internal::tested::pattern::Segment::{Any, AnyDepth, At, When};
+use netsplit_scenario::internal::{Group, NodeKeys, WholeCall, put, take};
+use netsplit_scenario::scenario::{self, Document, Scenario};
+use netsplit_scenario::{editing, planner, runner};
 use serde_json::{Map, Value, json};
 
 const TIMEOUT_PATH: &str = "calls.users->app.connections.connect_timeout";
@@ -30,7 +30,7 @@ fn document(settings: &[(&str, &str)]) -> Document {
     }))
     .unwrap();
     for (path, text) in settings {
-        scenario::apply(&mut document, path, text).unwrap();
+        editing::apply(&mut document, path, text).unwrap();
     }
     document
 }
@@ -81,7 +81,7 @@ fn invalid_settings_are_refused() {
         let error = runner::plan(&document).unwrap_err().to_string();
         assert!(error.contains(expected_message), "{path}: {error}");
     }
-    assert!(scenario::apply(&mut document(&[]), DELAY_PATH, "2h").is_err());
+    assert!(editing::apply(&mut document(&[]), DELAY_PATH, "2h").is_err());
 }
 
 #[test]
@@ -104,7 +104,7 @@ fn forms_sliders_and_links_include_a_setting() {
     let control = json!([{ "name": "delay", "label": "Delay", "path": DELAY_PATH }]);
     original.set("controls", control).unwrap();
     let mut changed = original.clone();
-    scenario::apply(&mut changed, "delay", "6s").unwrap();
+    editing::apply(&mut changed, "delay", "6s").unwrap();
     runner::plan(&changed).unwrap();
     let fields = scenario::parameters(&changed, &original, "nodes.app");
     let field = fields.iter().find(|field| field.name == DELAY_PATH).unwrap();

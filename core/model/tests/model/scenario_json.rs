@@ -1,6 +1,6 @@
 //! Tests of `scenario::json`.
 
-use netsplit_model::scenario::read_json;
+use netsplit_scenario::scenario::read_json;
 use serde_json::Value;
 
 #[test]

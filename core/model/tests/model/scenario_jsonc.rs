@@ -1,6 +1,6 @@
 //! Tests of `scenario::jsonc`.
 
-use netsplit_model::scenario::*;
+use netsplit_scenario::scenario::*;
 
 #[test]
 fn only_comments_and_trailing_commas_become_spaces() {

@@ -1,6 +1,6 @@
 //! Tests of `scenario::lines`.
 
-use netsplit_model::scenario::*;
+use netsplit_scenario::scenario::*;
 
 const TEXT: &str = r#"{
   "v": 1, "title": "a, {b} \"c\"",

@@ -1,7 +1,8 @@
 //! Tests of listing parameters and setting them from text.
 
 use netsplit_base::params::Field;
-use netsplit_model::scenario::*;
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::*;
 use serde_json::Value;
 
 fn document() -> Document {

@@ -1,9 +1,8 @@
 //! Tests of `node_kinds::service::authentication`.
 
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
-
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 #[test]
 fn a_consumer_gets_a_notice_unless_the_publisher_authenticates() {

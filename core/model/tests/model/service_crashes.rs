@@ -1,12 +1,11 @@
 //! Tests of `node_kinds::service::crashes`.
 
 use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
-use netsplit_model::runner;
-
 use crate::measured::verdict;
-use netsplit_model::scenario::Document;
 
 #[test]
 fn repeated_kills_are_a_crash_loop_without_a_startup_probe() {

@@ -1,10 +1,10 @@
 //! End-to-end leader-follower tests: failover time, and data loss under each acknowledgement mode.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs reads and writes against a store whose replicas are 20 ms apart.
 fn run_store(replication: &Value, faults: &Value) -> Run {

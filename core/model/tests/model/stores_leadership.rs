@@ -2,11 +2,10 @@
 
 use netsplit_base::panel::{StateTableRow, Tone};
 use netsplit_base::time::{Instant, Span};
-
-use netsplit_model::replay::Replay;
-use netsplit_model::runner::{Run, run};
-use netsplit_model::scenario::Document;
-use netsplit_model::stores::leadership::{ReplicaLog, ReplicaLogs};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::{Run, run};
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::stores::leadership::{ReplicaLog, ReplicaLogs};
 
 /// Five replicas: two crash, others are partitioned, and all recover.
 fn run_with_faults(seed: u32) -> Run {

@@ -1,11 +1,10 @@
 //! Tests that each Raft safety invariant detects a history constructed to violate it.
 
 use netsplit_base::time::Instant;
+use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
 use netsplit_scenario::internal::tested::invariants::{InvariantChecker, ViolationKind};
-
-use netsplit_model::stores::leadership::LogEntry;
 
 fn became_leader(term: u32) -> Observed {
     role_change(ReplicaRole::Leader, term)

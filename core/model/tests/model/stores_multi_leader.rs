@@ -2,12 +2,12 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict, verdict_passed};
-use netsplit_model::replay::Replay;
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs reads and writes of a few keys against replicas that are 20 ms apart.
 fn run_store(replication: &Value, faults: &Value) -> Run {

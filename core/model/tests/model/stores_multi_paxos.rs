@@ -1,10 +1,9 @@
 //! End-to-end Multi-Paxos tests: safety with any intersecting quorums, and rejection of invalid quorum sizes.
 
 use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 const INVARIANTS: [&str; 4] =
     ["election-safety", "leader-completeness", "state-machine-safety", "linearizable"];

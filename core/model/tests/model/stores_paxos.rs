@@ -7,11 +7,10 @@ use netsplit_base::random::Seed;
 use netsplit_base::summary::{CheckOutcome, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Simulation;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::replay::Replay;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 /// Builds a store with two groups of users, whose requests compete through different proposers.
 fn store_scenario(replication: &Value, faults: &Value) -> Document {

@@ -1,10 +1,9 @@
 //! End-to-end quorum store tests: local quorums, utilisation and notices.
 
 use netsplit_base::params::Issues;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
-
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Runs three replicas in each of two regions that are 50 ms apart. Users call the nearest replica.
 fn run_two_regions(quorums: &Value, clients: &[&str]) -> Result<Run, Issues> {

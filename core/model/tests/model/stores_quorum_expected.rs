@@ -1,9 +1,8 @@
 //! Tests of `stores::quorum::observer::expected`.
 
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
-
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
 
 #[test]
 fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {

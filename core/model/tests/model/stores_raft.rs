@@ -11,13 +11,12 @@ use netsplit_base::random::Seed;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::simulation::Simulation;
-use serde_json::{Value, json};
-
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
-use netsplit_model::stores::leadership::ReplicaLogs;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::stores::leadership::ReplicaLogs;
+use serde_json::{Value, json};
 
 const INVARIANTS: [&str; 4] =
     ["election-safety", "log-matching", "leader-completeness", "state-machine-safety"];

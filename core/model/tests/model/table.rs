@@ -1,10 +1,10 @@
 //! End-to-end table tests: dual writes and the transactional outbox.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// Each order is written to a table and published as an event, as `handler` and `outbox` specify.
 fn run_scenario(handler: &Value, outbox: &Value, faults: &Value) -> Run {

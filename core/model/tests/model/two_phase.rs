@@ -3,11 +3,11 @@
 mod backends;
 
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::runner::{Run, run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::measured::{assert_verdicts_pass, metric_value, verdict_passed};
-use netsplit_model::runner::{Run, run};
-use netsplit_model::scenario::Document;
 
 /// Runs transfers from A to B at `rate`, with constant delays.
 fn run_transfers(rate: &str, changes: &[(&str, Value)]) -> Result<Run, String> {

@@ -16,10 +16,6 @@ pub(crate) mod runner {
     pub use crate::runner::evaluate_recording as judge;
 }
 
-pub(crate) mod runner_evaluate {
-    pub use crate::runner::evaluate::evaluate_recording as judge;
-}
-
 pub(crate) mod scenario {
     pub use crate::scenario::{StepTarget as Shown, Widget as Editor};
 }

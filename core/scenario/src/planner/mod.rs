@@ -35,11 +35,11 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::{Catalogue, Plan, Tracing};
+use netsplit_engine::plan::{Catalogue, Plan, RunLimits, Tracing};
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
-use crate::scenario::{RunLimits, Scenario, extension};
+use crate::scenario::{Scenario, extension};
 
 /// A run with at most this many expected events is traced in full.
 const FULL_TRACE_EVENTS: f64 = 400_000.0;

@@ -1,11 +1,11 @@
 //! Collects the caveats that do not depend on the results of SLOs, and gives each source its code.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
 use super::{hidden_causes, model_limits};
-use crate::assumptions::Assumptions;
 use crate::evaluation::{self, unexercised, warnings};
 use crate::scenario::aliases::standard::standard_path;
 

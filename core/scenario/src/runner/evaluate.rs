@@ -5,18 +5,16 @@ use netsplit_base::summary::{CheckOutcome, FaultSpan, Metric, ObjectiveResult, S
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::ENGINE;
+use netsplit_engine::internal::Assumptions;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use super::caveats;
-use crate::assumptions::{self, Assumptions};
+use crate::assumptions;
 use crate::censoring::in_worst_case;
 use crate::evaluation::{self, InFlightEffect, requests::Latencies};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::runner_evaluate::*;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {

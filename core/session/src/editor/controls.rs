@@ -1,8 +1,8 @@
 //! Adds a parameter to the scenario's controls, or removes it from them.
 
 use netsplit_base::params::{Issues, is_name, shorten};
-use netsplit_model::link::is_reserved;
-use netsplit_model::scenario::{Document, Widget, canonical_path, parameters};
+use netsplit_scenario::internal::is_reserved;
+use netsplit_scenario::scenario::{Document, Widget, canonical_path, parameters};
 use serde_json::{Map, Value, json};
 
 use super::{DraftDesign, edit_error};

@@ -3,8 +3,8 @@
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Span;
-use netsplit_model::node_kinds;
-use netsplit_model::scenario::Locks;
+use netsplit_scenario::internal::Locks;
+use netsplit_scenario::node_kinds;
 use serde_json::Value;
 
 use super::DraftDesign;

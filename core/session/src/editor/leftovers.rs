@@ -4,8 +4,8 @@ use std::cell::OnceCell;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
-use netsplit_model::internal::dangling_controls;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::dangling_controls;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::DraftDesign;

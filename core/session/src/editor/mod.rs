@@ -27,9 +27,9 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_engine::plan::Plan;
-use netsplit_model::node_kinds;
-use netsplit_model::node_kinds::contract::NodeContext;
-use netsplit_model::scenario::{Document, POSITIONS};
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::node_kinds::contract::NodeContext;
+use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 

@@ -1,7 +1,7 @@
 //! Derives a new node's key from the first label that the user gives it, so that the scenario says `orders` instead of `service2`.
 
 use netsplit_base::params::{Issues, is_item_name};
-use netsplit_model::scenario::{Document, POSITIONS};
+use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde_json::Value;
 
 use super::{DraftDesign, references};

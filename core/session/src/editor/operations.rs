@@ -1,7 +1,7 @@
 //! Restricts a service's call to its reads or to its writes.
 
 use netsplit_base::params::{Field, Issues};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 

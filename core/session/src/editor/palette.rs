@@ -1,7 +1,7 @@
 //! The editor's palette of node templates and connection rules.
 
 use netsplit_base::params::{self, Issues, declare, join_names, shorten};
-use netsplit_model::scenario::read_json;
+use netsplit_scenario::scenario::read_json;
 use serde_json::Value;
 
 use super::edit_error;

@@ -1,7 +1,7 @@
 //! Keeps a scenario's `provenance` correct while the scenario is edited.
 
 use netsplit_base::params::Field;
-use netsplit_model::scenario::{Document, POSITIONS, Provenance};
+use netsplit_scenario::scenario::{Document, POSITIONS, Provenance};
 use serde_json::{Map, Value};
 
 const PROVENANCE_KEY: &str = "provenance";

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
-use netsplit_model::scenario::Kind;
+use netsplit_scenario::scenario::Kind;
 use serde_json::json;
 
 use super::*;
@@ -183,7 +183,7 @@ fn any_parameter_can_be_a_control() {
     let toggle =
         |document: &Document| edit(document, &Edit::Control(path.to_owned())).unwrap().document;
     let with_control = toggle(&blank_document());
-    let control_states = netsplit_model::scenario::controls(&with_control, &with_control);
+    let control_states = netsplit_scenario::scenario::controls(&with_control, &with_control);
     assert_eq!(control_states.len(), 1);
     assert_eq!(
         (control_states[0].label.as_str(), control_states[0].text.as_str()),
@@ -191,7 +191,9 @@ fn any_parameter_can_be_a_control() {
     );
     assert_eq!(with_control.get("controls.0.to"), Some(&160.into()));
     assert_eq!(with_control.get("controls.0.name"), Some(&"concurrency".into()));
-    assert!(netsplit_model::scenario::controls(&toggle(&with_control), &with_control).is_empty());
+    assert!(
+        netsplit_scenario::scenario::controls(&toggle(&with_control), &with_control).is_empty()
+    );
     assert!(edit(&blank_document(), &Edit::Control("nodes.service.colour".into())).is_err());
 }
 
@@ -342,7 +344,7 @@ fn restrict_call(document: &Document, call: &str, label: &str) -> Document {
     let mut choices = operations::operation_choices(document, call).into_iter();
     let (path, text) = choices.find(|choice| choice.label == label).unwrap().setting;
     let mut document = document.clone();
-    netsplit_model::scenario::apply(&mut document, &path, &text).unwrap();
+    netsplit_scenario::editing::apply(&mut document, &path, &text).unwrap();
     document
 }
 
@@ -425,7 +427,8 @@ fn new_nodes_join_the_region_of_the_design() {
 
 #[test]
 fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
-    use netsplit_model::scenario::{apply, parameters};
+    use netsplit_scenario::editing::apply;
+    use netsplit_scenario::scenario::parameters;
     const STEPS: &str = "nodes.orchestrator.steps";
     let saga = add_node(&blank_document(), "orchestrator", Some("service")).document;
     assert_eq!(saga.get("workload.users.mix.reads"), Some(&json!("0%")));

@@ -1,7 +1,7 @@
 //! Adds, redirects and removes calls between nodes.
 
 use netsplit_base::params::{self, Field, Issues};
-use netsplit_model::scenario::Node;
+use netsplit_scenario::scenario::Node;
 use serde_json::{Map, Value};
 
 use super::{DraftDesign, Wire, edit_error, references};

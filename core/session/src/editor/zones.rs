@@ -2,9 +2,9 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issues};
-use netsplit_model::internal::initial_hosting;
-use netsplit_model::node_kinds;
-use netsplit_model::scenario::{Document, Node};
+use netsplit_scenario::internal::initial_hosting;
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::scenario::{Document, Node};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -9,11 +9,12 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_model::internal::cause::stale_reads;
-use netsplit_model::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_model::internal::{Ending, Episode, FinalState, Focus, Query, counted, episode};
-use netsplit_model::replay::Replay;
-use netsplit_model::scenario::Document;
+use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
+use netsplit_replay::internal::{Ending, Episode, FinalState, Focus, Query, episode};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::cause::stale_reads;
+use netsplit_scenario::internal::counted;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::FindingOptions;

@@ -1,8 +1,9 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
 use netsplit_base::time::Instant;
-use netsplit_model::internal::{Episode, Focus, Introduction, Query};
-use netsplit_model::scenario::Document;
+use netsplit_replay::internal::{Episode, Focus, Query};
+use netsplit_scenario::internal::Introduction;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::FindingOptions;

@@ -2,9 +2,9 @@
 
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::figures::FigureName;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
-use netsplit_model::scenario::{Document, parameters};
+use netsplit_replay::figures::FigureName;
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::scenario::{Document, parameters};
 
 use crate::session::simple_view::is_slider;
 

@@ -22,13 +22,16 @@ mod witness;
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment::Run;
 use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore, Scope};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::{ACTED, Focus, IN_STEP, Lesson, read_acted};
+use netsplit_model::internal::{ACTED, IN_STEP, read_acted};
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{Document, changed};
+use netsplit_replay::internal::Focus;
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::internal::Lesson;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use crate::session::Design;

@@ -8,7 +8,7 @@ use netsplit_analysis::internal::{
 };
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 /// The labelled trigger and cause of the first failed SLO, or else the cause of the worst symptom. Unknown parts are left out.
 ///

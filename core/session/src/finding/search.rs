@@ -5,11 +5,11 @@ use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::cause::{Delay, Harm, Mechanism, Witness};
-use netsplit_model::internal::drawing::Style;
-use netsplit_model::internal::{Focus, Lesson, symptom_ids};
-use netsplit_model::replay::Replay;
+use netsplit_replay::internal::Focus;
+use netsplit_replay::internal::drawing::Style;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
+use netsplit_scenario::internal::{DIAGRAM, Lesson, symptom_ids};
 
 use super::action::{Action, ActionScene, missing_message_notice};
 use super::clip::{Clip, ClipTiming};

@@ -2,8 +2,8 @@
 
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
-use netsplit_model::internal::cause::Harm;
-use netsplit_model::scenario::StepTarget;
+use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::scenario::StepTarget;
 
 use crate::session::Outline;
 use crate::session::checks::{Check, checks};

@@ -3,11 +3,11 @@
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
-use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::cause::Witness;
-use netsplit_model::internal::drawing::{self, Style};
-use netsplit_model::internal::{Episode, Focus, Query, episode};
-use netsplit_model::replay::Replay;
+use netsplit_replay::internal::drawing::{self, Style};
+use netsplit_replay::internal::{Episode, Focus, Query, episode};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::DIAGRAM;
+use netsplit_scenario::internal::cause::Witness;
 
 use super::clip::{Clip, ClipTiming, episode_time_range};
 

@@ -12,8 +12,8 @@ mod tests;
 use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_base::time::{Instant, Span};
-use netsplit_model::internal::drawing::{Drawing, Message};
-use netsplit_model::scenario::Document;
+use netsplit_replay::internal::drawing::{Drawing, Message};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::session::EditCommand;

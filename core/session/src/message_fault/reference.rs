@@ -7,7 +7,7 @@ use netsplit_engine::internal::{message_kind_id, verb_id, writer_of};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::Observed;
-use netsplit_model::internal::drawing::{Message, Transit};
+use netsplit_replay::internal::drawing::{Message, Transit};
 use serde_json::Value;
 
 use super::MessageTiming;

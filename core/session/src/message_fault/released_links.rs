@@ -3,9 +3,9 @@
 //! Each line of `released_links.jsonl` has a link as the page shared it, and its message. Add a line for each new protocol figure; never change a line.
 
 use netsplit_analysis::internal::RunStore;
-use netsplit_model::internal::drawing::Transit;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::Document;
+use netsplit_replay::internal::drawing::Transit;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{MessageRef, TracedRun, faults_of, update};

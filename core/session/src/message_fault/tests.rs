@@ -3,10 +3,10 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
-use netsplit_model::internal::drawing::{self, Delivery, Stop};
 use netsplit_model::link::Link;
 use netsplit_model::presets;
-use netsplit_model::replay::Replay;
+use netsplit_replay::internal::drawing::{self, Delivery, Stop};
+use netsplit_replay::replay::Replay;
 
 use super::*;
 use crate::finding::clip::Clip;
@@ -186,7 +186,7 @@ fn every_kind_of_drawn_message_stays_lost_after_a_drag_and_in_a_link() {
     let mut checked_kinds = Vec::new();
     for preset in presets::all() {
         let document = preset.document();
-        let figure = netsplit_model::internal::opening_figure(&document);
+        let figure = netsplit_replay::internal::opening_figure(&document);
         if !PROTOCOL_FIGURES.iter().any(|family| figure.starts_with(family)) {
             continue;
         }

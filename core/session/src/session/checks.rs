@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names};
 use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
-use netsplit_model::internal::is_accounting;
+use netsplit_scenario::internal::is_accounting;
 
 /// An SLO or a verdict.
 #[derive(Clone, Debug)]
@@ -129,7 +129,7 @@ pub fn outcome_word(holds: CheckOutcome) -> &'static str {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::scenario::Document;
+    use netsplit_scenario::scenario::Document;
     use serde_json::json;
 
     use super::super::curves::{Point, evaluate_document};

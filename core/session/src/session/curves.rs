@@ -8,9 +8,9 @@ use netsplit_base::params::{Issues, Kind};
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_model::internal::evaluate;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_model::scenario::{ControlState, Document, Widget};
+use netsplit_scenario::internal::evaluate;
+use netsplit_scenario::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
 use super::checks::{Check, checks};

@@ -5,12 +5,13 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
-use netsplit_model::internal::{
-    IMMUNE_TO, SLIDERS, fault_starts, latencies, opening_figure, question, slider_names,
-};
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{
-    ControlState, Document, Locks, controls, global_controls, located, standard_among,
+use netsplit_replay::internal::{latencies, opening_figure};
+use netsplit_scenario::internal::{
+    IMMUNE_TO, Locks, SLIDERS, fault_starts, question, slider_names,
+};
+use netsplit_scenario::scenario::{
+    ControlState, Document, controls, global_controls, located, standard_among,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

@@ -6,7 +6,7 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Plan;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 /// The cache size: the original, baseline A, and the scenario before and after a change.
 const CAPACITY: usize = 4;

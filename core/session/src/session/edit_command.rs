@@ -8,7 +8,8 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_model::internal::linked_step;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{Document, POSITIONS, change, changed, read_json};
+use netsplit_scenario::editing::{change, changed};
+use netsplit_scenario::scenario::{Document, POSITIONS, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

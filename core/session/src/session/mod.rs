@@ -41,13 +41,14 @@ pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
 #[doc(hidden)]
 pub use steps::{TrySetting, WELCOME, introduction_pages};
 
-use netsplit_analysis::experiment::{self, Run, TracedRerun};
+use netsplit_analysis::experiment::{self, TracedRerun};
 use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
 use netsplit_analysis::views::{Explanation, RequestQuery};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Progress;
+use netsplit_scenario::runner::Run;
 use serde::Serialize;
 
 use explainer::Explainer;

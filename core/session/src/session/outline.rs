@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_model::presets::family_title;
-use netsplit_model::scenario::{Scenario, SourceTable, StepTarget, Try};
+use netsplit_scenario::scenario::{Scenario, SourceTable, StepTarget, Try};
 use serde::{Deserialize, Serialize};
 
 /// A scenario's title, duration and tutorial text, as the UI displays them.

@@ -56,7 +56,7 @@ fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
 #[cfg(test)]
 mod tests {
     use netsplit_analysis::experiment;
-    use netsplit_model::scenario::Document;
+    use netsplit_scenario::scenario::Document;
     use serde_json::json;
 
     use super::*;

@@ -7,8 +7,9 @@ use netsplit_base::summary::{Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::simulation::Simulation;
-use netsplit_model::replay::Replay;
-use netsplit_model::{evaluation, figures};
+use netsplit_replay::figures;
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::evaluation;
 
 use super::{EarlyFrame, Reply, Response};
 

@@ -11,8 +11,8 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_formats::run_export::Format;
-use netsplit_model::figures::{Figure, FigureName};
 use netsplit_model::link::LinkPrefix;
+use netsplit_replay::figures::{Figure, FigureName};
 use serde::{Deserialize, Serialize};
 
 use super::{Documents, EditCommand, EditResult, LinkRequest};

@@ -1,7 +1,8 @@
 //! Applies the page's settings to a document without adding unrelated default values.
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::{Document, Scenario, apply};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::{Document, Scenario};
 use serde_json::Value;
 
 use super::design::parse_runnable;

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, StandardSlider, Widget};
+use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 
 use super::Design;
 use crate::finding::clip::Clip;

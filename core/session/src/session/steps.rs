@@ -1,7 +1,7 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
-use netsplit_model::internal::{Lesson, input_text};
-use netsplit_model::scenario::{ControlState, Document, Try, Widget, parameters};
+use netsplit_scenario::internal::{Lesson, input_text};
+use netsplit_scenario::scenario::{ControlState, Document, Try, Widget, parameters};
 use serde::{Deserialize, Serialize};
 
 /// The welcome sentence that the UI shows above the introductory scenario.

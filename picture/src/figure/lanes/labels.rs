@@ -1,6 +1,6 @@
 //! Writes the labels of lanes in the order of their importance. A word is repeated only a few times.
 
-use netsplit_model::internal::drawing::{Bar, Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Bar, Drawing, Label, Style};
 
 use super::Plot;
 use crate::figure::canvas::Canvas;

@@ -4,7 +4,7 @@ mod histogram;
 mod labels;
 mod quorums;
 
-use netsplit_model::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
+use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::symbols;

@@ -1,8 +1,8 @@
 //! Tests that the page stays with the reader's fault: in its headline, its loop, another seed, and undo.
 
 use netsplit_analysis::experiment;
-use netsplit_model::internal::drawing::{self, Drawing};
 use netsplit_model::replay::Replay;
+use netsplit_replay::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Finding, MessageTiming, Update};
 
 use super::*;

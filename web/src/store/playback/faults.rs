@@ -1,6 +1,6 @@
 //! Playback around the reader's own faults.
 
-use netsplit_model::internal::Focus;
+use netsplit_replay::internal::Focus;
 use netsplit_session::internal::Clip;
 use netsplit_session::session::Design;
 

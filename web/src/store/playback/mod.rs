@@ -4,7 +4,8 @@ mod faults;
 mod marks;
 
 use netsplit_base::frame::Frame;
-use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_follow};
+use netsplit_model::internal::{ACTED, FOLLOW, read_acted, read_follow};
+use netsplit_replay::internal::{Focus, Query};
 use netsplit_session::internal::{Clip, FindingOptions, introduction};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 

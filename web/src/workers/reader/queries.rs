@@ -2,8 +2,9 @@
 
 use netsplit_analysis::experiment::applicable_faults;
 use netsplit_base::params::{Field, Issues, capitalize};
-use netsplit_model::internal::{inactive_parameters, path_control};
+use netsplit_model::internal::path_control;
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
+use netsplit_scenario::internal::inactive_parameters;
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     OperationChoice, fault_domains, operation_choices, trigger_and_cause,

@@ -1,8 +1,8 @@
 //! The rows of a latency breakdown.
 
 use netsplit_engine::plan::Shape;
-use netsplit_model::internal::cause::words::{activity, locate, state};
-use netsplit_model::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::cause::words::{activity, locate, state};
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::{LatencyCategory, Place};
 

@@ -1,12 +1,12 @@
 //! Annotates the figures of a replay with the causes measured in its run.
 
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_model::internal::cause::Harm;
-use netsplit_model::internal::{RequestCause, set_causes};
-use netsplit_model::replay::Replay;
+use netsplit_replay::internal::{RequestCause, set_causes};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::runner::Run;
 
 use super::change::{Profile, Profiler};
-use crate::experiment::Run;
 
 /// The harms that figures show.
 const HARMS: [Harm; 10] = [

@@ -15,8 +15,8 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
 use netsplit_machines::consensus::paxos;
 use netsplit_machines::replication::quorum::Regions;
-use netsplit_model::internal::CoordinatorSettings;
-use netsplit_model::internal::cause::{Delay, vacancies};
+use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::internal::cause::{Delay, vacancies};
 
 use super::Place;
 use super::call_tree::{CallTree, Outage, outages};

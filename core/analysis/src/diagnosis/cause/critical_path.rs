@@ -16,7 +16,7 @@ use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Recording, Step};
 use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::call_tree::{Attempt, Call, CallTree, Task, call_trees};
 use super::conditions::RunConditions;

@@ -7,7 +7,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::{Annotation, Step};
-use netsplit_model::internal::cause::Delay;
+use netsplit_scenario::internal::cause::Delay;
 
 use super::critical_path::TracedRun;
 use super::{

@@ -12,7 +12,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::Recording;
-use netsplit_model::internal::cause;
+use netsplit_scenario::internal::cause;
 use serde::{Deserialize, Serialize};
 
 use super::call_tree::{Attempt, Call, CallTree};

@@ -13,8 +13,8 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::Phase;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
-use netsplit_model::internal::was_killed;
+use netsplit_replay::internal::was_killed;
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 use serde::{Deserialize, Serialize};
 
 use super::call_tree::{Attempt, Call, CallTree};

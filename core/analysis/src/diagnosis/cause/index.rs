@@ -7,7 +7,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, ReplicaRole};
 use netsplit_machines::events::SourceChange;
 use netsplit_machines::transactions::two_phase::BranchState;
-use netsplit_model::internal::CoordinatorSettings;
+use netsplit_scenario::internal::CoordinatorSettings;
 
 /// The observations that attributions look up.
 #[derive(Default)]

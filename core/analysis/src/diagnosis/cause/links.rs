@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::settings_at;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
 
 use super::Place;
 use super::attribution::awaited_calls;

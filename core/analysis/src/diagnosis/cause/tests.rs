@@ -8,12 +8,13 @@ use netsplit_base::time::Span;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 use netsplit_model::presets;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::critical_path::TracedRun;
 use super::*;
-use crate::experiment::{self, Run};
+use crate::experiment;
 
 fn run(scenario: Value) -> Run {
     experiment::run(&Document::from_value(scenario).unwrap(), 1).unwrap()

@@ -3,7 +3,7 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::{Activity, ActivityChain, QuorumStore, Trigger};
-use netsplit_model::internal::cause::Delay;
+use netsplit_scenario::internal::cause::Delay;
 
 use super::Place;
 use super::conditions::{node_of, outage_delay, paxos_parameters};

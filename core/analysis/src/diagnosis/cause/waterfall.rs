@@ -5,7 +5,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Step;
-use netsplit_model::internal::cause::Delay;
+use netsplit_scenario::internal::cause::Delay;
 
 use super::call_tree::{Attempt, Call, CallTree, Task};
 use super::critical_path::TracedRun;

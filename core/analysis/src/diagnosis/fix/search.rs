@@ -7,9 +7,9 @@ use std::fmt;
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::Family;
-use netsplit_model::node_kinds;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::scenario::Document;
 
 use super::cures::{self, CandidateFix, Leads};
 use crate::diagnosis::Incident;

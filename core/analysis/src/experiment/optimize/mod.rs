@@ -25,7 +25,7 @@ use std::ops::{Range, RangeInclusive};
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::TrialId;

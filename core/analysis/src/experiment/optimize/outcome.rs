@@ -4,13 +4,15 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_model::assumptions::{Assumptions, is_cost};
+use netsplit_engine::internal::Assumptions;
+use netsplit_scenario::assumptions::is_cost;
+use netsplit_scenario::runner::catalogue;
 use serde::{Deserialize, Serialize};
 
 use super::Optimizer;
 use super::candidate::{Candidate, compare_cost, mean};
 use crate::experiment::seeds::Design;
-use crate::experiment::{Probability, catalogue, space};
+use crate::experiment::{Probability, space};
 
 /// Availability below this threshold causes a warning, unless an SLO already bounds availability or goodput.
 const AVAILABILITY_WARNING_THRESHOLD: f64 = 0.99;

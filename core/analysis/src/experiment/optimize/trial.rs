@@ -2,14 +2,14 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Comparison, Slo};
-use netsplit_model::assumptions::Assumptions;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::backlog::Backlog;
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::DEFAULT_COST_METRIC;
 use super::validate::require_fault_targets;
-use crate::experiment::backlog::Backlog;
 use crate::experiment::seeds::{Design, RunResults};
 
 /// A run that the optimizer needs. It is self-contained, so any thread or worker can evaluate it.

@@ -5,11 +5,11 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_model::evaluation;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::runner::catalogue;
+use netsplit_scenario::scenario::Document;
 
 use super::{DEFAULT_COST_METRIC, Options, Space};
-use crate::experiment::catalogue;
 use crate::experiment::seeds::Design;
 use crate::experiment::space::MAX_OPTIMIZED_DESIGNS;
 
@@ -92,7 +92,7 @@ pub(super) fn check_space(
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
 pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
-    match netsplit_model::planner::missing_target(design.plan()) {
+    match netsplit_scenario::planner::missing_target(design.plan()) {
         Some(notice) => {
             let path = notice.path.clone();
             let problem = notice.problem.clone();

@@ -5,7 +5,7 @@ use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_engine::plan::Slo;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{Fault, Scenario};
+use netsplit_scenario::scenario::{Fault, Scenario};
 use serde::Serialize;
 
 use super::super::{catalogue, objective, summarise};

@@ -5,10 +5,10 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Slo;
+use netsplit_scenario::runner::catalogue;
 use serde_json::Value;
 
 use super::space::time_field;
-use crate::experiment::catalogue;
 
 /// Verdicts and metrics that measure recovery from a fault. They do not apply to a run without faults.
 const RECOVERY_CHECKS: [&str; 4] = ["recovers", "convergence", "drained", "recovery"];

@@ -18,7 +18,7 @@ pub use space::MAX_FAULTS;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::trial::{Experiment, Trial, TrialId, TrialResult};

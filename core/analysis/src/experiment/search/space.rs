@@ -5,7 +5,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Span;
 use netsplit_base::topology::{NodeShape, Topology};
 use netsplit_engine::plan::Plan;
-use netsplit_model::scenario::{Document, Scenario};
+use netsplit_scenario::scenario::{Document, Scenario};
 use serde_json::{Value, json};
 
 use super::super::applicable_faults;

@@ -4,7 +4,7 @@
 
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Scenario;
+use netsplit_scenario::scenario::Scenario;
 
 /// Time parameters below this value are ignored, because every fault outlasts them.
 const MIN_TIMEOUT: Span = Span::from_millis(10);

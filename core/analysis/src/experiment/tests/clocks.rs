@@ -1,7 +1,7 @@
 //! Clocks and deadlines: timers follow their host's clock, and a propagated deadline cancels work.
 
 use netsplit_engine::vocabulary::{Observed, ReplicaRole};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::experiment::*;

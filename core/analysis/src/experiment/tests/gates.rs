@@ -3,7 +3,7 @@
 use super::Counts;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::experiment::*;

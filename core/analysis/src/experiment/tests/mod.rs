@@ -15,10 +15,9 @@ use netsplit_base::random::Seed;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::recording::{ClientRequest, Level, Recording, TraceEvent};
 use netsplit_engine::simulation::Simulation;
-use netsplit_engine::vocabulary::MessageKind;
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::vocabulary::{MessageKind, Outcome};
 use netsplit_model::presets;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 use super::*;
 

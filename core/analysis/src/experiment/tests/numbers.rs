@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Chart, NodeSummary};
 use netsplit_base::time::Instant;
-use netsplit_model::replay::Replay;
+use netsplit_replay::replay::Replay;
 use serde_json::{Value, json};
 
 use super::*;

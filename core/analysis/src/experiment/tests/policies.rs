@@ -3,7 +3,7 @@
 use netsplit_base::summary::{CheckOutcome, RouteSummary};
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{Counts, metric_value};
@@ -259,7 +259,7 @@ fn breaker_states_appear_in_the_views() {
         state_timelines.rows[0].spans.iter().map(|span| span.says.as_str()).collect();
     assert_eq!((state_timelines.id.as_str(), state_timelines.rows.len()), ("breakers", 1));
     assert_eq!(states, ["closed", "open", "half open", "closed"]);
-    let replay = netsplit_model::replay::Replay::new(run.plan.clone(), run.recording.clone());
+    let replay = netsplit_replay::replay::Replay::new(run.plan.clone(), run.recording.clone());
     let frame = |seconds: f64| {
         replay.frame(
             netsplit_base::time::Instant::ZERO + netsplit_base::time::Span::from_secs(seconds),

@@ -153,7 +153,7 @@ fn state_tables_show_lagging_replicas() {
     let run = run(&store_scenario(&replication, &network, &faults), 1).unwrap();
     let node =
         run.plan.shape.topology.nodes.iter().position(|node| node.name == "db").unwrap() as u32;
-    let replay = netsplit_model::replay::Replay::new(run.plan, run.recording);
+    let replay = netsplit_replay::replay::Replay::new(run.plan, run.recording);
     let state_tables = replay.state_tables(netsplit_base::time::Instant::from_secs(4.0), node);
     let stale_cells = |row: usize| {
         let cells = state_tables[0].rows[row].cells.iter();
@@ -196,7 +196,7 @@ fn coordinators_serve_calls_and_store_no_data() {
         .map(|process| process.bins.iter().map(|bin| bin.busy_area).sum::<u64>());
     let was_busy: Vec<_> = busy_times.map(|busy| busy > 0).collect();
     assert_eq!(was_busy, [true; 6], "replicas work, and coordinators wait");
-    let replay = netsplit_model::replay::Replay::new(run.plan, run.recording);
+    let replay = netsplit_replay::replay::Replay::new(run.plan, run.recording);
     let at = netsplit_base::time::Instant::from_secs(4.0);
     assert_eq!(replay.state_tables(at, 0)[0].rows.len(), 4);
     let frame = replay.frame(at);

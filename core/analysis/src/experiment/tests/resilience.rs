@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::vocabulary::{Observed, Outcome};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{Counts, metric_value};

@@ -1,7 +1,7 @@
 //! Each request type has its own handler, keys, weight and metrics.
 
 use netsplit_engine::vocabulary::{RequestKind, Verb};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::experiment::*;

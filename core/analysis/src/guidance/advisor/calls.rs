@@ -167,7 +167,7 @@ pub(super) fn find_non_idempotent_retries(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// True if a static fallback is safe: it cannot acknowledge a write that never happened, or invent data such as a payment or a stock level.
-pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
+pub(crate) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
     let callee = system.node(call.to);
     let changes_data = |downstream: Call<'_>| {
         system.has_side_effects(&downstream) || system.traits(downstream.to).calls_later
@@ -181,7 +181,7 @@ pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
 }
 
 /// Returns the change that enables idempotency keys at a node, if the node supports them and does not use them yet.
-pub(super) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change> {
+pub(crate) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change> {
     let name = &system.node(node).name;
     let parameters = system.parameters(node);
     let mut replication = parameters["replication"].clone();
@@ -315,7 +315,7 @@ pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
 }
 
 /// Returns the change that adds a circuit breaker with a short open period.
-pub(super) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
+pub(crate) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
     let remedy = format!("Add a circuit breaker to {} that stays open for 2 s", call.name);
     let fix = vec![
         (call.policy_path("breaker.enabled"), json!(true)),

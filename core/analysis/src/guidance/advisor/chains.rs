@@ -2,15 +2,14 @@
 
 use netsplit_base::params::Field;
 use netsplit_base::topology::NodeShape;
-use netsplit_model::node_kinds;
-use netsplit_model::scenario::Step;
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::scenario::Step;
 use serde_json::{Value, json};
 
 use super::calls::{allows_fallback, short_open_breaker_fix};
 use super::steps::{self, StepBlock};
 use super::system::{MAX_CALL_DEPTH, System, fault_on, parameter_path};
-use super::words;
-use super::{Change, Finding};
+use super::{Change, Finding, words};
 
 /// An event is suggested if a write handler makes at least this many sequential service calls.
 const MIN_CALLS_FOR_EVENT: usize = 3;

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Ratio;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Step;
+use netsplit_scenario::scenario::Step;
 use serde_json::{Value, json};
 
 use super::system::{Call, System, fault_on, format_duration, parameter_path, parse_parameter};
@@ -45,7 +45,7 @@ fn is_valid_fix(system: &System<'_>, name: &str, fix: &[(&str, Value)]) -> bool 
     let is_applied = fix.iter().all(|(field, value)| {
         document.set(&parameter_path("nodes", name, field), value.clone()).is_ok()
     });
-    is_applied && crate::experiment::plan(&document).is_ok()
+    is_applied && netsplit_scenario::runner::plan(&document).is_ok()
 }
 
 fn has_health_check(system: &System<'_>, call: &Call<'_>) -> bool {
@@ -53,7 +53,7 @@ fn has_health_check(system: &System<'_>, call: &Call<'_>) -> bool {
 }
 
 /// Returns the change that adds a health check to a call, if the call has none and its callee has several replicas.
-pub(super) fn health_check_fix(system: &System<'_>, call: &Call<'_>) -> Option<Change> {
+pub(crate) fn health_check_fix(system: &System<'_>, call: &Call<'_>) -> Option<Change> {
     let applies = system.handlers(call.to).is_some()
         && system.node(call.to).members() > 1
         && !has_health_check(system, call);

@@ -1,8 +1,8 @@
 //! Keeps lint from reporting the assumptions of an imported model as mistakes of the real system.
 
 use netsplit_base::params::{Issues, join_names};
-use netsplit_model::assumptions::Assumptions;
-use netsplit_model::scenario::{Document, Provenance};
+use netsplit_engine::internal::Assumptions;
+use netsplit_scenario::scenario::{Document, Provenance};
 
 use super::resources::Resource;
 use super::system::System;

@@ -3,11 +3,11 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::plan::MixSettings;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::backlog::async_routes;
+use netsplit_scenario::scenario::Document;
 
 use super::steps;
 use super::system::{Call, System, parse_parameter};
-use crate::experiment::backlog::async_routes;
 
 /// Keeps the routes on which a failed call loses data, even if its request succeeds.
 pub(in crate::guidance) fn retain_data_loss_routes(document: &Document, routes: &mut Vec<u16>) {

@@ -5,23 +5,23 @@
 //!
 //! A rule consists of a function from the system to findings, an entry in `RULES`, and a test case in `mistakes.json`.
 
-mod calls;
+pub(crate) mod calls;
 mod chains;
 mod cycles;
-mod deployment;
+pub(crate) mod deployment;
 mod evidence;
 pub(super) mod hidden_harm;
-mod nodes;
-pub(super) mod resources;
+pub(crate) mod nodes;
+pub(crate) mod resources;
 mod sagas;
 mod steps;
-mod system;
+pub(crate) mod system;
 #[cfg(test)]
 mod tests;
 mod words;
 
 use netsplit_base::params::Issues;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 use serde_json::Value;
 
@@ -32,7 +32,7 @@ use system::System;
 pub use crate::deprecated::renamed::guidance_advisor::*;
 
 /// The node that the importer adds to a topic without a traced consumer.
-pub(super) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
+pub(crate) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
 
 /// A design mistake and its suggested fix.
 #[derive(Clone, PartialEq, Debug, Serialize)]
@@ -53,26 +53,26 @@ pub struct Advice {
     pub source: &'static str,
     /// Less restrictive alternatives, tried in order if `fix` causes a regression.
     #[serde(skip)]
-    milder: Vec<Change>,
+    pub(crate) milder: Vec<Change>,
     /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
     #[serde(skip)]
-    pub(super) exposing_fault: Value,
+    pub(crate) exposing_fault: Value,
     /// The metrics to report first.
     #[serde(skip)]
-    pub(super) key_metrics: &'static [&'static str],
+    pub(crate) key_metrics: &'static [&'static str],
 }
 
 /// A change to a scenario.
 #[derive(Clone, PartialEq, Debug)]
-struct Change {
+pub(crate) struct Change {
     /// The change, as an imperative sentence.
-    description: String,
+    pub(crate) description: String,
     /// Paths and their new values.
-    settings: Vec<(String, Value)>,
+    pub(crate) settings: Vec<(String, Value)>,
 }
 
 impl Change {
-    fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
+    pub(crate) fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
         Self { description: remedy, settings: fix }
     }
 }
@@ -336,7 +336,7 @@ pub fn group_by_rule(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, 
     Ok(groups)
 }
 
-fn apply_rules(system: &System<'_>) -> Vec<Advice> {
+pub(crate) fn apply_rules(system: &System<'_>) -> Vec<Advice> {
     let apply_rule = |rule: &Rule| {
         let findings = (rule.find)(system).into_iter();
         let to_advice = |finding: Finding| Advice {
@@ -383,7 +383,7 @@ impl Advice {
 }
 
 /// A copy of a scenario with new settings, for simulation only: it may keep steps and claims that the settings invalidate.
-fn with_settings<'a>(
+pub(crate) fn with_settings<'a>(
     document: &Document,
     settings: impl IntoIterator<Item = &'a (String, Value)>,
 ) -> Result<Document, Issues> {

@@ -2,8 +2,8 @@
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Load, Slo};
-use netsplit_model::internal::input_text;
-use netsplit_model::node_kinds::contract::{Guarantee, Weakness};
+use netsplit_scenario::internal::input_text;
+use netsplit_scenario::node_kinds::contract::{Guarantee, Weakness};
 use serde_json::{Value, json};
 
 use super::system::{System, fault_on, parameter_path};
@@ -71,7 +71,7 @@ fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
 }
 
 /// Turns the node-relative paths of a fix into full paths.
-pub(super) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
+pub(crate) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
     let with_full_path = |(field, value): &(String, Value)| {
         (parameter_path("nodes", &node.name, field), value.clone())
     };
@@ -79,7 +79,7 @@ pub(super) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<
 }
 
 /// Describes a fix as a sentence that lists the parameters and their new values.
-pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
+pub(crate) fn describe_fix(fix: &[(String, Value)]) -> String {
     let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         format!("{name} to {}", input_text(value.get("mode").unwrap_or(value)))

@@ -19,7 +19,7 @@ const MIN_DEMAND: f64 = 0.4;
 
 /// A resource, with the index of its node or route.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(in crate::guidance) enum Resource {
+pub(crate) enum Resource {
     Threads(u16),
     Cpu(u16),
     Connections(u16),
@@ -29,9 +29,9 @@ pub(in crate::guidance) enum Resource {
 }
 
 /// The utilisation of a resource.
-pub(super) struct ResourceUsage {
-    pub(super) resource: Resource,
-    pub(super) mean: f64,
+pub(crate) struct ResourceUsage {
+    pub(crate) resource: Resource,
+    pub(crate) mean: f64,
     /// The utilisation in the busiest third of the measurement window. The mean can hide an overload, because an overloaded instance may be restarted
     /// or taken out of service.
     peak: f64,
@@ -128,7 +128,7 @@ fn delivered_topics<'a>(
 }
 
 /// Returns the utilisation of every resource that has a limit.
-pub(super) fn resource_usages(system: &System<'_>, run: &Run) -> Vec<ResourceUsage> {
+pub(crate) fn resource_usages(system: &System<'_>, run: &Run) -> Vec<ResourceUsage> {
     let mut usages = Vec::new();
     for (node, load) in (0..).zip(&run.measurements.node_loads) {
         let resources = [

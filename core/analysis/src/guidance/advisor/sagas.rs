@@ -34,7 +34,7 @@ impl System<'_> {
     }
 
     /// The indices of the steps that call `callee` and are not idempotent.
-    pub(super) fn repeatable_steps(&self, node: u16, callee: &str) -> impl Iterator<Item = usize> {
+    pub(crate) fn repeatable_steps(&self, node: u16, callee: &str) -> impl Iterator<Item = usize> {
         let steps = self.saga_steps(node);
         (0..steps.len()).filter(move |index| {
             let step = &steps[*index];

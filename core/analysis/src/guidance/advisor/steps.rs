@@ -2,7 +2,7 @@
 
 use std::slice::from_ref;
 
-use netsplit_model::scenario::Step;
+use netsplit_scenario::scenario::Step;
 
 /// The operation that a step requests from its callee.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

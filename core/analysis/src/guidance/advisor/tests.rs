@@ -132,7 +132,8 @@ fn every_fix_proposed_for_a_lab_applies() {
         let document = preset.document();
         for advice in advise(&document).unwrap() {
             let fix_result = advice.mend(&document);
-            let plan_result = fix_result.and_then(|design| crate::experiment::plan(&design));
+            let plan_result =
+                fix_result.and_then(|design| netsplit_scenario::runner::plan(&design));
             failures.extend(
                 plan_result.err().map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
             );

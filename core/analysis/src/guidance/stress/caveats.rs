@@ -1,7 +1,7 @@
 //! The limitations of stress test experiments, such as nodes without traffic and values assumed during import.
 
-use netsplit_model::assumptions::Assumptions;
-use netsplit_model::scenario::Provenance;
+use netsplit_engine::internal::Assumptions;
+use netsplit_scenario::scenario::Provenance;
 
 use super::Weakness;
 use super::experiments::Experiment;

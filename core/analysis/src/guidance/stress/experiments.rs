@@ -5,7 +5,7 @@ use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Load, Plan};
-use netsplit_model::scenario::{Document, FaultKind};
+use netsplit_scenario::scenario::{Document, FaultKind};
 use serde_json::{Value, json};
 
 use super::{ComparisonMode, Weakness};
@@ -42,7 +42,7 @@ pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issue
     let faults = document.scenario()?.faults.clone();
     let mut fault_free = document.clone();
     let total = faults.len();
-    let is_background = |fault: &&netsplit_model::scenario::Fault| {
+    let is_background = |fault: &&netsplit_scenario::scenario::Fault| {
         fault.occasion.at.0 == 0
             && matches!(&fault.kind, FaultKind::Errors(errors) if errors.lasts.is_none())
     };

@@ -5,10 +5,10 @@ use std::cmp::{Ordering, Reverse};
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{self, Slo};
-use netsplit_model::assumptions::Assumptions;
-use netsplit_model::internal;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal;
+use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
 use super::caveats;
@@ -296,7 +296,7 @@ impl Finding {
 
 /// The measured cause of the first SLO that a finding breaks, or of its worst symptom if no SLO fails.
 pub fn finding_cause(finding: &Finding) -> Option<String> {
-    let run = crate::experiment::run(&finding.document, 1).ok()?;
+    let run = netsplit_scenario::runner::run(&finding.document, 1).ok()?;
     let mut answers = Diagnosis::of(&run, 1).answers.into_iter();
     let answer = answers
         .find(|answer| answer.slo.as_ref().is_none_or(|slo| finding.broken.contains(slo)))?;

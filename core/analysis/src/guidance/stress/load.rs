@@ -1,7 +1,7 @@
 //! Raises the load until the system degrades, and identifies the saturated resource.
 
 use netsplit_base::unit::Unit;
-use netsplit_model::assumptions::Assumptions;
+use netsplit_engine::internal::Assumptions;
 
 use super::harm::Degradation;
 use super::{

@@ -10,7 +10,7 @@ mod load;
 
 use netsplit_base::params::{Issue, Issues, counted, join_names};
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 use serde_json::json;
 
@@ -99,8 +99,8 @@ pub fn stress_test_with(
     // Skip faults that the planner rejects, such as a leader crash in a service that has no leader.
     let experiments = experiments::fault_experiments(&baseline).into_iter();
     let mut pending = Vec::new();
-    for experiment in
-        experiments.filter(|experiment| crate::experiment::plan(&experiment.document).is_ok())
+    for experiment in experiments
+        .filter(|experiment| netsplit_scenario::runner::plan(&experiment.document).is_ok())
     {
         match caveats::skip_reason(&experiment, &baseline) {
             Some(reason) => report.add_outcome(not_tested(experiment, reason), on_finding),
@@ -235,10 +235,10 @@ fn run_baseline(
     document: &Document,
     simulator: &Simulator<'_>,
 ) -> Result<(Sample, Vec<String>), Issues> {
-    crate::experiment::plan(document)?;
+    netsplit_scenario::runner::plan(document)?;
     let (mut fault_free, removed_faults) = experiments::without_incidents(document)?;
     let measure = |fault_free: &Document| {
-        crate::experiment::plan(fault_free)?;
+        netsplit_scenario::runner::plan(fault_free)?;
         let problem = "the stress test cannot start because the baseline run was truncated; shorten the duration or lower the request rate";
         let sample = run_first_seed(fault_free, simulator).filter(|sample| !sample.is_truncated());
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))

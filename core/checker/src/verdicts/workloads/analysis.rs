@@ -225,7 +225,7 @@ impl<'a> Analysis<'a> {
         let inconclusive = |reason: &str| {
             let message = format!(
                 "{}: inconclusive. {reason}",
-                crate::verdicts::counted(count, "transaction")
+                netsplit_base::params::counted(count, "transaction")
             );
             (WorkloadVerdict::inconclusive(&message), Vec::new())
         };
@@ -255,7 +255,10 @@ impl<'a> Analysis<'a> {
         };
         let judgement = WorkloadVerdict {
             holds,
-            says: format!("{}: {negation}{name}.", crate::verdicts::counted(count, "transaction")),
+            says: format!(
+                "{}: {negation}{name}.",
+                netsplit_base::params::counted(count, "transaction")
+            ),
             evidence: self.anomalies.evidence(self.steps, &self.keys),
         };
         (judgement, self.anomalies.elle_names())

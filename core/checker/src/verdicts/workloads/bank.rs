@@ -59,7 +59,7 @@ pub(super) fn check(
     Ok(WorkloadVerdict::pass_or_fail(
         format!(
             "Every read returns a total balance of {total} and no negative balance ({} checked).",
-            crate::verdicts::counted(read_count, "read")
+            netsplit_base::params::counted(read_count, "read")
         ),
         format!(
             "{} of {read_count} reads returned a wrong total balance or a negative balance.",

@@ -108,7 +108,7 @@ fn check_bounds(
     Ok(WorkloadVerdict::pass_or_fail(
         format!(
             "Every read of the counter is within the lower and upper bounds implied by the increments ({} checked).",
-            crate::verdicts::counted(read_count, "read")
+            netsplit_base::params::counted(read_count, "read")
         ),
         format!(
             "{} of {read_count} reads of the counter are outside the bounds set by the increments.",

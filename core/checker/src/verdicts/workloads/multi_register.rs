@@ -73,10 +73,13 @@ pub(super) fn check(
     let first_unexplained = search.completions.get(explained_count);
     let transaction_count = steps.len();
     Ok(WorkloadVerdict::pass_or_fail(
-        format!("{}: linearizable.", crate::verdicts::counted(transaction_count, "transaction")),
+        format!(
+            "{}: linearizable.",
+            netsplit_base::params::counted(transaction_count, "transaction")
+        ),
         format!(
             "{}: not linearizable.",
-            crate::verdicts::counted(transaction_count, "transaction")
+            netsplit_base::params::counted(transaction_count, "transaction")
         ),
         Vec::from_iter(
             first_unexplained

@@ -136,7 +136,7 @@ fn check_counts(counts: &CountsByElement<'_>) -> WorkloadVerdict {
         0 => String::new(),
         count => format!(
             " Duplicate deliveries affected {}.",
-            crate::verdicts::counted(count, "element")
+            netsplit_base::params::counted(count, "element")
         ),
     };
     WorkloadVerdict::pass_or_fail(

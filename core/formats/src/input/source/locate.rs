@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use netsplit_base::params::{place, shorten};
-use netsplit_model::scenario::source_path;
+use netsplit_scenario::scenario::source_path;
 use serde_json::Value;
 
 use super::syntax::{Entry, Node, Source};

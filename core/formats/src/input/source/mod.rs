@@ -14,8 +14,8 @@ mod syntax;
 #[cfg(test)]
 mod tests;
 
-use netsplit_model::internal::standardized;
-use netsplit_model::scenario::{Document, read_json, strict_json};
+use netsplit_scenario::internal::standardized;
+use netsplit_scenario::scenario::{Document, read_json, strict_json};
 use serde_json::Value;
 
 use super::{InputError, scenario_json};

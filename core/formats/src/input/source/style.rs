@@ -1,6 +1,6 @@
 //! Infers the formatting conventions of a text.
 
-use netsplit_model::scenario::is_yaml;
+use netsplit_scenario::scenario::is_yaml;
 
 use super::syntax::{Entry, Kind, Node, Source};
 

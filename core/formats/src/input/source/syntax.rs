@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use jsonc_parser::common::Ranged;
 use jsonc_parser::{CollectOptions, CommentCollectionStrategy, ParseOptions, ast};
-use netsplit_model::scenario::is_yaml;
+use netsplit_scenario::scenario::is_yaml;
 use yaml_parser::{SyntaxElement, SyntaxKind as Yaml, SyntaxNode};
 
 use crate::input::tree::{self, Content};

@@ -10,6 +10,7 @@ mod unmodelled;
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use serde_json::Value;
 
 use super::ImportOptions;
@@ -17,7 +18,6 @@ use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, get_field, has_any_key, parse_documents};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
-use crate::input::InputError;
 use cluster::Cluster;
 use rate_limit::RateLimit;
 use route::{InheritedSettings, Route};

@@ -10,13 +10,13 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 
 use super::directive::{
     Directive, LocatedDirective, NoteCollector, matches_any_pattern, unwrap_config_maps,
 };
 use super::fields::{CallJson, Notes};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
-use crate::input::InputError;
 use proxy::ProxySettings;
 use server::ServerOptions;
 

@@ -2,9 +2,9 @@
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 
 use crate::config_import::directive::{Directive, LocatedDirective, Position};
-use crate::input::InputError;
 
 /// Keywords whose first argument is part of the directive's name.
 const PREFIX_KEYWORDS: [&str; 8] = [

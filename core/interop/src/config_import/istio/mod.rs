@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use serde_json::Value;
 
 use super::ImportOptions;
@@ -17,7 +18,6 @@ use super::fields::{CallJson, Fields, Notes};
 use super::message::{NOT_MODELLED, has_any_key, parse_documents};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
 use super::proxy::Policy;
-use crate::input::InputError;
 use destination_rule::DestinationRule;
 use host::{Host, ServiceNamespaces};
 use virtual_service::Route;

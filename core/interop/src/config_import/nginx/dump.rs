@@ -2,11 +2,11 @@
 
 use glob::Pattern;
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 
 use super::syntax;
 use crate::config_import::directive::Directive;
 use crate::config_import::fields::Notes;
-use crate::input::InputError;
 
 /// Maximum nesting of blocks and includes together.
 const MAX_DEPTH: usize = 48;

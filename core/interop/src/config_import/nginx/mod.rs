@@ -17,13 +17,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::iter::successors;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 
 use super::directive::{
     Directive, LocatedDirective, NoteCollector, child_path, matches_any_pattern, unwrap_config_maps,
 };
 use super::fields::{CallJson, Notes};
 use super::names::{PolicyEntry, assign_names, check_policy_count};
-use crate::input::InputError;
 use limits::Zones;
 use settings::{BlockSettings, split_module_prefix};
 use upstream::Upstream;

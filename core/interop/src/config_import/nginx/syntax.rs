@@ -4,9 +4,9 @@ use std::iter::Peekable;
 use std::str::Chars;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 
 use crate::config_import::directive::{Directive, Position};
-use crate::input::InputError;
 
 /// Maximum nesting of blocks.
 const MAX_DEPTH: usize = 32;

@@ -20,12 +20,12 @@ mod value;
 use std::collections::BTreeMap;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
+use netsplit_formats::internal::yaml;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Notes};
-use crate::input::InputError;
 use interpreter::Interpreter;
-use netsplit_formats::internal::yaml;
 use options::Problems;
 
 /// Maximum number of pipelines in a file.

@@ -1,7 +1,7 @@
 //! Maps well-known Java exceptions to simulated failures.
 
 use netsplit_base::params::shorten;
-use netsplit_model::scenario::Failed;
+use netsplit_scenario::scenario::Failed;
 
 use super::settings::InstanceSettings;
 use crate::config_import::fields::{CallJson, failures_of_status};

@@ -11,10 +11,10 @@ mod tests;
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 
 use super::ImportOptions;
 use super::fields::{CallJson, Notes};
-use crate::input::InputError;
 use modules::{MODULES, Module};
 use settings::{InstanceSettings, Section};
 use spring::{Document, Environment, normalize_name};

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
 use super::spring::{Document, Environment, normalize_name};
 use crate::config_import::fields::Notes;
-use crate::input::InputError;
 
 const ON_PROFILE_KEY: &str = "spring.config.activate.on-profile";
 

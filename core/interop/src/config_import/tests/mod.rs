@@ -9,7 +9,8 @@ mod nginx;
 mod notes;
 
 use netsplit_model::presets;
-use netsplit_model::scenario::{Call, Document, change};
+use netsplit_scenario::editing::change;
+use netsplit_scenario::scenario::{Call, Document};
 use serde_json::{Value, json};
 
 use super::{Import, ImportOptions, detect, import, import_with};

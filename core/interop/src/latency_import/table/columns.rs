@@ -1,9 +1,9 @@
 //! Chooses the column that holds the latencies.
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
-use crate::input::InputError;
 use crate::latency_import::names::{TokenizedName, unknown_unit};
 use crate::latency_import::request::{
     ImportRequest, ambiguous_unit_error, exactly_one, find_by_name_or_number, not_found_error,

@@ -1,10 +1,10 @@
 //! Recognises a column of percentiles by its values, because its header may be in any language.
 
 use netsplit_base::params::shorten;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
 use super::columns::{Column, selectable_titles};
-use crate::input::InputError;
 use crate::latency_import::names::TokenizedName;
 use crate::latency_import::request::ImportRequest;
 use crate::latency_import::values::{MILLISECOND, Notation};

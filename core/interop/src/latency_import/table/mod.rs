@@ -15,10 +15,10 @@ use super::request::{ImportRequest, find_by_name_or_number, not_found_error};
 use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::Input;
 use super::values::Notation;
-use crate::input::InputError;
 pub(super) use columns::{Column, choose_column};
 pub(super) use labels::check_not_percentiles;
 pub(super) use layout::Layout;
+use netsplit_formats::input::InputError;
 use rows::{RowReader, SINGLE_COLUMN, is_space_delimiter};
 use tools::Schema;
 

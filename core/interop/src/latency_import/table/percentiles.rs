@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::shorten;
+use netsplit_base::params::{counted, shorten};
 use netsplit_base::time::Span;
+use netsplit_formats::input::InputError;
 use netsplit_formats::internal::ambiguous;
 
 use super::columns::{choose_among, selectable_titles};
 use super::labels::{are_percentiles, may_hold_labels, parse_number};
 use super::layout::Layout;
 use super::{for_each_data_row, infer_notation, series_column};
-use crate::input::InputError;
-use crate::latency_import::fit::{ExtractedLatencies, counted, quoted_label};
+use crate::latency_import::fit::{ExtractedLatencies, quoted_label};
 use crate::latency_import::names::{
     DEFAULT_SUBJECT, PercentileColumn, TokenizedName, percentile_groups,
 };

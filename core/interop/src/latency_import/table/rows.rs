@@ -4,8 +4,8 @@ use std::io::{Chain, Read, Take};
 
 use csv::{ReaderBuilder, StringRecord, Terminator};
 
-use crate::input::InputError;
 use crate::latency_import::stream::{MAX_BYTES, line_too_long_error};
+use netsplit_formats::input::InputError;
 
 /// A pseudo-delimiter for single-column tables: a control character that does not occur in text.
 pub(super) const SINGLE_COLUMN: u8 = 0x1f;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use netsplit_base::params::{Issue, Issues, Rate};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
 use serde_json::json;
 
 use super::graph::group_visits;

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use netsplit_scenario::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Map, Value, json};
 
 use super::capacity::Capacity;
@@ -12,7 +13,6 @@ use super::queueing::Resource;
 use super::statistics::{SortedSamples, rounded_span};
 use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::traces::{Role, Visit, Visits};
-use netsplit_model::scenario::Provenance::{Assumed, Measured};
 
 /// Minimum number of threads that a replica is assumed to have; it is Tomcat's default.
 const MIN_THREADS: f64 = 200.0;

@@ -6,9 +6,9 @@
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_model::runner;
-use netsplit_model::scenario::Document;
-use netsplit_model::scenario::Provenance::{Assumed, Measured};
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::Provenance::{Assumed, Measured};
 use serde_json::{Value, json};
 
 use super::self_time::{self, ServicePool, map_times};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{counted, join_names};
-use netsplit_model::scenario::Provenance::{Assumed, Declared};
+use netsplit_scenario::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
 use super::cluster_nodes::ClusterNode;
@@ -324,7 +324,7 @@ impl DeclaredSystem {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_model::runner;
+    use netsplit_scenario::runner;
 
     use super::super::tests::{assert_note, import, node};
     use super::*;

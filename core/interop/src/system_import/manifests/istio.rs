@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use netsplit_model::scenario::Provenance::Declared;
+use netsplit_scenario::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
 use super::kubernetes::{kind, resource_name};

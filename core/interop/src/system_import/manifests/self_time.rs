@@ -6,7 +6,7 @@
 use netsplit_base::params::Ratio;
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Provenance;
+use netsplit_scenario::scenario::Provenance;
 use serde_json::{Value, json};
 
 use crate::system_import::draft::ScenarioDraft;

@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{join_names, shorten};
-use netsplit_model::runner;
-use netsplit_model::scenario::Provenance::Declared;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
 use super::addresses::Address;

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Read;
 
 use netsplit_base::params::{counted, shorten};
+use netsplit_formats::input::Decoder;
 
 use super::pod::parse_cores;
 use super::system::{DeclaredSystem, Workload, WorkloadId, printable};
-use crate::input::Decoder;
 use crate::system_import::traces::read_error;
 
 const CPU_COLUMN: &str = "CPU(cores)";

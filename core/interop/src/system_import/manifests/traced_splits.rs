@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::params::{counted, join_names, shorten};
-use netsplit_model::scenario::Provenance::{Assumed, Declared};
+use netsplit_scenario::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
 use super::self_time::ServicePool;

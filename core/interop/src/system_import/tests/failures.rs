@@ -1,6 +1,6 @@
 //! Tests the inferred timeouts, retries, optional dependencies and caches by simulating the imported model.
 
-use netsplit_model::runner;
+use netsplit_scenario::runner;
 use serde_json::{Value, json};
 
 use super::{Model, SpanRow, import_files, import_spans, tagged_recording};

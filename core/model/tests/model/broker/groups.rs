@@ -1,12 +1,12 @@
 //! Consumer groups: one owner per partition, and the cost of a rebalance.
 
 use netsplit_engine::vocabulary::Observed;
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{broker_scenario, run_checked};
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// The shared broker scenario, with a consumer group of three workers over eight partitions.
 fn group_scenario(group: &Value, faults: &Value) -> Document {

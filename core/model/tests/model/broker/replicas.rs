@@ -1,11 +1,11 @@
 //! The guarantees of a replicated broker when its leader crashes.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::broker_scenario;
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// The shared broker scenario with three broker replicas. The shop retries after a leader failure.
 fn replicated_scenario(replicated: &Value, faults: &Value) -> Document {

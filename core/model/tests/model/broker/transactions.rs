@@ -1,11 +1,11 @@
 //! Consume-transform-produce pipelines under crashes, with and without transactions.
 
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::run_checked;
 use crate::measured::{metric_value, verdict_passed};
-use netsplit_model::runner::{self, Run};
-use netsplit_model::scenario::Document;
 
 /// A shop publishes orders. The payment service consumes each, publishes a `paid` event, and then does more work.
 fn payment_scenario(transactional: bool, acknowledge: &str, faults: &Value) -> Document {

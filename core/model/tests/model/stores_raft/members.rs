@@ -1,11 +1,11 @@
 //! End-to-end membership change tests: all members end with the same configuration, despite faults.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use serde_json::json;
-
 use netsplit_model::presets;
-use netsplit_model::runner;
-use netsplit_model::scenario::{Document, changed};
+use netsplit_scenario::editing::changed;
+use netsplit_scenario::runner;
+use netsplit_scenario::scenario::Document;
+use serde_json::json;
 
 /// Returns the `raft-membership` lab with the given control values.
 fn membership_lab(controls: &[(&str, &str)]) -> Document {

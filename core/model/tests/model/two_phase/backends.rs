@@ -1,10 +1,10 @@
 //! Participants backed by stores and services.
 
+use netsplit_scenario::runner::Run;
 use serde_json::{Value, json};
 
 use super::run_transfers;
 use crate::measured::{assert_verdicts_pass, metric_value, verdict, verdict_passed};
-use netsplit_model::runner::Run;
 
 /// Runs transfers to a participant that keeps its log in a store.
 fn run_with_store(

@@ -6,9 +6,8 @@
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::Topology;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::{Distance, Plan};
-
-use crate::figures::queue::attempts::settings_at;
 
 /// The maximum number of zones, and of the latencies that are listed.
 const MAX_ZONES: usize = 6;

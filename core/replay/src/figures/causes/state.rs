@@ -1,10 +1,10 @@
 //! Checks a cause against the state of processes, links and policies at the cursor.
 
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::vocabulary::{BreakerState, Outcome, Status};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place};
 
 use crate::figures::cursor::Cursor;
-use crate::figures::queue::attempts::settings_at;
 
 /// Whether the state behind a cause holds at the cursor; `None` if the state at one instant does not decide that.
 pub(super) fn holds(cursor: &Cursor<'_>, Cause { mechanism, place }: Cause) -> Option<bool> {

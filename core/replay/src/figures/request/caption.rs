@@ -2,8 +2,12 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::RaceKind;
+use netsplit_scenario::internal::cause::words::callouts::title;
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
 
 use super::call_tree::{Attempt, Call, Task};
 use super::examples::{Example, Finding, Selection};
@@ -14,10 +18,6 @@ use super::row::RowEnding;
 use super::traced::TracedRequest;
 use super::{LatencyCategory, RequestTrace, format_duration, format_occurrences};
 use crate::figures::consensus::Caption;
-use crate::figures::queue::attempts::settings_at;
-use netsplit_scenario::internal::RaceKind;
-use netsplit_scenario::internal::cause::words::callouts::title;
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
 
 /// The minimum number of calls by one task for the call count to become the headline.
 const MIN_HEADLINE_CALLS: usize = 8;

@@ -2,6 +2,7 @@
 
 use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::time::Instant;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::LinkCondition;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -9,7 +10,6 @@ use netsplit_engine::recording::{Recording, TraceEvent};
 
 use super::notes::NoteKind;
 use super::row::RowEnding;
-use crate::figures::queue::attempts::settings_at;
 use crate::figures::traffic::entries_within;
 
 /// The number of latency samples drawn to check that a link's normal latency stays below its retransmission timeout.

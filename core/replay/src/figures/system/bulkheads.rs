@@ -3,7 +3,7 @@
 use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{FailureSource, traced_failures};
+use netsplit_engine::internal::{FailureSource, settings_at, traced_failures};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::internal::ResolvedBulkhead;
@@ -11,7 +11,7 @@ use netsplit_scenario::internal::ResolvedBulkhead;
 use super::cards::CardBuilder;
 use crate::figures::architecture::graph::Graph;
 use crate::figures::drawing::{Content, Drawing, Row, Style, Token};
-use crate::figures::queue::attempts::{Attempts, settings_at};
+use crate::figures::queue::attempts::Attempts;
 
 const CALLEE_STYLES: [Style; 4] =
     [Style::FirstCallee, Style::SecondCallee, Style::ThirdCallee, Style::FourthCallee];

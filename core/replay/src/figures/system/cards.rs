@@ -1,6 +1,7 @@
 //! The state of the cards: faults, roles, queues, threads and outcomes.
 
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::vocabulary::{ReportName, Status};
 use netsplit_scenario::internal::cause::Place;
@@ -14,7 +15,6 @@ use crate::figures::causes::was_killed;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Card, Content, Label, Row, Style};
 use crate::figures::history::ProcessState;
-use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::{GateState, gate};
 use crate::figures::request::call_tree::outages;
 use crate::replay::spares::shown_status;

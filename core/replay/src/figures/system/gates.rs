@@ -1,6 +1,7 @@
 //! The gates on wires: circuit breakers, limits and pools.
 
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::BreakerState;
 use netsplit_machines::resilience::{BreakerSettings, TripCondition};
@@ -11,7 +12,6 @@ use crate::figures::architecture::graph::Edge;
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Gate, GateRoom, Style};
 use crate::figures::queue::GateState;
-use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::breaker::BreakerSnapshot;
 use crate::figures::queue::gate::{AdmissionPolicy, first_policy_name};
 

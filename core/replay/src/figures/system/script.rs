@@ -323,7 +323,7 @@ impl AnimationScript<'_> {
             self.leg_end_times[first].1,
             self.animation_time(first, attempt.ended.min(self.recording.end)),
         );
-        let timeout = crate::figures::queue::attempts::settings_at(self.plan, attempt.sent).routes
+        let timeout = netsplit_engine::internal::settings_at(self.plan, attempt.sent).routes
             [usize::from(attempt.route)]
         .timeout;
         let timeout_fraction = timeout

@@ -1,13 +1,13 @@
 //! The queue and the thread pool of a card.
 
 use netsplit_base::params::counted;
+use netsplit_engine::internal::settings_at;
 use netsplit_scenario::internal::cause::Place;
 
 use super::callout::Symptom;
 use super::cards::CardBuilder;
 use crate::figures::cursor::playback_second;
 use crate::figures::drawing::{Content, Style};
-use crate::figures::queue::attempts::settings_at;
 use crate::figures::queue::source::{fill_replica_requests, replica_state};
 use crate::figures::queue::{DEPENDENCIES, Replica};
 

@@ -2,6 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::cause::Place;
@@ -13,7 +14,6 @@ use crate::figures::architecture::graph::Edge;
 use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Drawing, Emphasis, Label, Stop, Style, Token, Wire};
-use crate::figures::queue::attempts::settings_at;
 
 /// The minimum latency, in seconds, that gets a label.
 const NOTABLE_LATENCY: f64 = 0.008;

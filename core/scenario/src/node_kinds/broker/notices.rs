@@ -1,13 +1,12 @@
 //! Warnings about topics: no publisher, event cycles, too short a retention, or fewer partitions than consumers.
 
-use netsplit_base::params::Path;
+use netsplit_base::params::{Path, counted};
 use netsplit_engine::plan::{Notice, is_permanent};
 
 use super::params::{Acknowledge, Broker, Topic};
 use crate::node_kinds::compile::status_outcome;
 use crate::node_kinds::contract::NodeContext;
 use crate::scenario::Step;
-use netsplit_base::params::counted;
 
 /// An event cycle never ends if its amplification reaches this threshold, which is 1 minus a rounding tolerance.
 const ENDLESS_AMPLIFICATION: f64 = 0.999_999;
@@ -114,7 +113,7 @@ impl ReachProbability {
             return;
         };
         for (status, failure_rate) in failure_rates {
-            let pass_probability = if status_outcome(status).is_some_and(lasts) {
+            let pass_probability = if status_outcome(status).is_some_and(is_permanent) {
                 &mut self.not_failed
             } else {
                 &mut self.per_delivery

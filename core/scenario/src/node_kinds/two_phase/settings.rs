@@ -8,6 +8,7 @@ use netsplit_base::random::mix64;
 use netsplit_engine::driver::{Address, Driver, MachineSettings};
 use netsplit_engine::packet::Request;
 use netsplit_engine::plan::{Plan, Shape};
+use netsplit_engine::protocols::saga::SagaStepPlan;
 use netsplit_machines::transactions::saga::Command;
 use netsplit_machines::transactions::two_phase::{CommitProtocol, Timeouts};
 
@@ -16,9 +17,9 @@ use super::coordinator::CoordinatorDriver;
 use super::participant::ParticipantDriver;
 use super::routing::{ShardRouting, step_route_and_key};
 use crate::node_kinds::contract::Resolver;
+use crate::node_kinds::saga;
 use crate::node_kinds::saga::params::{Orchestrator, Participant, Protocol, SagaStep};
 use crate::node_kinds::saga::settings::{command_plan, participant_settings};
-use crate::node_kinds::saga::{self, SagaStepPlan};
 
 /// The resolved settings of a coordinator.
 #[derive(Clone, Debug)]

@@ -4,7 +4,7 @@ use netsplit_analysis::experiment;
 use netsplit_analysis::guidance::Job;
 use netsplit_analysis::internal::{Answer, Diagnosis};
 use netsplit_base::summary::CheckOutcome;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use crate::internal::{Finding, FindingOptions, apply_fix, trigger_and_cause};

@@ -2,7 +2,8 @@
 
 use netsplit_analysis::experiment;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{Document, apply};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::*;

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 use super::*;
 use crate::internal::{

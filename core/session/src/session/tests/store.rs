@@ -1,6 +1,6 @@
 //! Tests of the store of runs: its keys and its memory limits.
 
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 use super::*;
 

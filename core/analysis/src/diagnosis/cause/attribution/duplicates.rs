@@ -1,10 +1,10 @@
 //! Finds why a write was sent more than once.
 
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_replay::figures::request::call_tree::{Attempt, Call, CallTree};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::reaches_processes;
-use crate::diagnosis::cause::call_tree::{Attempt, Call, CallTree};
 use crate::diagnosis::cause::conditions::{node_of, outage_delay};
 use crate::diagnosis::cause::critical_path::TracedRun;
 

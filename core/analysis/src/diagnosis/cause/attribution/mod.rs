@@ -9,8 +9,8 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase};
 use netsplit_machines::transactions::two_phase::{BranchState, Decision};
-use netsplit_model::internal::CoordinatorSettings;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
+use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
 
 use super::Place;
 use super::call_tree::{Attempt, Call, CallTree};

@@ -6,8 +6,8 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::words::Extent;
-use netsplit_model::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
+use netsplit_scenario::internal::cause::words::Extent;
+use netsplit_scenario::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
 
 use super::super::conditions::outage_delay;
 use super::super::critical_path::TracedRun;

@@ -1,7 +1,7 @@
 //! The words for one effect, with or without its cause.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_model::internal::cause::Harm;
+use netsplit_scenario::internal::cause::Harm;
 
 use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};

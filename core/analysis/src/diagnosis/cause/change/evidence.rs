@@ -5,8 +5,8 @@ use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Slo;
-use netsplit_model::evaluation;
-use netsplit_model::internal::cause::{Family, Harm};
+use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::cause::{Family, Harm};
 
 use crate::experiment::seeds::{Domain, Estimate, RunResults};
 
@@ -330,7 +330,7 @@ mod tests {
     #[test]
     fn a_flipped_slo_counts_for_its_metric_in_any_spelling() {
         for expression in ["availability >= 99%", "availability ≥ 99%", "error rate < 1%"] {
-            let goal = Slo::parse(expression, &netsplit_model::runner::catalogue()).unwrap();
+            let goal = Slo::parse(expression, &netsplit_scenario::runner::catalogue()).unwrap();
             let slos = [(expression.to_owned(), goal)];
             let [passed, failed] = [CheckOutcome::Yes, CheckOutcome::No].map(|holds| RunResults {
                 metrics: Vec::new(),

@@ -3,7 +3,7 @@
 use netsplit_base::params::capitalize;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism};
 
 use super::super::words;
 use super::profile::Profile;

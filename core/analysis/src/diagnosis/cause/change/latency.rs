@@ -2,7 +2,7 @@
 
 use netsplit_base::params::capitalize;
 use netsplit_base::sort;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
 
 use super::super::words;
 use super::harms::{describe_time, main_growth, qualifier};

@@ -27,7 +27,7 @@ mod settings;
 mod study;
 mod tally;
 
-use netsplit_model::internal::cause::{Cause, Witness};
+use netsplit_scenario::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
 pub use chain::CauseChain;

@@ -3,7 +3,7 @@
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
 use netsplit_machines::traffic::QueueDiscipline;
-use netsplit_model::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::super::{Place, words};
 use super::RunPair;

@@ -14,7 +14,7 @@ use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
-use netsplit_model::internal::cause::{Cause, Harm, Mechanism, Part, Witness};
+use netsplit_scenario::internal::cause::{Cause, Harm, Mechanism, Part, Witness};
 
 use super::super::Place;
 use super::super::attribution::awaited_calls;

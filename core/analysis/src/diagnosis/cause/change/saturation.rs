@@ -3,7 +3,7 @@
 use netsplit_base::unit::Unit;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
+use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
 
 use super::super::words;
 use super::RunPair;

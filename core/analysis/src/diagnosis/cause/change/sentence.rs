@@ -1,7 +1,7 @@
 //! Selects the effects to report.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_model::internal::cause::{Family, Harm, is_latency};
+use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs};
 use super::draft::{Connective, Draft, Statement};

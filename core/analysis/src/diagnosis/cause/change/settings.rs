@@ -1,8 +1,9 @@
 //! The settings in which two designs differ, and which of them produce an effect.
 
 use netsplit_base::params::Field;
-use netsplit_model::internal::standard_path;
-use netsplit_model::scenario::{Document, POSITIONS, apply, controls};
+use netsplit_scenario::editing::apply;
+use netsplit_scenario::internal::standard_path;
+use netsplit_scenario::scenario::{Document, POSITIONS, controls};
 use serde_json::Value;
 
 use crate::experiment::seeds::Estimate;

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 
 use super::{Change, Profile, sentence, settings};
 use crate::experiment::seeds::RunResults;

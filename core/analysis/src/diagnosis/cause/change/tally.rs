@@ -3,7 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Part};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Part};
 
 use super::super::critical_path::Segment;
 use super::super::{Place, words};

@@ -4,8 +4,8 @@ use netsplit_base::params::Rate;
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Place, Vacancy};
-use netsplit_model::internal::standard_path;
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place, Vacancy};
+use netsplit_scenario::internal::standard_path;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, bottleneck_fixes, calls, nodes};
@@ -19,7 +19,7 @@ const UNRELATED_RANK: usize = 10;
 
 /// What the diagnosis knows about a failure. Places are names, because a candidate fix can renumber processes and routes.
 #[derive(Default)]
-pub(in crate::diagnosis) struct Leads {
+pub(crate) struct Leads {
     sites: Vec<Site>,
     /// The nodes that the triggers hit.
     triggered_nodes: Vec<String>,
@@ -34,7 +34,7 @@ struct Site {
 }
 
 impl Leads {
-    pub(in crate::diagnosis) fn new(plan: &Plan, causes: &[Cause], triggers: &Triggers) -> Self {
+    pub(crate) fn new(plan: &Plan, causes: &[Cause], triggers: &Triggers) -> Self {
         let topology = &plan.shape.topology;
         let node_name =
             |place: Place| topology.nodes[usize::from(place.node(&plan.shape))].name.clone();

@@ -5,9 +5,9 @@ mod leads;
 mod nodes;
 mod placement;
 
-use netsplit_model::assumptions::is_cost;
-use netsplit_model::internal::standard_path;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::assumptions::is_cost;
+use netsplit_scenario::internal::standard_path;
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::symptoms::{FailedAttempts, Symptoms};
@@ -15,8 +15,7 @@ use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
-use crate::guidance::advisor::with_settings;
-use crate::guidance::advisor::{Advice, Change, apply_rules};
+use crate::guidance::advisor::{Advice, Change, apply_rules, with_settings};
 use crate::guidance::simulator::Run;
 pub(crate) use leads::Leads;
 

@@ -3,7 +3,7 @@
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
-use netsplit_model::internal::input_text;
+use netsplit_scenario::internal::input_text;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, placement};

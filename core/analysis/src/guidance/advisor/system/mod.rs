@@ -12,9 +12,9 @@ use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Capabilities, Op, Plan, Program, RouteSettings, Usage};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
-use netsplit_model::node_kinds;
-use netsplit_model::node_kinds::contract::{NodeContext, NodeKind};
-use netsplit_model::scenario::{Deed, Document, Provenance, Scenario, Step};
+use netsplit_scenario::node_kinds;
+use netsplit_scenario::node_kinds::contract::{NodeContext, NodeKind};
+use netsplit_scenario::scenario::{Deed, Document, Provenance, Scenario, Step};
 use serde_json::{Value, json};
 
 use super::steps::{self, Operation};
@@ -22,12 +22,12 @@ use super::words::suggests_read_only;
 use crate::experiment;
 
 /// A scenario with its plan.
-pub(super) struct System<'a> {
+pub(crate) struct System<'a> {
     pub(super) document: &'a Document,
-    pub(super) scenario: std::sync::Arc<Scenario>,
-    pub(super) plan: Plan,
+    pub(crate) scenario: std::sync::Arc<Scenario>,
+    pub(crate) plan: Plan,
     /// The scenario as JSON, with all defaults filled in.
-    pub(super) expanded_json: Value,
+    pub(crate) expanded_json: Value,
     /// The routes that follow call policies.
     policy_routes: Vec<u16>,
     /// The requests per second of each flow, without failures.
@@ -44,19 +44,19 @@ pub(super) struct System<'a> {
 pub(super) type Flow = (u16, RequestKind, u16, Verb);
 
 /// A call in a scenario, with its policies.
-pub(super) struct Call<'a> {
-    pub(super) route: u16,
-    pub(super) name: &'a str,
-    pub(super) from: u16,
-    pub(super) to: u16,
-    pub(super) settings: &'a RouteSettings,
+pub(crate) struct Call<'a> {
+    pub(crate) route: u16,
+    pub(crate) name: &'a str,
+    pub(crate) from: u16,
+    pub(crate) to: u16,
+    pub(crate) settings: &'a RouteSettings,
 }
 
 /// The maximum call depth to analyse.
 pub(super) const MAX_CALL_DEPTH: usize = 16;
 
 impl<'a> System<'a> {
-    pub(super) fn new(document: &'a Document) -> Result<Self, Issues> {
+    pub(crate) fn new(document: &'a Document) -> Result<Self, Issues> {
         let plan = experiment::plan(document)?;
         let scenario = document.scenario()?;
         let mut system = Self {
@@ -80,12 +80,12 @@ impl<'a> System<'a> {
     }
 
     /// Every call that has policies, in the order of their names.
-    pub(super) fn calls(&self) -> impl Iterator<Item = Call<'_>> {
+    pub(crate) fn calls(&self) -> impl Iterator<Item = Call<'_>> {
         self.policy_routes.iter().map(|route| self.call(*route))
     }
 
     /// Those of [`Self::calls`] whose callee is this node.
-    pub(super) fn calls_to(&self, node: u16) -> impl Iterator<Item = Call<'_>> {
+    pub(crate) fn calls_to(&self, node: u16) -> impl Iterator<Item = Call<'_>> {
         self.calls().filter(move |call| call.to == node)
     }
 
@@ -125,17 +125,17 @@ impl<'a> System<'a> {
     }
 
     /// The handlers of a node, if the scenario describes them as steps.
-    pub(super) fn handlers(&self, node: u16) -> Option<&BTreeMap<String, Vec<Step>>> {
+    pub(crate) fn handlers(&self, node: u16) -> Option<&BTreeMap<String, Vec<Step>>> {
         self.node_kind(node).handlers()
     }
 
     /// The parameters of a node, with all defaults filled in.
-    pub(super) fn parameters(&self, node: u16) -> &Value {
+    pub(crate) fn parameters(&self, node: u16) -> &Value {
         &self.expanded_json["nodes"][&self.node(node).name]
     }
 
     /// The policies of a call, with all defaults filled in; `null` if the scenario has no entry for it.
-    pub(super) fn policies(&self, call: &Call<'_>) -> &Value {
+    pub(crate) fn policies(&self, call: &Call<'_>) -> &Value {
         &self.expanded_json["calls"][call.name]
     }
 
@@ -163,7 +163,7 @@ impl<'a> System<'a> {
         names.find_map(|name| Some(handlers.get_key_value(name)?.0))
     }
 
-    pub(super) fn call(&self, route: u16) -> Call<'_> {
+    pub(crate) fn call(&self, route: u16) -> Call<'_> {
         let index = route as usize;
         let shape = &self.plan.shape;
         Call {
@@ -175,15 +175,15 @@ impl<'a> System<'a> {
         }
     }
 
-    pub(super) fn traits(&self, node: u16) -> &Capabilities {
+    pub(crate) fn traits(&self, node: u16) -> &Capabilities {
         &self.plan.shape.traits[node as usize]
     }
 
-    pub(super) fn node(&self, node: u16) -> &NodeShape {
+    pub(crate) fn node(&self, node: u16) -> &NodeShape {
         &self.plan.shape.topology.nodes[node as usize]
     }
 
-    pub(super) fn nodes(&self) -> impl Iterator<Item = (u16, &NodeShape, &dyn NodeKind)> {
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = (u16, &NodeShape, &dyn NodeKind)> {
         let nodes = self.plan.shape.topology.nodes.iter().enumerate();
         nodes.filter_map(|(index, node)| {
             let kind = node_kinds::of(self.scenario.nodes.get(&node.name)?);
@@ -192,7 +192,7 @@ impl<'a> System<'a> {
     }
 
     /// The nodes with at least one process that a fault targets.
-    pub(super) fn faulted_nodes(&self) -> impl Iterator<Item = u16> {
+    pub(crate) fn faulted_nodes(&self) -> impl Iterator<Item = u16> {
         let is_targeted = |node: &NodeShape| {
             let mut targets = self.plan.faults.iter().flat_map(|fault| &fault.processes);
             targets.any(|process| node.processes().contains(process))
@@ -208,18 +208,18 @@ impl<'a> System<'a> {
     }
 
     /// The replica count of a node at the start of a run, excluding instances reserved for autoscaling and rollouts.
-    pub(super) fn initial_replicas(&self, node: u16) -> u32 {
+    pub(crate) fn initial_replicas(&self, node: u16) -> u32 {
         (self.plan.initial_processes(node).len() as u32).min(self.node(node).members())
     }
 
     /// The calls that the callee makes while its caller waits. Empty for a broker, which delivers asynchronously.
-    pub(super) fn nested_calls(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+    pub(crate) fn nested_calls(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let callee = Some(call.to).filter(|to| !self.traits(*to).calls_later);
         self.calls().filter(move |below| Some(below.from) == callee)
     }
 
     /// True if repeating a call may repeat its effect.
-    pub(super) fn has_side_effects(&self, call: &Call<'_>) -> bool {
+    pub(crate) fn has_side_effects(&self, call: &Call<'_>) -> bool {
         let callee = &self.node(call.to).name;
         if let Some(repeats) = self.saga_repeats_effects(call.from, callee) {
             return repeats;
@@ -252,7 +252,7 @@ impl<'a> System<'a> {
     }
 
     /// Like [`Self::has_side_effects`], but also true for traced operations that may be writes. Traces do not show whether an operation changes data.
-    pub(super) fn may_write(&self, call: &Call<'_>) -> bool {
+    pub(crate) fn may_write(&self, call: &Call<'_>) -> bool {
         let is_unknown = |downstream: Call<'_>| {
             ["handlers", "transactions"].iter().any(|key| {
                 let path = format!("nodes.{}.{key}", self.node(downstream.to).name);
@@ -267,7 +267,7 @@ impl<'a> System<'a> {
     }
 
     /// This call and all the downstream calls that it causes while its caller waits.
-    pub(super) fn call_tree(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+    pub(crate) fn call_tree(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
         let mut routes = vec![call.route];
         let mut next = 0;
         while let Some(route) = routes.get(next).copied() {
@@ -324,7 +324,7 @@ impl<'a> System<'a> {
     }
 
     /// True if a call has a time limit of its own, or inherits a propagated deadline.
-    pub(super) fn has_time_limit(&self, call: &Call<'_>) -> bool {
+    pub(crate) fn has_time_limit(&self, call: &Call<'_>) -> bool {
         call.max_attempt_duration().is_some() || self.inherits_deadline[call.from as usize]
     }
 
@@ -419,12 +419,12 @@ fn blocks_handler(op: &Op, usage: Usage) -> bool {
 
 impl Call<'_> {
     /// The path of a policy of the call.
-    pub(super) fn policy_path(&self, policy: &str) -> String {
+    pub(crate) fn policy_path(&self, policy: &str) -> String {
         parameter_path("calls", self.name, policy)
     }
 
     /// Longest time that an attempt can take.
-    pub(super) fn max_attempt_duration(&self) -> Option<Span> {
+    pub(crate) fn max_attempt_duration(&self) -> Option<Span> {
         let settings = self.settings;
         match (settings.timeout, settings.deadline) {
             (Some(timeout), Some(deadline)) => Some(timeout.min(deadline)),
@@ -443,7 +443,7 @@ impl Call<'_> {
 }
 
 /// The path `section.name.field`, or `section.name` if `field` is empty.
-pub(super) fn parameter_path(section: &str, name: &str, field: &str) -> String {
+pub(crate) fn parameter_path(section: &str, name: &str, field: &str) -> String {
     let base_path = Path::root().child(section).child(name);
     match field {
         "" => base_path.as_str().to_owned(),
@@ -452,12 +452,12 @@ pub(super) fn parameter_path(section: &str, name: &str, field: &str) -> String {
 }
 
 /// The typed value of a parameter; `None` if it is not set.
-pub(super) fn parse_parameter<T: Field>(value: &Value) -> Option<T> {
+pub(crate) fn parse_parameter<T: Field>(value: &Value) -> Option<T> {
     T::read(value, &Path::root(), &mut Issues::default())
 }
 
 /// Formats a duration with three significant digits, such as `1.67 s`.
-pub(super) fn format_duration(span: Span) -> String {
+pub(crate) fn format_duration(span: Span) -> String {
     Unit::Seconds.print(span.as_secs())
 }
 

@@ -4,7 +4,7 @@ use std::ops::Range;
 
 use fastrand::Rng;
 use netsplit_model::presets;
-use netsplit_model::scenario::Document;
+use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
 use super::{document, print_source, update_source};

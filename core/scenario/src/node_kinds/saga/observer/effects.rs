@@ -11,6 +11,7 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::{repeats, transaction_index};
 use netsplit_engine::observer::{EvaluationContext, IN_TRANSIT};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::BalanceChange;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Pairings, Procedure, Scope, Undo};
 use netsplit_engine::recording::SagaWrite;
 use netsplit_engine::vocabulary::{Observed, RequestKind, SagaChange};
@@ -21,7 +22,6 @@ use super::untracked::{LostWrites, UntrackedEffects};
 use super::{Saga, SagaStep};
 use crate::cause::{Cause, Mechanism};
 use crate::node_kinds::database::{surviving_commits, transactions_commute};
-use crate::node_kinds::saga::params::BalanceChange;
 
 /// A way in which a step contradicts the outcome of its saga.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -3,12 +3,10 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::{BalanceChange, SagaStepPlan};
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
-
-use crate::node_kinds::saga::SagaStepPlan;
-use crate::node_kinds::saga::params::BalanceChange;
 
 /// The durable state of a saga at one instant.
 #[derive(Clone, PartialEq, Eq, Debug)]

@@ -8,12 +8,12 @@ use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, VerdictDefinition};
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::{OrchestratorSettings, ParticipantSettings};
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
 use super::effects::{Anomaly, StepEffects, UnknownReason};
 use super::{AllSagas, Saga, separated};
-use crate::node_kinds::saga::{OrchestratorSettings, ParticipantSettings};
 use crate::node_kinds::{ledger, two_phase};
 use crate::stores::leadership::inconclusive_during_failover;
 use crate::violations;

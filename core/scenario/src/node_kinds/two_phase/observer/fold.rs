@@ -3,12 +3,12 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::protocols::saga::SagaStepPlan;
 use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{CommitmentChange, Observed};
 use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 
 use super::coordinator_settings;
-use crate::node_kinds::saga::SagaStepPlan;
 
 /// A transaction at one instant. A retry after a coordinator crash counts as a separate transaction.
 #[derive(Clone, PartialEq, Eq, Debug)]

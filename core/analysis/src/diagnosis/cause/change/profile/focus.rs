@@ -10,14 +10,15 @@ use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::simulation::Progress;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::Harm;
+use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::runner::Run;
 
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
 use super::{
     MAX_WITNESSES, Profile, Profiler, sample_parts, stalled_request, stratified_sample,
     untraced_witnesses,
 };
-use crate::experiment::{Run, traced_rerun};
+use crate::experiment::traced_rerun;
 
 /// The number of traced requests. A main cause needs fewer than a comparison of two runs.
 const SAMPLE_SIZE: usize = 100;
