@@ -4,6 +4,7 @@
 //! |---|---|
 //! | [`experiment`] | single runs, comparisons over many seeds, parameter sweeps, fault search and shrinking |
 //! | [`views`] | data for timelines, space-time diagrams and latency breakdowns |
+//! | `diagnosis` | the trigger, cause and fix of a failure; [`guidance`] and [`views`] export its public items |
 //! | [`guidance`] | the design advisor and the questionnaire (`core/analysis/guide.json`) |
 //! | [`validation`] | comparisons with published figures (`core/analysis/references`) |
 //!
