@@ -92,7 +92,7 @@ mod tests {
 
     #[test]
     fn groups_relative_paths_and_paths_in_code_are_resolved() {
-        let importer = module("core/analysis/src/views/why/mod.rs").expect("a module");
+        let importer = module("core/analysis/src/views/lanes/mod.rs").expect("a module");
         let code = "use crate::{a::{B, C}, d};\nuse super::e;\nfn f() -> netsplit_model::g::H {}\n#[cfg(test)]\nmod tests {\n    use crate::i;\n}\n";
         let paths: Vec<_> = imports(&crate::tidy::SourceFile::new("", code).tokens, &importer)
             .iter()

@@ -1,7 +1,7 @@
-//! Latency analysis: where requests spent their time, and how slow requests differ from the rest.
+//! The cause of a failure: where requests spent their time, why they failed, and why two runs differ.
 //!
-//! A rerun traces selected requests and records their [steps](netsplit_engine::recording::Step). The steps form a journey whose critical
-//! path adds up to the latency. Groups of journeys are compared, and single ones are shown as waterfalls. The same journeys explain
+//! A rerun traces selected requests and records their [steps](netsplit_engine::recording::Step). The steps form a call tree whose critical
+//! path adds up to the latency. Groups of call trees are compared, and single ones are shown as waterfalls. The same call trees explain
 //! failed requests and event delays.
 
 mod attribution;
