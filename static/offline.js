@@ -30,12 +30,24 @@ async function forget(kept, binary) {
   await Promise.all(all.filter(({ url }) => old.some((name) => url.includes(name))).map((request) => kept.delete(request)));
 }
 
+/**
+ * False for a truncated binary, or for an error page that was served with status 200.
+ * @param {string} url
+ * @param {Response} response
+ */
+async function isIntact(url, response) {
+  if (url.endsWith(".js")) return /(java|ecma)script/i.test(response.headers.get("content-type") ?? "");
+  return response.clone().arrayBuffer().then(WebAssembly.validate, () => false);
+}
+
 async function answer(event) {
   const { request } = event;
   const program = PROGRAM.test(request.url) && (await found(request));
-  if (program) return program;
+  if (program && (await isIntact(request.url, program))) return program;
+  if (program) await (await caches.open(KEPT)).delete(request, { ignoreSearch: true });
   try {
-    const fresh = await fetch(request);
+    // The HTTP cache may hold the same broken response.
+    const fresh = await (program ? fetch(request, { cache: "reload" }) : fetch(request));
     event.waitUntil(keep(request, fresh.clone()));
     return fresh;
   } catch (error) {

@@ -3,6 +3,7 @@
 use yew::prelude::*;
 
 use super::loading;
+use crate::browser::address;
 use crate::store::{Action, Dispatch, DispatchExt, HistoryMode, LoadError, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
@@ -48,7 +49,9 @@ fn retry_callback(error: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent>
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
         let LoadError { query, fragment, .. } = error.clone();
-        loading::fetch_and_open(query, fragment, HistoryMode::Push, dispatch.clone());
+        let is_in_address_bar = address::parts() == (query.clone(), fragment.clone());
+        let mode = if is_in_address_bar { HistoryMode::Replace } else { HistoryMode::Push };
+        loading::fetch_and_open(query, fragment, mode, dispatch.clone());
     })
 }
 

@@ -30,6 +30,15 @@ pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
     });
 }
 
+/// True from a lab's failed download until the user changes the design that is shown instead. The address stays meanwhile, so that a reload retries it.
+#[hook]
+fn use_failed_link(state: &StateHandle) -> bool {
+    let error = state.errors.load_error();
+    let settings = (state.design().clone(), state.seed());
+    let settings_at_failure = use_memo(error.cloned(), |_| settings.clone());
+    error.is_some() && *settings_at_failure == settings
+}
+
 /// Synchronizes the URL with the view, and handles Back and Forward.
 #[hook]
 pub(crate) fn use_address(state: &StateHandle) {
@@ -42,8 +51,10 @@ pub(crate) fn use_address(state: &StateHandle) {
     // Leave the URL alone in an embed, which has no address bar, and on the home page until the user changes something.
     let is_home = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.as_ref() == Some(state.design());
+    let keeps_failed_link = use_failed_link(state);
     let should_sync = !state.view.is_embed()
         && !is_home
+        && !keeps_failed_link
         && state.runs.shown_id() > 0
         && state.links().are_current();
     let recorded_step = use_mut_ref(|| None);
