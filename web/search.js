@@ -146,6 +146,10 @@ async function search() {
 }
 
 input.addEventListener("input", search);
+// Typing anywhere in the gallery searches it.
+addEventListener("keydown", ({ key, ctrlKey, metaKey, altKey }) => {
+  if (results.matches(".cards") && /^\S$/u.test(key) && !(ctrlKey || metaKey || altKey)) input.focus();
+});
 // A result may be a section of this page, which has to be visible before the browser can scroll to it.
 results.addEventListener("click", (event) => {
   const link = /** @type {Element} */ (event.target).closest("a");

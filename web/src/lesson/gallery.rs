@@ -4,12 +4,14 @@ use js_sys::futures::spawn_local;
 use netsplit_model::presets::{
     GalleryEntry, LEARNING_PATHS, LearningPath, QUESTIONS, family_title, search_with_keywords,
 };
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::path::open_lab_on_click;
 use super::{loading, progress};
-use crate::browser::{address, theme};
+use crate::browser::{self, address, theme};
 use crate::store::{Action, Dialog, Dispatch, DispatchExt};
+use crate::ui::listener::use_listener;
 use crate::ui::modal::Modal;
 
 #[derive(Properties, PartialEq)]
@@ -31,6 +33,7 @@ enum IndexState {
 pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let query = use_state(String::new);
     let (index_state, retry) = use_lab_index();
+    let search_field = use_search_focus();
     let close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let new_design = props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::NewDesign)));
     let search = {
@@ -45,7 +48,7 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
             <script type="module" src="./posters.js" />
             <label class="search">
                 <span>{ "Search" }</span>
-                <input type="search" value={(*query).clone()} oninput={search} />
+                <input type="search" ref={search_field} value={(*query).clone()} oninput={search} />
             </label>
             { match &*index_state {
                 IndexState::Loading => html! { <p class="nothing" role="status">{ "Loading the labs\u{2026}" }</p> },
@@ -70,6 +73,27 @@ pub(crate) fn Gallery(props: &GalleryProps) -> Html {
             </p>
         </Modal>
     }
+}
+
+/// Focuses the search field when the gallery opens, and when the user types elsewhere in the gallery.
+#[hook]
+fn use_search_focus() -> NodeRef {
+    let field = use_node_ref();
+    let focus = |field: &NodeRef| drop(field.cast::<HtmlElement>().map(|field| field.focus()));
+    // This runs after the effect of the child that opens the dialog. An on-screen keyboard would cover the labs.
+    use_effect_with(field.clone(), move |field| {
+        if !browser::matches_media("(pointer: coarse)") {
+            focus(field);
+        }
+    });
+    let typed_field = field.clone();
+    use_listener("keydown", move |event: &KeyboardEvent| {
+        let is_character = event.key().trim().chars().count() == 1;
+        if is_character && !(event.ctrl_key() || event.meta_key() || event.alt_key()) {
+            focus(&typed_field);
+        }
+    });
+    field
 }
 
 /// Fetches the lab index on mount. Returns the loading state and a callback that retries the fetch.
