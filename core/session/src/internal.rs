@@ -3,17 +3,20 @@
 pub use crate::editor::controls::apply_fix;
 pub use crate::editor::naming::NAMED;
 pub use crate::editor::operations::{OperationChoice, operation_choices};
+pub use crate::editor::placement::NEAR;
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
 pub use crate::finding::opening::trigger_and_cause;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
+pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
 pub use crate::message_fault::{MessageTiming, is_message_fault};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
-    Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, is_clear_change,
+    Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, home_edit, is_clear_change,
 };
+pub use crate::session::design::is_lab_design;
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::prefetch::CurveQuery;

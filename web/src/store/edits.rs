@@ -13,7 +13,7 @@ use super::message::{
     effects,
 };
 use super::settings::{EditInput, Settings};
-use super::{FaultList, LoadError, Selection, Step};
+use super::{FaultList, LoadError, Step};
 use crate::ui::shared::Shared;
 
 /// An entered value that is pending or was rejected.
@@ -222,7 +222,7 @@ impl PendingEdits {
                     WorkspaceMessage::Edited(dropped)
                 ];
                 if new.is_some() || matches!(intention, EditCommand::Edit(Edit::Remove(_))) {
-                    effects.push(InspectorMessage::Select(new.map(Selection::Node)).into());
+                    effects.push(InspectorMessage::SelectAdded(new).into());
                 }
                 effects
             }

@@ -43,6 +43,10 @@ impl FaultList {
         self.0.get(index).is_some_and(|fault| fault["enabled"] != false)
     }
 
+    pub(crate) fn enabled_count(&self) -> usize {
+        (0..self.0.len()).filter(|index| self.is_enabled(*index)).count()
+    }
+
     /// The fault that the reader has started with the cursor at `at`.
     pub(super) fn started_at<'a>(&self, at: f64, summary: &'a Summary) -> Option<&'a FaultSpan> {
         readers_fault(summary, &self.0, at)

@@ -1,6 +1,7 @@
 //! The selected part of the system, and its state tables.
 
 use netsplit_base::panel::StateTable;
+use netsplit_session::internal::NEAR;
 use netsplit_session::session::OpenedLink;
 
 use super::change::NodeRename;
@@ -62,24 +63,39 @@ impl Selection {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Inspector {
     selection: Option<Selection>,
+    /// True if the node is selected because it was just added, not because the user chose it.
+    is_automatic: bool,
     /// State tables of the selected node at the cursor, with the index of that node.
     state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
 }
 
 pub(super) enum InspectorMessage {
     Select(Option<Selection>),
+    /// Selects the node that an edit has added, or nothing after a removal.
+    SelectAdded(Option<String>),
     Tables(u32, Vec<StateTable>),
     Rename(NodeRename),
 }
 
 impl Inspector {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
-        Self { selection: view_param(link, "select").map(Selection::named), state_tables: None }
+        Self {
+            selection: view_param(link, "select").map(Selection::named),
+            is_automatic: false,
+            state_tables: None,
+        }
     }
 
     pub(super) fn update(&mut self, message: InspectorMessage) {
         match message {
-            InspectorMessage::Select(selection) => self.selection = selection,
+            InspectorMessage::Select(selection) => {
+                self.selection = selection;
+                self.is_automatic = false;
+            }
+            InspectorMessage::SelectAdded(node) => {
+                self.selection = node.map(Selection::Node);
+                self.is_automatic = true;
+            }
             InspectorMessage::Tables(node, tables) => {
                 self.state_tables = Some((node, Shared::new(tables)));
             }
@@ -92,6 +108,14 @@ impl Inspector {
 
     pub(crate) fn selection(&self) -> Option<&Selection> {
         self.selection.as_ref()
+    }
+
+    /// The place at which a click in the palette adds a node. The editor chooses it unless the user has selected one.
+    pub(crate) fn insertion_point(&self) -> String {
+        match self.selection().map(Selection::node_or_call) {
+            Some(name) if !self.is_automatic => name.to_owned(),
+            name => format!("{NEAR}{}", name.unwrap_or_default()),
+        }
     }
 
     pub(crate) fn state_tables(&self) -> Option<&(u32, Shared<Vec<StateTable>>)> {

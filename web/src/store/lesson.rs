@@ -4,7 +4,7 @@ use netsplit_model::internal::IN_STEP;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::replay::narration;
 use netsplit_model::scenario::StepTarget;
-use netsplit_session::internal::question;
+use netsplit_session::internal::{home_edit, question};
 use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink, Outline};
 
 use super::change::PendingChange;
@@ -197,10 +197,10 @@ impl Lesson {
             self.linked_step = Some(Step::Try(0));
             return Some(PendingChange::go_to_step(Step::Try(0), settings.design()));
         }
-        // The home page is the first lab without its first fault, which the reader then causes.
+        // The home page is the first lab with its first fault disabled, which the reader then causes.
         let base = settings.lesson_position().base.clone();
         (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB))
-            .then_some(PendingChange::Prepare(Step::Introduction(0), base, EditCommand::Remove(0)))
+            .then(|| PendingChange::Prepare(Step::Introduction(0), base, home_edit()))
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.

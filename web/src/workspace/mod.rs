@@ -7,6 +7,7 @@ pub(crate) mod import;
 mod inline_field;
 mod operations;
 mod palette;
+mod palette_drag;
 mod selection;
 mod slos;
 mod text;
@@ -20,6 +21,9 @@ use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
 use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
 use inline_field::InlineField;
 use palette::Palette;
+
+/// Pixels that a pointer must move to start a drag.
+const DRAG_THRESHOLD: f64 = 6.0;
 
 /// The workspace, with the SLOs and metrics in `results` below its canvas.
 pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
@@ -35,7 +39,7 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
     html! {
         <section class={classes!("workspace", state.workspace.shows_text().then_some("with-text"))} id="editor" aria-label="Edit the design">
             { heading(state) }
-            <Palette selection={state.inspector.selection().cloned()} original={state.settings.original().clone()} {dispatch} />
+            <Palette at={state.inspector.insertion_point()} original={state.settings.original().clone()} {dispatch} />
             <div class="panes">
                 if state.workspace.shows_text() { { text::draw(state) } }
                 <div class="canvas-pane">

@@ -1,12 +1,13 @@
-//! The buttons that add a node.
+//! The buttons that add a node, by a click or a drag to the canvas.
 
 use netsplit_picture::diagram::outline;
 use netsplit_picture::geometry::Point;
-use netsplit_session::editor::{Edit, Part, palette};
+use netsplit_session::editor::{Part, palette};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::store::{Dispatch, Selection};
+use super::palette_drag::use_palette_drag;
+use crate::store::Dispatch;
 use crate::ui::lock;
 use crate::ui::shared::Shared;
 
@@ -15,8 +16,8 @@ const COMMON_KINDS: usize = 7;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PaletteProps {
-    /// The node or call at which a node is added.
-    pub selection: Option<Selection>,
+    /// The place at which a click adds a node.
+    pub at: String,
     /// The scenario as it was opened. A challenge limits the nodes that may be added.
     pub original: Shared<Design>,
     pub dispatch: Dispatch,
@@ -26,25 +27,30 @@ pub(super) struct PaletteProps {
 pub(super) fn Palette(props: &PaletteProps) -> Html {
     let parts = use_memo((), |()| palette().parts);
     let shows_all = use_state_eq(|| false);
+    let drag = use_palette_drag(&props.dispatch);
     let button = |part: &Part| {
-        let at = props.selection.as_ref().map(|selection| selection.node_or_call().to_owned());
-        let add_node = Edit::Add { kind: part.kind.clone(), at };
         let is_locked = |name: &str| lock::is_locked(&props.original, &format!("nodes.{name}"));
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
         let title = if disabled { lock::LOCKED_TOOLTIP } else { &part.says };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::edit_on_click(&props.dispatch, add_node)}>
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={drag.on_click(&part.kind, &props.at)}
+                onpointerdown={(!disabled).then(|| drag.on_pointer_down(&part.kind))}>
                 { kind_icon(&part.kind) }{ &part.title }
             </button>
         }
     };
+    let dragged_label = drag.dragged().and_then(|(kind, Point { x, y })| {
+        let part = parts.iter().find(|part| part.kind == kind)?;
+        Some(html! { <span class="dragged" aria-hidden="true" style={format!("left:{x}px;top:{y}px")}>{ kind_icon(&kind) }{ &part.title }</span> })
+    });
     let is_expanded = *shows_all;
     html! {
-        <div class="palette" role="group" aria-label="Add a node">
-            { for parts.iter().take(if is_expanded { parts.len() } else { COMMON_KINDS }).map(button) }
+        <div class="palette" role="group" aria-label="Add a node" onpointermove={drag.on_pointer_move()} onpointerup={drag.on_pointer_up()} onpointercancel={drag.on_pointer_cancel()}>
+            <>{ for parts.iter().take(if is_expanded { parts.len() } else { COMMON_KINDS }).map(button) }</>
             <button type="button" class="quiet" aria-expanded={is_expanded.to_string()} onclick={move |_| shows_all.set(!is_expanded)}>
                 { if is_expanded { "Fewer" } else { "More node kinds" } }
             </button>
+            { dragged_label.unwrap_or_default() }
         </div>
     }
 }

@@ -9,6 +9,7 @@ mod leftovers;
 pub(crate) mod naming;
 pub(crate) mod operations;
 mod palette;
+pub(crate) mod placement;
 mod provenance;
 mod references;
 #[cfg(test)]
@@ -96,7 +97,12 @@ pub(crate) fn edit_and_plan(
 ) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
     let design = DraftDesign::of(document)?;
     let (design, new) = match edit {
-        Edit::Add { kind, at } => design.add_node(kind, at.as_deref())?,
+        Edit::Add { kind, at } => {
+            match at.as_deref().and_then(|at| at.strip_prefix(placement::NEAR)) {
+                Some(previous) => design.add_node_near(kind, previous)?,
+                None => design.add_node(kind, at.as_deref())?,
+            }
+        }
         Edit::Connect { from, to } => (design.connect(from, to)?.add_implied_settings()?, None),
         Edit::Control(path) => (design.toggle_control(path)?, None),
         Edit::Duplicate(name) => design.duplicate_node(name)?,

@@ -9,7 +9,7 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::evaluate;
+use netsplit_scenario::internal::{evaluate, is_lower_bound};
 use netsplit_scenario::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
@@ -20,6 +20,11 @@ use super::{Design, EditCommand};
 
 /// The name under which the site stores the curves of the home page, in place of a lab's id.
 pub const HOME_CURVES: &str = "home";
+
+/// The edit that turns the first lab into the home page. It disables the fault, because a link to a lab with a removed fault holds the whole scenario.
+pub fn home_edit() -> EditCommand {
+    EditCommand::Change(vec![("faults.0.enabled".to_owned(), "false".to_owned())])
+}
 
 /// True if two values of a metric differ by more than 10 %. For a higher-is-better percentage such as availability, 10 % of its distance from 100 % is
 /// enough. Any percentage must also differ by more than one percentage point.
@@ -49,6 +54,9 @@ pub(super) fn evaluate_document(
 pub struct Point {
     /// The metric values by id. A discarded metric has no entry; a metric that the run could not measure has the value `None`.
     pub metrics: Vec<(String, Option<f64>)>,
+    /// The ids of the metrics that are lower bounds.
+    #[serde(default)]
+    pub lower_bounds: Vec<String>,
     /// The [`Check::failure`] of each check that fails.
     pub failed: Vec<String>,
     /// True if the run has checks, and all of them pass without a warning.
@@ -65,6 +73,12 @@ impl Point {
                 .metrics
                 .iter()
                 .map(|metric| (metric.id.clone(), metric.value))
+                .collect(),
+            lower_bounds: summary
+                .metrics
+                .iter()
+                .filter(|metric| is_lower_bound(metric))
+                .map(|metric| metric.id.clone())
                 .collect(),
             failed: failed_checks.map(|check| check.failure.clone()).collect(),
             passes: summary.truncated.is_none()
@@ -116,12 +130,12 @@ pub struct DefaultCurves {
 }
 
 impl DefaultCurves {
-    /// The curves of the home page, which shows this lab without its first fault.
+    /// The curves of the home page, which shows this lab with its first fault disabled.
     ///
     /// # Errors
     /// If the lab is invalid.
     pub fn of_home(document: &Document) -> Result<Self, Issues> {
-        Self::of(&EditCommand::Remove(0).apply_to(document)?)
+        Self::of(&home_edit().apply_to(document)?)
     }
 
     /// Simulates every position of the sliders in the lab's initial view, and keeps only the metrics that this view shows.

@@ -12,10 +12,8 @@ use crate::playback::diagram::selection_at_target;
 use crate::store::Action;
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
+use crate::workspace::DRAG_THRESHOLD;
 use crate::workspace::zones::outage_action;
-
-/// Pixels that a pointer must move to start a drag.
-const DRAG_THRESHOLD: f64 = 6.0;
 
 /// The distance in pixels that an arrow key moves a node. Panning with an arrow key moves three times as far.
 const KEY_STEP: f64 = 20.0;
