@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, analyse, button, dialog, end, inspector, metrics, node, selectNode, settled, slider, small, typed, violations } from "../page.mjs";
+import { BUTTON, LAB, afterRun, analyse, button, dialog, inspector, metrics, node, selectNode, settled, small, typed, violations } from "../page.mjs";
 
 /** Zipkin traces, ten a second, in which `front` calls `back`. */
 function traces(count = 100, first = 0) {
@@ -163,23 +163,5 @@ export const tests = {
     await dialog(page).getByText("results of the last stress test").waitFor();
     await afterRun(page, () => finding.getByRole("button", { name: "Apply the fix" }).click());
     assert.equal(await dialog(page).count(), 0);
-  },
-
-  "a heavy model runs shortened while a slider is dragged": async (world) => {
-    const heavy = { ...small(), duration: "300s", controls: [{ name: "rate", label: "Rate", path: "workload.users.rate", from: "200/s", to: "400/s" }] };
-    heavy.workload.users.rate = "300/s";
-    heavy.nodes.app.concurrency = 100;
-    const page = await world.open(link(heavy));
-    const send = (type) =>
-      slider(page, "rate").evaluate((input, name) => {
-        if (name === "input") input.stepUp(5);
-        input.dispatchEvent(new Event(name, { bubbles: true }));
-      }, type);
-    await afterRun(page, () => send("input"));
-    await page.getByText("the preview uses shorter runs").waitFor();
-    assert.ok((await end(page)) < 100);
-    await afterRun(page, () => send("change"));
-    assert.equal(await end(page), 300);
-    assert.equal(await page.getByText("the preview uses shorter runs").count(), 0);
   },
 };

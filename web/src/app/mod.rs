@@ -18,7 +18,7 @@ use crate::controls::{panel, prefetch};
 use crate::embed::{self, use_embed};
 use crate::evidence::change;
 use crate::evidence::notices::{
-    STALE_RESULTS_NOTICE, first_run_placeholder, notices, preview_notice, validation_errors,
+    STALE_RESULTS_NOTICE, first_run_placeholder, notices, validation_errors,
 };
 use crate::evidence::panel::Panel;
 use crate::evidence::pending;
@@ -84,8 +84,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_path_controls(&state);
     story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
-    let is_unfinished = state.runs.is_broken() && !state.runs.is_current();
-    let outdated_class = (is_outdated || is_unfinished || state.is_stale()).then_some("outdated");
+    let outdated_class = (is_outdated || state.lacks_results()).then_some("outdated");
     let label = pending::outdated_label(is_outdated, progress);
     let on_write = {
         let state = state.clone();
@@ -175,14 +174,13 @@ fn main_column(state: &StateHandle, glossary: &Shared<Vec<Term>>, paint_stage: P
     let reference_summary = reference.as_ref().map(|reference_run| reference_run.summary.clone());
     let results = html! {
         <>
-            { preview_notice(state) }
             { differences(state) }
             <Verdicts highlighted={(**state.lesson.highlighted()).clone()} is_dragging={state.settings.is_dragging() && state.sliders.active().is_some()}
                 assumed={state.design().assumed_slos().to_vec()} caveats={state.runs.caveats().clone()}
-                is_stale={state.is_stale()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}
+                is_stale={state.lacks_results()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}
                 entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.field_inputs().clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline().tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} highlighted={state.lesson.highlighted().clone()}
-                earlier={reference_summary.filter(|_| state.comparison.baseline().is_none())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
+                earlier={reference_summary.filter(|_| state.comparison.baseline().is_none() && !state.runs.is_aborted())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
             { change::draw(state, steps::stated_answer(state, glossary), html! { "Change a setting to see what it does, and why." }) }
         </>
     };

@@ -108,7 +108,7 @@ pub(crate) fn wanted_points(state: &State) -> Option<CurveQuery> {
 }
 
 fn missing_points(state: &State) -> Option<Vec<EditCommand>> {
-    let max_points = (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize;
+    let max_points = (CURVE_EVENT_BUDGET / state.runs.event_count().max(1)) as usize;
     let is_wanted = state.view.has_acted() || state.sliders.active().is_some();
     let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
     let controls = state.shown_controls();

@@ -5,6 +5,7 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::{is_tracking_name, is_view_name};
 use netsplit_model::link::RESERVED_NAMES;
+use netsplit_scenario::internal::value_text;
 use netsplit_session::internal::{all_controls, outcome_word};
 use netsplit_session::session::Design;
 use serde_json::Value;
@@ -28,10 +29,7 @@ pub(super) fn use_element(state: &StateHandle) {
         host::call("connect", &apply.into_js_value());
     });
     let last_reported_run = use_mut_ref(|| 0);
-    let is_final = state.runs.is_current()
-        && !state.edits.is_busy()
-        && !state.runs.is_preview()
-        && !state.race.is_pending(&state.settings);
+    let is_final = state.is_settled() && !state.race.is_pending(&state.settings);
     if let Some(summary) = state.runs.summary().filter(|_| is_final)
         && last_reported_run.replace(state.runs.shown_id()) != state.runs.shown_id()
         && host::is_present()
@@ -91,7 +89,7 @@ fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Cav
         let entry = &mut result["metrics"][metric.id.as_str()];
         entry["name"] = metric.name.as_str().into();
         entry["value"] = metric.value.into();
-        entry["text"] = metric.value.map(|value| metric.unit.print(value)).into();
+        entry["text"] = value_text(metric).into();
     }
     for verdict in &summary.verdicts {
         result["verdicts"][verdict.id.as_str()] = outcome_word(verdict.holds).into();

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::browser::host;
 use crate::playback::comparison::differing_controls;
-use crate::store::{Action, Dialog, DispatchExt, State, StateHandle, finding};
+use crate::store::{Action, Dialog, DispatchExt, FaultList, State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::reader::{self, queries::TriggerAndCause};
 use crate::workers::session::SessionClient;
@@ -17,6 +17,9 @@ const DEBOUNCE_MS: u32 = 120;
 
 /// The CSS class of a statement that has not arrived yet.
 const PENDING: &str = "is-pending";
+
+pub(crate) const ABORTED_STATEMENT: &str =
+    "These settings have no result. The dimmed results are from an earlier run.";
 
 /// Requests the run's explanation from the worker. When designs run side by side (a race), one design's own worker computes it instead.
 #[hook]
@@ -58,8 +61,7 @@ fn diagnosis(state: &State) -> Option<Html> {
 
 /// The button that starts the search for a fix. A block and a downloaded file cannot load the tools.
 fn fix_button(state: &StateHandle) -> Html {
-    let is_exercise = state.settings.is_challenge() || !state.outline().tries.is_empty();
-    if !finding::misses_own_slo(state) || is_exercise || state.is_stale() || host::is_present() {
+    if !finding::misses_own_slo(state) || state.lacks_results() || host::is_present() {
         return Html::default();
     }
     let onclick = state.dispatcher().callback(|_| Action::ShowDialog(Some(Dialog::Fix)));
@@ -80,6 +82,7 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
 /// Says what separates the old values from the new ones, if the reader has not seen the old run.
 fn unseen_change(state: &State) -> Option<String> {
     let old_design = &state.comparison.unseen_run().filter(|_| state.is_settled())?.design;
+    let fault_count = |design| FaultList::of(design).enabled_count();
     let word = |value| match value {
         "true" => "on",
         "false" => "off",
@@ -89,7 +92,7 @@ fn unseen_change(state: &State) -> Option<String> {
         [(label, [old, new])] => {
             format!("{label}: {} \u{2192} {}.", word(old.as_str()), word(new.as_str()))
         }
-        [] if old_design.faults < state.design().faults => {
+        [] if fault_count(old_design) < fault_count(state.design()) => {
             "Without \u{2192} with the new fault.".to_owned()
         }
         _ => "Before \u{2192} after the change.".to_owned(),
@@ -129,6 +132,7 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
 /// Renders the statement. `answer` is the step's answer, if it applies, and `fallback` is shown if there is no run to compare with.
 pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) -> Html {
     let (tone, text) = match (state.introduction_text(), answer) {
+        _ if state.runs.is_aborted() => ("is-idle", html! { { ABORTED_STATEMENT } }),
         (Some(story), _) => ("is-story", html! { { story } }),
         (None, Some(answer)) if state.is_settled() => ("is-answer", answer),
         (None, Some(_)) => (PENDING, Html::default()),

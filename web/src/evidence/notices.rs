@@ -43,15 +43,6 @@ pub(crate) fn validation_errors(state: &State, heading: &str) -> Html {
     }
 }
 
-/// Renders a notice that the results come from a shortened preview run while a slider is being dragged.
-pub(crate) fn preview_notice(state: &State) -> Html {
-    html! {
-        if state.runs.is_preview() {
-            <p class="caution" role="status">{ "This scenario is too slow to simulate in full while you drag, so the preview uses shorter runs. Release the slider to see the full run." }</p>
-        }
-    }
-}
-
 /// The run's notices. All but the first few are collapsed.
 pub(crate) fn notices(state: &State) -> Html {
     let caveats = finding::caveats(state, state.runs.caveats());

@@ -22,11 +22,11 @@ const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 /// The largest distance between a current picture and the cursor, in seconds of playback. It exceeds one frame under reduced motion.
 const MAX_LAG: f64 = 0.75;
 
-/// The class that dims a picture of another run or of a distant time. A drag is exempt, because the picture would flicker.
+/// The class that dims a picture of another run or of a distant time. A drag of a light design is exempt, because the picture would flicker.
 pub(crate) fn lag_class(state: &StateHandle) -> Option<&'static str> {
     let view = state.stage();
     let playback = &state.playback;
-    if view.has_early_frame() || state.settings.is_dragging() {
+    if view.has_early_frame() || state.settings.is_dragging() && !state.runs.is_heavy() {
         return None;
     }
     let figure_time = view.drawn_figure().map(|figure| figure.at);

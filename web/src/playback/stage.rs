@@ -29,7 +29,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
 
 /// Renders the figure's container, which keeps its height while the figure loads.
 fn figure_container(state: &StateHandle) -> Html {
-    let is_stale = state.is_stale();
+    let is_stale = state.lacks_results();
     let figure = state.stage().drawn_figure();
     html! {
         <figure class={classes!("mechanism", is_stale.then_some("stale").or_else(|| lag_class(state)))}>
@@ -63,7 +63,7 @@ fn diagrams(state: &StateHandle) -> Html {
     let diagram = html! {
         <div class="diagram-place">
             <Diagram key={state.settings.lab().map(str::to_owned).unwrap_or_default()} {topology} design={state.design().clone()} {frame} {evidence}
-                selection={selection.clone()} {max_height} class={classes!("stage", state.is_stale().then_some("stale"))} {on_pick} />
+                selection={selection.clone()} {max_height} class={classes!("stage", state.lacks_results().then_some("stale"))} {on_pick} />
         </div>
     };
     match state.comparison.baseline().cloned() {

@@ -30,6 +30,8 @@ pub(crate) enum Picture {
 struct WorkerState {
     /// The shared design and seed of the job in progress.
     current_job: Option<(Shared<Design>, u32)>,
+    /// The shared design and seed on screen, which a drag may have changed since that job began.
+    wanted_job: Option<(Shared<Design>, u32)>,
     /// The shared design and seed of the last finished job.
     finished_job: Option<(Shared<Design>, u32)>,
     /// The job's design with the variant's settings applied. It moves to `running_design` when its run starts.
@@ -108,7 +110,11 @@ fn handle_report(
     let mut worker = worker.borrow_mut();
     let response = match report {
         Report::Response(response) => *response,
-        Report::Failed(reason) => return (worker.finish_job(Err(reason)), None),
+        Report::Failed(reason) => {
+            // Stop also ends the job that waits, which would otherwise start at once.
+            worker.current_job = worker.current_job.take().and(worker.wanted_job.clone());
+            return (worker.finish_job(Err(reason)), None);
+        }
         Report::Update(_) => return (None, None),
     };
     match response {
@@ -164,6 +170,7 @@ impl WorkerState {
         variant: &Variant,
         shared: &(Shared<Design>, u32),
     ) -> Option<Request> {
+        self.wanted_job = Some(shared.clone());
         if let Some((design, (_, seed))) = self.variant_design.take().zip(self.current_job.as_ref())
         {
             self.last_requested_run += 1;
@@ -211,5 +218,27 @@ impl WorkerState {
         (self.finished_job, self.completed_run, self.figures) =
             (Some(shared.clone()), run.clone().ok(), None);
         Some(VariantResult { shared, run })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_model::link::Link;
+    use netsplit_session::session::OpenedLink;
+
+    use super::*;
+    use crate::store::race::Race;
+
+    #[test]
+    fn stop_also_ends_the_job_that_waits() {
+        let design: Shared<Design> = OpenedLink::of(&Link::open("", "")).unwrap().first.0.into();
+        let race = Race::parse_designs(r#"[["A", [], []]]"#);
+        let worker = RefCell::new(WorkerState::default());
+        let request =
+            |seed| worker.borrow_mut().next_request(&race.variants()[0], &(design.clone(), seed));
+        assert!(request(1).is_some() && request(2).is_none());
+        let (result, _) = handle_report(&worker, Report::Failed(String::new()));
+        assert!(result.is_some_and(|result| result.shared.1 == 2 && result.run.is_err()));
+        assert!(request(2).is_none() && request(3).is_some());
     }
 }

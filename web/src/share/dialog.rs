@@ -151,7 +151,7 @@ fn download_section(props: &ShareProps, link: Option<&str>) -> Html {
             <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
                 <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
             }) }
-                <button type="button" disabled={link.is_none()} onclick={link.map(|link| save_report_on_click(props, link))}>{ "Report (Markdown)" }</button>
+                <button type="button" disabled={link.is_none() || !props.state.runs.is_current()} onclick={link.map(|link| save_report_on_click(props, link))}>{ "Report (Markdown)" }</button>
             </div>
         </>
     }

@@ -14,7 +14,7 @@ use netsplit_session::internal::question;
 use netsplit_session::session::WELCOME;
 use yew::prelude::*;
 
-use crate::evidence::notices::{STALE_RESULTS_NOTICE, preview_notice};
+use crate::evidence::notices::STALE_RESULTS_NOTICE;
 use crate::lesson::banner;
 use crate::lesson::glossary::Term;
 use crate::lesson::steps;
@@ -37,7 +37,7 @@ pub(crate) fn draw(
             { lead }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
-                <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }{ preview_notice(state) }</div>
+                <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
                 if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step, architecture::draw(state)) } }
                 { timeline::draw(state) }
             </div>

@@ -28,10 +28,17 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
         && state.panel.tab() == Tab::Charts
         && state.view.options().tried.is_none();
     html! {
-        <section class={classes!("c-results", state.findings.opened_with_symptoms(&state.settings).then_some("has-symptoms"))} aria-label="Results">
+        <section class={classes!("c-results", state.findings.opened_with_symptoms(state).then_some("has-symptoms"))} aria-label="Results">
             { metric_tiles(state, summary) }
             { change::draw(state, answer, initial_prompt(state)) }
-            { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }
+            if state.runs.is_aborted() {
+                <Popup class="c-checks" is_open=false>
+                    <summary class="c-inconclusive">{ Icon::Unknown.draw() }<span>{ "Not checked" }</span></summary>
+                    <ul><li>{ change::ABORTED_STATEMENT }</li></ul>
+                </Popup>
+            } else {
+                { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }
+            }
         </section>
     }
 }
@@ -41,10 +48,9 @@ fn pending_point(state: &State) -> Option<&Point> {
     let (control, text) = if state.edits.is_busy() {
         state.edits.queued_value()?
     } else {
-        let control = state
-            .sliders
-            .last_moved()
-            .filter(|_| state.runs.shown_id() != state.runs.newest_id() && !state.is_stale())?;
+        let control = state.sliders.last_moved().filter(|_| {
+            state.runs.shown_id() != state.runs.newest_id() && !state.lacks_results()
+        })?;
         (control, state.design().control(control)?.text.as_str())
     };
     state.sliders.point(control, text)
@@ -80,14 +86,15 @@ fn tiles_class(state: &State, metrics: &[&Metric]) -> Option<&'static str> {
 fn metric_tiles(state: &State, summary: &Summary) -> Html {
     let metrics = tile_metrics(state);
     let checks = checks(summary, state.runs.caveats());
-    let preview_point = pending_point(state)
+    let curve_point = pending_point(state)
         .filter(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()));
-    let begins_gesture = preview_point.is_some()
+    let begins_gesture = curve_point.is_some()
         && state.runs.is_current()
         && !state.settings.is_dragging()
         && state.comparison.baseline().is_none();
     let reference = state.comparison.reference_run().filter(|reference_run| {
-        preview_point.is_some() || reference_run.run != state.runs.shown_id()
+        curve_point.is_some()
+            || reference_run.run != state.runs.shown_id() && !state.runs.is_aborted()
     });
     let old_summary = if begins_gesture {
         Some(summary)
@@ -95,11 +102,11 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         reference.map(|reference_run| &*reference_run.summary)
     };
     let tiles = metrics.iter().map(|metric| {
-        let value = preview_point
+        let value = curve_point
             .and_then(|point| point.metric(&metric.id))
             .map_or(metric.value, |value| *value);
         let fails = |check: &Check<'_>| {
-            preview_point.map_or(check.holds == CheckOutcome::No, |point| {
+            curve_point.map_or(check.holds == CheckOutcome::No, |point| {
                 point.failed.contains(&check.failure)
             })
         };
@@ -110,9 +117,9 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
                 && fails(check)
                 && !state.is_decided_later(summary, check)
         });
-        metric_tile(metric, value_with_previous(metric, old_summary, value), is_failing)
+        metric_tile(metric, value_with_previous(metric, old_summary, curve_point), is_failing)
     });
-    html! { <div class={classes!("c-numbers", tiles_class(state, &metrics), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
+    html! { <div class={classes!("c-numbers", tiles_class(state, &metrics), curve_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
 pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Html {

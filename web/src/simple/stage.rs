@@ -32,7 +32,7 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
         PictureLayout::Both | PictureLayout::Charts => true,
     };
     html! {
-        <div class={classes!("c-stage", (!state.runs.issues().0.is_empty()).then_some("c-stale"))}>
+        <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
             if state.view.options().pictures != PictureLayout::Charts {
                 <div class={classes!("c-pane", lag_class(state))}>{ figure_or_diagram(state, topology, frame) }</div>
             }

@@ -167,7 +167,7 @@ impl Comparison {
             }
             ComparisonMessage::SettingsChanged { gesture_start } => {
                 self.pending_reference = None;
-                if let Some((design, seed)) = gesture_start.filter(|_| !runs.is_preview()) {
+                if let Some((design, seed)) = gesture_start {
                     self.run_before_gesture = Baseline::capture_displayed(runs, &design, seed)
                         .or(self.run_before_gesture.take());
                 }

@@ -5,7 +5,6 @@ use std::cell::{Cell, RefCell};
 use netsplit_session::session::Design;
 
 use super::SourceText;
-use super::change::TYPING_GESTURE;
 use super::position::LessonPosition;
 use crate::ui::shared::Shared;
 
@@ -36,6 +35,19 @@ pub(crate) struct Snapshot {
 }
 
 impl Snapshot {
+    /// True if `other` is another design, not another version of this one: it was opened separately, or pasted over the text. A single change of
+    /// the text counts as such a paste if it replaces most nodes, or both a node and the title.
+    pub(super) fn is_other_design(&self, other: &Self) -> bool {
+        let nodes = &self.design.nodes;
+        let other_nodes = &other.design.nodes;
+        let replaces_design = || {
+            let kept_count = nodes.iter().filter(|node| other_nodes.contains(node)).count();
+            2 * kept_count < nodes.len().max(other_nodes.len())
+                || nodes != other_nodes && self.design.outline.title != other.design.outline.title
+        };
+        self.origin != other.origin || self.source != other.source && replaces_design()
+    }
+
     /// True if both have the same design and seed.
     pub(crate) fn is_same_run(&self, other: &Self) -> bool {
         *self.design == *other.design && self.seed == other.seed
@@ -84,10 +96,6 @@ impl UndoHistory {
                 && snapshot.origin == self.current.origin
         };
         self.undo_stack.iter().rev().take_while(is_in_step).last().unwrap_or(&self.current)
-    }
-
-    pub(crate) fn is_typing(&self) -> bool {
-        self.gesture.as_deref() == Some(TYPING_GESTURE)
     }
 
     pub(crate) fn can_undo(&self) -> bool {

@@ -58,9 +58,9 @@ impl State {
         Links::of(self)
     }
 
-    /// True if the results are those of the full run of the current settings, and no change is queued.
+    /// True if the results are those of the current settings, and no change is queued.
     pub(crate) fn is_settled(&self) -> bool {
-        self.runs.is_current() && !self.runs.is_preview() && !self.edits.is_busy()
+        self.runs.is_current() && !self.edits.is_busy()
     }
 
     /// True if the page shows results that a response in flight will replace.
@@ -96,14 +96,12 @@ impl State {
             PendingChange::Amend(EditCommand::Set(..), _) => playback.result_time(&self.view),
             _ => playback.cursor(),
         };
-        let is_drag = change.setting().and(change.gesture_name()).is_some();
         Some(Move {
             edit: self.edits.next_request(&self.settings)?,
             current: self.design().text().to_owned(),
             run: self.runs.newest_id() + 1,
             at,
             takes_any_picture: self.view.is_simple() && change.setting().is_some(),
-            preview: self.runs.preview_ratio(&self.settings).filter(|_| is_drag),
         })
     }
 
@@ -209,5 +207,10 @@ impl State {
     /// True if the results belong to an earlier design, because the current text or settings are invalid.
     pub(crate) fn is_stale(&self) -> bool {
         !self.issues().0.is_empty()
+    }
+
+    /// True if the current settings have no results and none will arrive: they are invalid, or their run was aborted.
+    pub(crate) fn lacks_results(&self) -> bool {
+        self.is_stale() || self.runs.is_aborted()
     }
 }

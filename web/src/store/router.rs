@@ -96,7 +96,7 @@ impl State {
             Message::Playback(message) => {
                 return playback.update(message, settings.design(), runs, view);
             }
-            Message::Runs(message) => return runs.update(message, settings),
+            Message::Runs(message) => return runs.update(message),
             Message::Settings(message) => return settings.update(message, workspace),
             Message::View(message) => return view.update(message),
             Message::Workspace(message) => return workspace.update(message),

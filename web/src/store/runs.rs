@@ -11,14 +11,10 @@ use netsplit_session::session::EarlyFrame;
 use super::message::{
     Effects, ErrorsMessage, LessonMessage, PanelMessage, PlaybackMessage, effects,
 };
-use super::settings::Settings;
 use crate::ui::shared::Shared;
 
-/// A scenario with more events than this runs as a shortened preview during a drag.
+/// A scenario with more events than this cannot keep up with a drag.
 const HEAVY_RUN_EVENTS: u64 = 500_000;
-
-/// The target number of events in a preview run.
-const PREVIEW_EVENTS: f64 = 100_000.0;
 
 /// The requested and displayed runs. Runs are numbered from 1, and 0 means no run.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -31,10 +27,6 @@ pub(crate) struct Runs {
     first_id: u32,
     /// The last run whose log, state tables, operations or messages have arrived.
     details_run_id: u32,
-    /// The last shortened run.
-    preview_id: u32,
-    /// The number of events in the last full-length run.
-    full_events: u64,
     /// The picture of a run that is still in progress.
     early_picture: Option<Shared<EarlyPicture>>,
     /// Results of the run that is shown.
@@ -63,8 +55,6 @@ pub(super) struct EarlyPicture {
 pub(super) enum RunsMessage {
     /// Requests a run of the current settings.
     Start,
-    /// Requests the full run if the newest was shortened.
-    CompletePreview,
     /// All runs before the newest belong to another scenario.
     ScenarioReplaced,
     EarlyFrame(Box<EarlyFrame>),
@@ -84,17 +74,10 @@ impl Runs {
         Self { newest_id: first, first_id: first, ..Self::default() }
     }
 
-    pub(super) fn update(&mut self, message: RunsMessage, settings: &Settings) -> Effects {
+    pub(super) fn update(&mut self, message: RunsMessage) -> Effects {
         match message {
-            RunsMessage::CompletePreview if !self.is_preview() => {}
-            RunsMessage::Start | RunsMessage::CompletePreview => {
+            RunsMessage::Start => {
                 self.newest_id += 1;
-                if settings.is_dragging()
-                    && !settings.is_typing()
-                    && self.preview_ratio(settings).is_some()
-                {
-                    self.preview_id = self.newest_id;
-                }
                 return Vec::from_iter(
                     self.failure.take().map(|reason| ErrorsMessage::Retract(reason).into()),
                 );
@@ -132,9 +115,6 @@ impl Runs {
         summary: Shared<Summary>,
         frame: Shared<Frame>,
     ) -> Effects {
-        if run > self.preview_id {
-            self.full_events = summary.events;
-        }
         let at = frame.at;
         let duration = summary.duration;
         self.caveats = self.received_caveats.clone();
@@ -160,8 +140,9 @@ impl Runs {
         self.first_id
     }
 
-    pub(crate) fn full_events(&self) -> u64 {
-        self.full_events
+    /// The number of events in the run that is shown.
+    pub(crate) fn event_count(&self) -> u64 {
+        self.summary.as_ref().map_or(0, |summary| summary.events)
     }
 
     pub(crate) fn summary(&self) -> Option<&Shared<Summary>> {
@@ -193,13 +174,13 @@ impl Runs {
         self.shown_id == self.newest_id && self.issues.0.is_empty()
     }
 
-    /// True if the newest run is shortened.
-    pub(crate) fn is_preview(&self) -> bool {
-        self.preview_id == self.newest_id
+    /// True if Stop or a worker failure has ended the run of the current settings, so that any results belong to an earlier run.
+    pub(crate) fn is_aborted(&self) -> bool {
+        self.is_broken() && self.shown_id != self.newest_id
     }
 
     pub(crate) fn is_heavy(&self) -> bool {
-        self.full_events > HEAVY_RUN_EVENTS
+        self.event_count() > HEAVY_RUN_EVENTS
     }
 
     pub(super) fn has_details(&self) -> bool {
@@ -211,12 +192,5 @@ impl Runs {
         self.early_picture
             .as_deref()
             .filter(|early| early.run > self.shown_id && early.run >= self.first_id)
-    }
-
-    /// The fraction of the measurement window to simulate during a drag, if the scenario is heavy. Labs always run in full, because their stories
-    /// refer to specific times.
-    pub(crate) fn preview_ratio(&self, settings: &Settings) -> Option<f64> {
-        (settings.lab().is_none() && self.is_heavy())
-            .then(|| PREVIEW_EVENTS / self.full_events as f64)
     }
 }

@@ -2,6 +2,7 @@
 
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
+use netsplit_session::internal::is_lab_design;
 use netsplit_session::session::{Design, EditCommand, LabStep, LinkRequest, OpenedLink};
 
 use super::change::TYPING_GESTURE;
@@ -112,7 +113,7 @@ impl Settings {
             SettingsMessage::Redo => return self.step_history(UndoHistory::redo),
             SettingsMessage::EndGesture => {
                 self.history.end_gesture();
-                return effects![RunsMessage::CompletePreview];
+                return effects;
             }
             SettingsMessage::SetOwnership(ownership) => return self.set_ownership(ownership),
             SettingsMessage::Touch => {
@@ -188,7 +189,7 @@ impl Settings {
         let is_new_step = current.lesson_position.step != before.lesson_position.step
             || current.lesson_position.prepared != before.lesson_position.prepared;
         // Settings that a step prepares are not the reader's change, so they start no comparison.
-        if current.origin != before.origin
+        if current.is_other_design(before)
             || is_new_step && (!is_changed || self.awaits_target_change())
         {
             effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
@@ -268,10 +269,6 @@ impl Settings {
         self.history.is_dragging()
     }
 
-    pub(super) fn is_typing(&self) -> bool {
-        self.history.is_typing()
-    }
-
     pub(crate) fn can_undo(&self) -> bool {
         self.history.can_undo()
     }
@@ -293,6 +290,11 @@ impl Settings {
 
     pub(crate) fn is_challenge(&self) -> bool {
         self.original().locks().or(self.design().locks()).is_some()
+    }
+
+    /// True unless the design is a built-in lab or the solution of a challenge.
+    pub(crate) fn is_own_design(&self) -> bool {
+        !is_lab_design(self.design()) && !self.is_challenge()
     }
 
     pub(crate) fn lesson_position(&self) -> &LessonPosition {

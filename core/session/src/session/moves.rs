@@ -1,9 +1,7 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::curves::Point;
 use super::explainer::{Explainer, FindingKey, FindingRequest};
@@ -31,8 +29,6 @@ pub struct Move {
     pub at: f64,
     /// True if a cached result is acceptable even though it was drawn for another time or figure.
     pub takes_any_picture: bool,
-    /// The fraction of the measurement window to simulate, if the full scenario is too slow to keep up with a drag.
-    pub preview: Option<f64>,
 }
 
 impl Move {
@@ -115,13 +111,10 @@ impl PageSession for Session {
         let Some(design) = request.design_to_run(amended) else {
             return self.prepare_next_run(&request.edit, response);
         };
-        let preview = request
-            .preview
-            .and_then(|ratio| preview_scenario(design.text(), design.outline.duration, ratio));
         let reply_index = self.ready_replies.len();
         self.start_run(
             request.run,
-            (preview.as_deref().unwrap_or(design.text()), *seed),
+            (design.text(), *seed),
             request.at,
             if request.takes_any_picture { MatchMode::AnyView } else { MatchMode::SameView },
         );
@@ -187,29 +180,5 @@ impl PageSession for Session {
         if let Ok(run) = self.plan_run(&checkpoint.scenario, checkpoint.seed) {
             self.show(checkpoint.run, run);
         }
-    }
-}
-
-/// The scenario text with its measurement window scaled by `ratio`.
-fn preview_scenario(text: &str, duration: f64, ratio: f64) -> Option<String> {
-    let mut scenario: Value = serde_json::from_str(text).ok()?;
-    let seconds = |key: &str, default: f64| match scenario.get(key) {
-        Some(value) => Some(value.as_str()?.parse::<Span>().ok()?.as_secs()),
-        None => Some(default),
-    };
-    let unmeasured_secs = seconds("warm_up", 0.0)? + seconds("cool_down", 1.0)?;
-    let duration = unmeasured_secs + (duration - unmeasured_secs) * ratio;
-    scenario["duration"] = format!("{}ms", (duration * 1e3).ceil()).into();
-    Some(scenario.to_string())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_the_measurement_window_shrinks() {
-        let preview = preview_scenario(r#"{"duration":"43s","warm_up":"2s"}"#, 43.0, 0.25).unwrap();
-        assert!(preview.contains(r#""duration":"13000ms""#), "{preview}");
     }
 }

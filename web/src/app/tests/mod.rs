@@ -1,4 +1,5 @@
 mod actions;
+mod gestures;
 mod introduction;
 mod links;
 mod playground;

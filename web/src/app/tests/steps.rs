@@ -64,20 +64,6 @@ fn an_imported_model_opens_as_one_step_of_undo() {
 }
 
 #[test]
-fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
-    let summary = Box::new(Summary { events: 1_000_000, ..Summary::default() });
-    let response = Response::Ran { run: 1, summary, frame: Frame::default() };
-    let heavy_state = with_custom_steps("").after(Action::Received(Box::new(response)));
-    let during_drag = heavy_state.after(set_control("rate", "200/s", true));
-    assert!(during_drag.runs.is_preview());
-    assert_eq!(during_drag.runs.preview_ratio(&during_drag.settings), Some(0.1));
-    let after_drag = Rc::clone(&during_drag).after(Action::EndGesture);
-    assert_eq!(after_drag.runs.newest_id(), during_drag.runs.newest_id() + 1);
-    assert!(!after_drag.runs.is_preview());
-    assert!(!start_lab().after(set_control("rate", "200/s", true)).runs.is_preview());
-}
-
-#[test]
 fn opening_a_file_succeeds_or_reports_an_error() {
     let open_file = |text: &str| {
         let name = "mine.json".to_owned();
@@ -219,4 +205,18 @@ fn an_old_value_is_unseen_only_if_its_run_was_never_on_screen() {
             state.comparison.reference_run().is_some() && state.comparison.unseen_run().is_none()
         );
     }
+}
+
+#[test]
+fn a_lab_is_the_users_design_while_it_has_a_change_that_it_does_not_offer() {
+    let set = |name: &str, text: &str| Action::Set {
+        name: name.to_owned(),
+        text: text.to_owned(),
+        dragging: false,
+    };
+    let lab = start_lab().after(set("rate", "200/s"));
+    assert!(lab.settings.is_changed() && !lab.settings.is_own_design());
+    let edited = lab.after(set("nodes.app.price", "7"));
+    assert!(edited.settings.is_own_design());
+    assert!(!edited.after(Action::Undo).settings.is_own_design());
 }

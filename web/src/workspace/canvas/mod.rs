@@ -49,7 +49,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
         <Canvas key={state.runs.first_id()} {topology} design={state.design().clone()} {frame} {positions} can_fail_zones={state.settings.original().locks().is_none()}
-            selection={state.inspector.selection().cloned()} is_stale={state.is_stale()} dispatch={state.dispatcher()} />
+            selection={state.inspector.selection().cloned()} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
     }
 }
 

@@ -31,7 +31,6 @@ fn move_slider(session: &mut Session, from: &str, to: &str) {
         run: 2,
         at: 10.0,
         takes_any_picture: false,
-        preview: None,
     });
 }
 
