@@ -2,6 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
+use super::cluster_options::arbiter_hosts;
 use super::pod;
 use super::system::{
     DeclaredSystem, MEMORY_LIMITS_NOTE, NamespacedName, Notes, Service, Workload, list_items,
@@ -134,9 +135,12 @@ fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     }
     for key in ["entrypoint", "command"] {
         let words = list_items(&service[key]).iter().chain([&service[key]]);
-        words.filter_map(scalar_text).for_each(|word| workload.record_launch_words("", &word));
+        workload
+            .record_launch_words("", &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "));
     }
     let check = &service["healthcheck"];
+    // A replica set is often initiated by its health check.
+    workload.arbiter_hosts.extend(arbiter_hosts(&check["test"].to_string()));
     if check.is_object() && check["disable"] != true && check["test"][0] != "NONE" {
         let [period, timeout] =
             ["interval", "timeout"].map(|key| convert_duration(&check[key], 30, name, notes));

@@ -6,7 +6,8 @@ use netsplit_base::params::{counted, join_names};
 use netsplit_scenario::scenario::Provenance::{Assumed, Declared};
 use serde_json::json;
 
-use super::cluster_nodes::ClusterNode;
+use super::cluster_nodes::{ClusterNode, DeclaredCluster};
+use super::cluster_options::{ClusterOptions, LaunchOption, arbiter_hosts};
 use super::images::{PRODUCTS, Product, Role, contains_keyword};
 use super::system::{DeclaredSystem, STORE_SETTINGS_NOTE, Workload, WorkloadId};
 use crate::system_import::draft::ScenarioDraft;
@@ -32,6 +33,8 @@ impl Workload {
     /// Records the words in a product's environment variable, or in its arguments if `key` is empty.
     pub(super) fn record_launch_words(&mut self, key: &str, value: &str) {
         if self.product.is_some() {
+            self.launch_options.extend(LaunchOption::parse(key, value));
+            self.arbiter_hosts.extend(arbiter_hosts(value));
             let text = format!("{key} {value}").to_ascii_lowercase();
             let words = text
                 .split(|letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter));
@@ -281,24 +284,62 @@ impl DeclaredSystem {
         self.ensemble_of(id).is_some_and(|ensemble| ensemble.product != Product::Kafka)
     }
 
-    /// Adds the replication of each cluster, and reports the assumptions.
+    /// The number of a `MongoDB` workload's instances that are arbiters.
+    fn arbiter_count(&self, id: WorkloadId) -> u64 {
+        let member = &self.workloads[id];
+        let name = &member.id.name;
+        let hosts: BTreeSet<_> = self.workloads.iter().flat_map(|it| &it.arbiter_hosts).collect();
+        let services = self.services.iter().filter(|service| service.workloads == [id]);
+        let mut addresses = services.flat_map(|it| it.aliases.iter().chain([&it.id.name]));
+        if name.contains("arbiter")
+            || member.has_option("mode", "arbiter")
+            || addresses.any(|address| hosts.contains(&address.to_ascii_lowercase()))
+        {
+            return member.initial_replicas().into();
+        }
+        let is_own_pod = |host: &str| member.kind == "StatefulSet" && strip_ordinal(host) == name;
+        hosts.iter().filter(|host| is_own_pod(host)).count() as u64
+    }
+
+    fn declared_cluster(&self, ensemble: &Ensemble) -> DeclaredCluster<'_> {
+        let workloads = || ensemble.workloads.iter().map(|id| &self.workloads[*id]);
+        let voters = self.member_count(&ensemble.voters);
+        let candidates = ensemble.voters.iter().filter(|_| ensemble.product == Product::MongoDb);
+        let arbiters = candidates.map(|id| self.arbiter_count(*id)).sum::<u64>().min(voters - 1);
+        DeclaredCluster {
+            members: voters - arbiters,
+            arbiters,
+            down_after_millis: workloads().find_map(Workload::down_after_millis),
+            options: ClusterOptions::new(workloads().flat_map(|workload| &workload.launch_options)),
+        }
+    }
+
+    /// Adds the replication of each cluster, and reports the assumptions and the ignored settings.
     pub(super) fn add_ensembles(&mut self, draft: &mut ScenarioDraft) {
-        for Ensemble { product, workloads, voters } in &self.ensembles {
+        for ensemble @ Ensemble { product, workloads, voters } in &self.ensembles {
             let Some(node) = &self.workloads[voters[0]].node_name else {
                 continue;
             };
-            let declared_count = self.member_count(voters);
-            let down_after =
-                workloads.iter().find_map(|id| self.workloads[*id].down_after_millis());
-            let cluster = ClusterNode::new(*product, declared_count, down_after);
+            let mut declared = self.declared_cluster(ensemble);
+            let cluster = ClusterNode::new(*product, &mut declared);
+            let ignored = Vec::from_iter(declared.options.ignored_names()).join(", ");
+            if declared.arbiters > 0 {
+                self.notes.add_to_list(
+                    "Arbiters store no data, so they are left out of these clusters",
+                    node,
+                );
+            }
             if *product != Product::Kafka {
                 draft.set(&format!("nodes.{node}"), json!({ "kind": "store" }), Assumed);
             }
             let path = format!("nodes.{node}.{}", cluster.key);
-            draft.set(&path, cluster.settings, Assumed);
-            let provenance = if cluster.size == declared_count { Declared } else { Assumed };
-            draft.set(&format!("{path}.{}", cluster.size_key), json!(cluster.size), provenance);
-            if cluster.size < declared_count {
+            if !cluster.settings.is_null() {
+                draft.set(&path, cluster.settings, Assumed);
+            }
+            for (key, value) in cluster.declared {
+                draft.set(&format!("{path}.{key}"), value, Declared);
+            }
+            if cluster.is_truncated {
                 self.notes.add_to_list(
                     "These clusters are larger than a node can be, so further members are left out",
                     node,
@@ -306,12 +347,17 @@ impl DeclaredSystem {
             }
             let labels: Vec<_> = voters.iter().map(|id| self.workload_label(*id)).collect();
             self.notes.general.push(format!(
-                "{node} is assumed to be one {} cluster ({}) with {}. {}",
+                "{node} is assumed to be one {} cluster ({}) with {}. {} Its configuration files are not read.",
                 product.name(),
                 join_names(labels.iter().map(String::as_str)),
-                counted(cluster.size, "member"),
+                counted(self.member_count(voters), "member"),
                 cluster.assumptions
             ));
+            if !ignored.is_empty() {
+                self.notes
+                    .general
+                    .push(format!("These settings of {node} are ignored: {ignored}."));
+            }
             self.notes.add_to_list(STORE_SETTINGS_NOTE, node);
             for id in workloads.iter().filter(|id| !voters.contains(id)) {
                 let introduction = "These agents, proxies and observers are not counted as members, and calls to them go straight to their cluster";

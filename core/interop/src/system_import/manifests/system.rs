@@ -8,6 +8,7 @@ use netsplit_scenario::scenario::Provenance::Declared;
 use serde_json::{Value, json};
 
 use super::addresses::Address;
+use super::cluster_options::LaunchOption;
 use super::ensembles::Ensemble;
 use super::images::{Product, Role};
 use super::lag::NO_SUBSCRIPTION_NOTE;
@@ -69,6 +70,10 @@ pub(super) struct Workload {
     pub(super) addresses: Vec<Address>,
     /// If it has a `product`: the words of its arguments and environment, in lower case. They are never reported.
     pub(super) launch_words: Vec<String>,
+    /// If it has a `product`: the settings in its arguments and environment.
+    pub(super) launch_options: Vec<LaunchOption>,
+    /// The hosts that its commands make `MongoDB` arbiters.
+    pub(super) arbiter_hosts: Vec<String>,
     pub(super) cpu_requests: CpuRequests,
     /// The number of replicas that an autoscaler without a usable metric enforces.
     pub(super) enforced_replicas: Option<u32>,

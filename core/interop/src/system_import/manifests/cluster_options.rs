@@ -1,0 +1,232 @@
+//! The settings that a cluster's members declare in their environment and arguments.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::RangeInclusive;
+use std::str::FromStr;
+
+use super::system::printable;
+
+/// An option with one of these in its name is a credential.
+const CREDENTIALS: [&str; 5] = ["pass", "secret", "token", "auth", "key"];
+
+/// The last words of options that name, address or locate something, and so do not affect a run.
+const WIRING: [&str; 24] = [
+    "address",
+    "cluster",
+    "connect",
+    "dbpath",
+    "dir",
+    "dirs",
+    "host",
+    "hostname",
+    "id",
+    "ip",
+    "join",
+    "listeners",
+    "map",
+    "name",
+    "names",
+    "port",
+    "replicaof",
+    "replset",
+    "roles",
+    "seeds",
+    "server",
+    "servers",
+    "urls",
+    "voters",
+];
+
+/// A declared setting. Its value may be a secret, and is never reported.
+#[derive(Debug)]
+pub(super) struct LaunchOption {
+    name: String,
+    value: String,
+}
+
+impl LaunchOption {
+    /// Parses an environment variable, or a command line if `key` is empty.
+    pub(super) fn parse(key: &str, text: &str) -> Vec<Self> {
+        let option = |name: &str, value: &str| Self { name: name.into(), value: value.into() };
+        if !key.is_empty() {
+            return vec![option(key, text)];
+        }
+        let words = text.split(|letter: char| letter.is_whitespace() || "'\",;{}".contains(letter));
+        let mut words = words.filter(|word| !matches!(*word, "" | ":")).peekable();
+        let mut options = Vec::new();
+        while let Some(word) = words.next() {
+            match word.split_once('=') {
+                Some((name, value)) if is_option_name(name) || is_property_name(name) => {
+                    options.push(option(name, value));
+                }
+                // The next word is the secret, even if it looks like an option.
+                None if is_option_name(word) && is_credential(word) && word != "--auth" => {
+                    words.next();
+                }
+                None if is_option_name(word) => {
+                    let value = words.next_if(|next| !is_option_name(next));
+                    options.push(option(word, value.map_or("true", |it| it.trim_matches(':'))));
+                }
+                _ => {}
+            }
+        }
+        options
+    }
+}
+
+/// Whether the word is a long flag, or the replication factor of a CQL statement. Three flags only introduce a property.
+fn is_option_name(word: &str) -> bool {
+    let is_flag = word.starts_with('-') && word.len() > 4;
+    is_flag && !matches!(word, "--override" | "--set" | "--config") || word == "replication_factor"
+}
+
+fn is_property_name(word: &str) -> bool {
+    word.contains('.') && word.bytes().all(|byte| matches!(byte, b'a'..=b'z' | b'.' | b'_'))
+}
+
+fn is_credential(name: &str) -> bool {
+    CREDENTIALS.iter().any(|part| name.to_ascii_lowercase().contains(part))
+}
+
+/// The spelling that a flag, a property and a variable share: `KAFKA_CFG_NUM_PARTITIONS` and `num.partitions` give `num_partitions`.
+fn canonical_name(name: &str) -> String {
+    let name = name.trim_start_matches('-').to_ascii_lowercase().replace(['-', '.'], "_");
+    let prefixes = ["kafka_cfg_", "kafka_", "redpanda_", "etcd_"];
+    prefixes.iter().find_map(|prefix| name.strip_prefix(prefix)).unwrap_or(&name).to_owned()
+}
+
+/// The options of one cluster that are not used yet, by canonical name.
+pub(super) struct ClusterOptions<'a>(BTreeMap<String, Vec<&'a LaunchOption>>);
+
+impl<'a> ClusterOptions<'a> {
+    pub(super) fn new(options: impl Iterator<Item = &'a LaunchOption>) -> Self {
+        let mut by_name = BTreeMap::<_, Vec<_>>::new();
+        for option in options {
+            by_name.entry(canonical_name(&option.name)).or_default().push(option);
+        }
+        Self(by_name)
+    }
+
+    /// Uses an option, if all its declarations agree on a value in `range`.
+    pub(super) fn take<T>(&mut self, name: &str, range: RangeInclusive<T>) -> Option<T>
+    where
+        T: FromStr + PartialOrd,
+    {
+        let declarations = self.0.get(name)?.iter();
+        let mut values = declarations.map(|it| it.value.trim().to_ascii_lowercase().parse().ok());
+        let first: T = values.next()??;
+        if !range.contains(&first) || values.any(|value| value.as_ref() != Some(&first)) {
+            return None;
+        }
+        self.0.remove(name);
+        Some(first)
+    }
+
+    /// Marks the options whose name contains `part` as used.
+    pub(super) fn mark_used(&mut self, part: &str) {
+        self.0.retain(|name, _| !name.contains(part));
+    }
+
+    /// The unused options that may affect the real cluster's behaviour, as the manifests spell them.
+    pub(super) fn ignored_names(&self) -> BTreeSet<String> {
+        let is_wiring = |name: &str| name.rsplit('_').next().is_some_and(|it| WIRING.contains(&it));
+        let ignored = self.0.iter().filter(|(name, _)| !is_wiring(name) && !is_credential(name));
+        ignored.flat_map(|(_, options)| options).map(|option| printable(&option.name)).collect()
+    }
+}
+
+/// The hosts that a `mongosh` script makes arbiters, without domain and port.
+pub(super) fn arbiter_hosts(script: &str) -> Vec<String> {
+    let script = script.to_ascii_lowercase().replace([' ', '\n', '"', '\'', '\\'], "");
+    let members = script.split(['{', '}']).filter(|member| member.contains("arbiteronly:true"));
+    let hosts = members.filter_map(|member| Some(member.split_once("host:")?.1));
+    let hosts = hosts.chain(script.split("addarb(").skip(1));
+    hosts.filter_map(|host| host.split(['.', ':', ',', ')']).next()).map(str::to_owned).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::super::tests::{assert_note, import, node};
+    use super::*;
+
+    fn three_members(member: &str) -> String {
+        format!(
+            "services:\n  m1: &m {member}\n  m2: *m\n  m3: *m\n  shop: {{image: shop, environment: {{PEER: 'm1:9'}}}}"
+        )
+    }
+
+    #[test]
+    fn kafka_keeps_the_declared_number_of_replicas() {
+        let model = |variables: &str| {
+            import(&[&three_members(&format!(
+                "{{image: apache/kafka, environment: {{{variables}}}}}"
+            ))])
+            .unwrap()
+        };
+        assert!(node(&model("KAFKA_DEFAULT_REPLICATION_FACTOR: 1"), "m")["replicated"].is_null());
+        let two = model(
+            "KAFKA_CFG_DEFAULT_REPLICATION_FACTOR: 2, KAFKA_MIN_INSYNC_REPLICAS: 2, KAFKA_UNCLEAN_LEADER_ELECTION_ENABLE: true",
+        );
+        let settings = &node(&two, "m")["replicated"];
+        assert_eq!(
+            json!([settings["replicas"], settings["minimum"], settings["unclean"]]),
+            json!([2, 2, true])
+        );
+        assert_eq!(two.document.value()["provenance"]["nodes.m.replicated.replicas"], "declared");
+
+        let unusable = model(
+            "KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1, KAFKA_MIN_INSYNC_REPLICAS: 4, KAFKA_NODE_ID: 1",
+        );
+        assert_eq!(node(&unusable, "m")["replicated"]["replicas"], 3);
+        assert!(unusable.document.value()["provenance"]["nodes.m.replicated.replicas"].is_null());
+        assert_note(
+            &unusable,
+            "ignored: KAFKA_MIN_INSYNC_REPLICAS, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR",
+        );
+    }
+
+    #[test]
+    fn etcd_keeps_its_declared_timeouts() {
+        let member = "{image: etcd, command: [etcd, --election-timeout, 2500, --heartbeat-interval=250, --unsafe-no-fsync]}";
+        let model = import(&[&three_members(member)]).unwrap();
+        let settings = &node(&model, "m")["replication"];
+        let timeouts =
+            ["election_timeout", "election_spread", "heartbeat"].map(|key| &settings[key]);
+        assert_eq!(timeouts, ["2500ms", "2250ms", "250ms"]);
+        assert_note(&model, "ignored: --unsafe-no-fsync");
+    }
+
+    #[test]
+    fn a_keyspace_sets_the_replication_factor_of_cassandra() {
+        let file = "services:
+  ring: {image: cassandra, deploy: {replicas: 4}}
+  ring-init: {image: cassandra, command: \"cqlsh ring -e CREATE KEYSPACE k WITH replication = {'replication_factor': 1}\"}";
+        let model = import(&[file]).unwrap();
+        let settings = &node(&model, "ring")["replication"];
+        assert_eq!(["nodes", "replicas", "read"].map(|key| &settings[key]), [4, 1, 1]);
+    }
+
+    #[test]
+    fn an_arbiter_stores_no_data() {
+        let members = three_members("{image: mongo, command: mongod --replSet rs}");
+        for script in ["rs.addArb('m3:27017')", "rs.add({arbiterOnly: true, host: 'm3'})"] {
+            let file = format!(
+                "{members}\n  setup: {{image: mongo, command: \"mongosh --eval {script}\"}}"
+            );
+            let model = import(&[&file]).unwrap();
+            let settings = &node(&model, "m")["replication"];
+            assert_eq!(settings["replicas"], 2, "{script}");
+            assert_eq!(settings["mode"], "leader-follower");
+        }
+    }
+
+    #[test]
+    fn conflicting_values_are_reported_and_secrets_are_not() {
+        let options = LaunchOption::parse("", "--lag 1 --requirepass --hunter2 --lag=2 --port 1");
+        let mut options = ClusterOptions::new(options.iter());
+        assert_eq!(options.take("lag", 0..=9), None);
+        assert_eq!(Vec::from_iter(options.ignored_names()), ["--lag"]);
+    }
+}
