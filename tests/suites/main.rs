@@ -34,6 +34,7 @@ mod conservation;
 #[cfg(not(target_arch = "wasm32"))]
 mod controls;
 #[cfg(not(target_arch = "wasm32"))]
+mod declarations;
 mod deliveries;
 #[cfg(not(target_arch = "wasm32"))]
 mod diagnosis;
@@ -41,6 +42,8 @@ mod diagnosis;
 mod evidence;
 #[cfg(not(target_arch = "wasm32"))]
 mod explanations;
+#[cfg(not(target_arch = "wasm32"))]
+mod failing_designs;
 #[cfg(not(target_arch = "wasm32"))]
 mod faults;
 #[cfg(not(target_arch = "wasm32"))]
@@ -66,6 +69,7 @@ mod ordinary_designs;
 #[cfg(not(target_arch = "wasm32"))]
 mod outcomes;
 #[cfg(not(target_arch = "wasm32"))]
+mod own_designs;
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
 mod planted_bugs;
@@ -75,6 +79,8 @@ mod pods;
 mod promises;
 #[cfg(not(target_arch = "wasm32"))]
 mod proxies;
+#[cfg(not(target_arch = "wasm32"))]
+mod random_keys;
 #[cfg(not(target_arch = "wasm32"))]
 mod real_time;
 #[cfg(not(target_arch = "wasm32"))]

@@ -1,14 +1,19 @@
 //! Items that only other Netsplit crates need. They are not public API, and any release may change them.
 
+pub use crate::driver::operation_keys::{RoundTrip, request_key, with_random_key};
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::message_names::message_name;
 pub use crate::plan::options::{PlanOptions, RouteOptions, Timetable, settings_at};
+pub use crate::plan::program::is_in_degrading_try;
 pub use crate::protocols::quorum::QuorumStore;
 pub use crate::protocols::raft::RaftOptions;
 pub use crate::protocols::saga::footprint::{Footprint, repeats};
+pub use crate::protocols::saga::log::keyed_log;
 pub use crate::protocols::saga::settings::SagaWithUndoPolicy;
 pub use crate::recording::accesses::{Access, BranchAccess, StepWrite, accesses};
+pub use crate::recording::accesses::{AppliedWrite, applied_writes};
 pub use crate::recording::disk_stalls::longest_disk_stall;
+pub use crate::recording::exhaustion::exhausted_periods;
 pub use crate::recording::failures::{FailureSource, TracedFailure, traced_failures};
 pub use crate::recording::latency_set::LatencySet;
 pub use crate::recording::saga_writes::transaction_index;

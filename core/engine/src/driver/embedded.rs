@@ -189,6 +189,8 @@ impl Runtime for InnerRuntime<'_> {
         conversation(conversation: u64) -> Option<&mut TransactionMessages>;
         begin_conversation(conversation: u64, fortune: RandomKey, traced: bool);
         begin_own_conversation(conversation: u64);
+        set_random_key(key: Option<RandomKey>);
+        transaction_key(transaction: u64, step: u32, stage: u8) -> Option<RandomKey>;
         reply_with_instances(task: TaskId, instances: InstanceSet);
         note_version(task: TaskId, version: u64);
         sequences() -> &mut Sequences;
@@ -218,6 +220,7 @@ impl Runtime for InnerRuntime<'_> {
         shared:
         local_now() -> Instant;
         monotonic_now() -> Instant;
+        defers_fsync() -> bool;
         version_seen(task: TaskId) -> u64;
         job_threads(job: Job) -> u32;
         now() -> Instant;

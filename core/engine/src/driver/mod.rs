@@ -16,6 +16,7 @@
 mod backlog;
 mod checkpoint;
 mod embedded;
+pub(crate) mod operation_keys;
 pub mod raft;
 mod relay;
 mod replica;
@@ -285,6 +286,16 @@ pub trait Runtime {
     /// Like [`Runtime::begin_conversation`], for messages that no request caused. Their random numbers derive from the process's name.
     fn begin_own_conversation(&mut self, conversation: u64);
 
+    /// Makes messages to replicas, syncs, jobs and background calls draw by this key, instead of by their sequence numbers.
+    #[doc(hidden)]
+    fn set_random_key(&mut self, _: Option<RandomKey>) {}
+
+    /// The random key for this node's next attempt at one stage of a transaction's step, such as logging its vote.
+    #[doc(hidden)]
+    fn transaction_key(&mut self, _transaction: u64, _step: u32, _stage: u8) -> Option<RandomKey> {
+        None
+    }
+
     /// Sends the response to a request.
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
 
@@ -396,6 +407,12 @@ pub trait Runtime {
 
     /// Starts a disk sync. [`Driver::synced`] follows, unless the process crashes first.
     fn sync(&mut self);
+
+    /// True if the node's replicas acknowledge a record before its fsync.
+    #[doc(hidden)]
+    fn defers_fsync(&self) -> bool {
+        false
+    }
 
     /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
     fn observe(&mut self, observation: Observed);

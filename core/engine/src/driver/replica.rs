@@ -4,9 +4,11 @@ use std::collections::VecDeque;
 use std::ops::Range;
 
 use netsplit_base::machine::Output;
+use netsplit_base::random::RandomKey;
 use netsplit_base::time::Instant;
 
 use super::backlog::{Backlog, Incoming, JobResult};
+use super::operation_keys::{RoundTrip, RoundTripKeys, request_key, with_random_key};
 use super::{Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync};
 use crate::kernel::Disk;
 use crate::packet::{Packet, Request};
@@ -51,6 +53,16 @@ pub trait Protocol: Sized {
     #[doc(hidden)]
     fn lose_disk(&mut self) {}
 
+    /// Handles a crash that has lost records after they were reported as durable. It gets the surviving records, and [`Self::stop`] follows.
+    #[doc(hidden)]
+    fn lose_records(&mut self, _: &[Self::Record], _: &mut dyn Runtime) {}
+
+    /// False for a failover monitor, whose records survive a crash whatever the store's durability.
+    #[doc(hidden)]
+    fn stores_data(&self) -> bool {
+        true
+    }
+
     /// Converts a request to an input. `seen` is the newest version of the key that this store has [returned](Self::shown) to the user.
     ///
     /// # Errors
@@ -93,6 +105,22 @@ pub trait Protocol: Sized {
 
     /// The kind of a message, for the trace.
     fn kind(message: &Self::Message) -> MessageKind;
+
+    /// The round trip of a message that serves one operation; `None` for heartbeats, elections and batches.
+    #[doc(hidden)]
+    fn round_trip(_: &Self::Message) -> Option<RoundTrip> {
+        None
+    }
+
+    /// True if the operation with this number may still start round trips.
+    #[doc(hidden)]
+    fn is_in_flight(&self, _operation: u64) -> bool {
+        false
+    }
+
+    /// Supplies the random key of the request that the next input carries.
+    #[doc(hidden)]
+    fn set_request_key(&mut self, _: RandomKey) {}
 
     /// Converts a reply to the caller's outcome and value. The value is 0 if there is none.
     fn outcome(reply: &Self::Reply) -> (Outcome, u32);
@@ -150,6 +178,8 @@ pub struct Replica<P: Protocol> {
     pub protocol: P,
     /// The replica's disk. It also holds the outputs that are waiting for earlier records to become durable.
     pub(crate) disk: Disk<P::Record, Vec<Effect<P>>>,
+    /// The real progress of the syncs, if the replica acknowledges records from memory. `disk` then syncs in no time.
+    background_disk: Option<Disk<(), ()>>,
     /// The replica's index among the processes of its node.
     index: u32,
     /// Number of records reported to the state machine as durable since the last restart.
@@ -159,7 +189,8 @@ pub struct Replica<P: Protocol> {
     /// Output buffer, reused between steps.
     output_buffer: Vec<Effect<P>>,
     /// Messages from the replica to itself, delivered after the outputs that precede them.
-    loopback: VecDeque<P::Message>,
+    loopback: VecDeque<(P::Message, Option<RandomKey>)>,
+    random_keys: RoundTripKeys,
     backlog: Backlog<P::Message>,
 }
 
@@ -169,11 +200,13 @@ impl<P: Protocol> Replica<P> {
         Self {
             protocol,
             disk: Disk::default(),
+            background_disk: None,
             index: number,
             reported_durable: 0,
             sent_count: 0,
             output_buffer: Vec::new(),
             loopback: VecDeque::new(),
+            random_keys: RoundTripKeys::default(),
             backlog: Backlog::default(),
         }
     }
@@ -197,9 +230,9 @@ impl<P: Protocol> Replica<P> {
             self.output_buffer = outputs;
             next_input = None;
             while next_input.is_none()
-                && let Some(message) = self.loopback.pop_front()
+                && let Some((message, key)) = self.loopback.pop_front()
             {
-                next_input = self.admit_message(self.index, message, run);
+                next_input = self.admit_message(self.index, message, key, run);
             }
         }
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
@@ -212,10 +245,16 @@ impl<P: Protocol> Replica<P> {
         &mut self,
         from: u32,
         message: P::Message,
+        key: Option<RandomKey>,
         run: &mut dyn Runtime,
     ) -> Option<P::Input> {
+        let trip = P::round_trip(&message);
+        if let Some((trip, key)) = trip.zip(key) {
+            self.random_keys.receive(from, trip, key);
+        }
         let incoming = self.protocol.incoming(message, run);
-        let message = self.backlog.receive(from, incoming, run)?;
+        let message =
+            with_random_key(run, trip.and(key), |run| self.backlog.receive(from, incoming, run))?;
         Some(P::received(from, message))
     }
 
@@ -242,6 +281,9 @@ impl<P: Protocol> Replica<P> {
                     self.wait_for_disk(earlier_outputs.unwrap_or_default());
                     self.protocol.observe_record(&record, run);
                     self.disk.append(record);
+                    if let Some(disk) = &mut self.background_disk {
+                        disk.append(());
+                    }
                 }
                 Output::SetTimer { timer, min, max } => {
                     let key = self.protocol.setting(timer);
@@ -254,26 +296,80 @@ impl<P: Protocol> Replica<P> {
                 // A vote or acknowledgement must not leave before its record is durable. After a crash, the replica could otherwise
                 // vote twice in a term, or lack a write that a quorum has counted.
                 Output::Send { .. } | Output::Reply { .. } => match &mut held_outputs {
-                    Some(waiting) => waiting.push(effect),
+                    Some(waiting) => {
+                        if let Output::Send { to, message } = &effect
+                            && let Some(trip) = P::round_trip(message)
+                        {
+                            self.random_keys.hold(*to, trip);
+                        }
+                        waiting.push(effect);
+                    }
                     None => self.send_output(effect, run),
                 },
             }
         }
         self.wait_for_disk(held_outputs.unwrap_or_default());
-        begin_sync(&mut self.disk, run);
         self.protocol.report(run);
+        self.start_sync(run);
+    }
+
+    /// Syncs the new records. A replica that acknowledges from memory proceeds as if that sync had ended.
+    fn start_sync(&mut self, run: &mut dyn Runtime) {
+        if !self.disk.begin_sync() {
+            return;
+        }
+        let key = self.random_keys.next_sync.take();
+        if let Some(disk) = &mut self.background_disk {
+            begin_sync(disk, run);
+            self.finish_sync(run);
+        } else {
+            with_random_key(run, key, |run| run.sync());
+        }
+    }
+
+    /// Releases the outputs that waited for the sync, and notifies the state machine.
+    fn finish_sync(&mut self, run: &mut dyn Runtime) {
+        let records = self.disk.end_sync();
+        let previously_reported = std::mem::replace(&mut self.reported_durable, records);
+        let sync_input = self.protocol.synced(records, records - previously_reported);
+        // The checks must see a record become durable before any reply that depends on it.
+        self.protocol.observe_durable(self.disk.durable(), run);
+        while let Some(ready_outputs) = self.disk.next_ready() {
+            for effect in ready_outputs {
+                self.send_output(effect, run);
+            }
+        }
+        self.step(sync_input, run);
+    }
+
+    /// Drops the acknowledged records whose sync a crash has prevented.
+    fn lose_deferred_records(&mut self, run: &mut dyn Runtime) {
+        let Some(disk) = &mut self.background_disk else {
+            return;
+        };
+        disk.crash();
+        if self.protocol.stores_data() && disk.records() < self.disk.records() {
+            self.disk.crash_at(disk.durable().len());
+            self.protocol.lose_records(self.disk.durable(), run);
+        }
     }
 
     /// Executes a send or a reply whose records are durable.
     fn send_output(&mut self, effect: Effect<P>, run: &mut dyn Runtime) {
         debug_assert!(matches!(effect, Output::Send { .. } | Output::Reply { .. }));
         match effect {
-            Output::Send { to, message } if to == self.index => self.loopback.push_back(message),
             Output::Send { to, message } => {
-                self.sent_count += 1;
                 let kind = P::kind(&message);
+                let key =
+                    P::round_trip(&message).and_then(|trip| self.random_keys.send(to, kind, trip));
+                if to == self.index {
+                    return self.loopback.push_back((message, key));
+                }
+                self.sent_count += 1;
                 let payload_handle = run.letters().post(message);
-                run.send(to, self.sent_count, kind, payload_handle);
+                with_random_key(run, key, |run| {
+                    run.send(to, self.sent_count, kind, payload_handle)
+                });
             }
             Output::Reply { request, answer } => {
                 let (outcome, value) = P::outcome(&answer);
@@ -295,6 +391,9 @@ impl<P: Protocol> Replica<P> {
 
 impl<P: Protocol> Driver for Replica<P> {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
+        if run.defers_fsync() {
+            self.background_disk.get_or_insert_default();
+        }
         let mut outputs = Vec::new();
         // Recover from synced records only. Including unsynced records would hide a missing `Persist` in the protocol.
         self.protocol.recover(incarnation, self.disk.durable(), &mut outputs);
@@ -313,18 +412,29 @@ impl<P: Protocol> Driver for Replica<P> {
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
+        let key = request_key(request, 0);
+        self.protocol.set_request_key(key);
+        self.random_keys.forget_finished(|operation| self.protocol.is_in_flight(operation));
+        self.random_keys.new_operation = Some(key);
         match P::requested(task, request, run.version_seen(task)) {
             Ok(input) => self.step(input, run),
             Err(outcome) => run.reply(task, outcome, 0),
         }
+        self.random_keys.new_operation = None;
         if self.protocol.frees_thread(request) {
             run.park(task);
         }
     }
 
-    fn receive(&mut self, from: u32, _: &Packet, letter: PayloadHandle, run: &mut dyn Runtime) {
+    fn receive(
+        &mut self,
+        from: u32,
+        packet: &Packet,
+        letter: PayloadHandle,
+        run: &mut dyn Runtime,
+    ) {
         if let Some(message) = run.letters().open(letter)
-            && let Some(input) = self.admit_message(from, message, run)
+            && let Some(input) = self.admit_message(from, message, Some(packet.fortune), run)
         {
             self.step(input, run);
         }
@@ -344,31 +454,27 @@ impl<P: Protocol> Driver for Replica<P> {
         }
     }
 
-    /// Releases the outputs that waited for the sync, and notifies the state machine.
     fn synced(&mut self, run: &mut dyn Runtime) {
-        let records = self.disk.end_sync();
-        let previously_reported = std::mem::replace(&mut self.reported_durable, records);
-        let sync_input = self.protocol.synced(records, records - previously_reported);
-        // The checks must see a record become durable before any reply that depends on it.
-        self.protocol.observe_durable(self.disk.durable(), run);
-        while let Some(ready_outputs) = self.disk.next_ready() {
-            for effect in ready_outputs {
-                self.send_output(effect, run);
-            }
-        }
-        self.step(sync_input, run);
+        let Some(disk) = &mut self.background_disk else {
+            return self.finish_sync(run);
+        };
+        disk.end_sync();
+        begin_sync(disk, run);
     }
 
     fn crash(&mut self, run: &mut dyn Runtime) {
         // Held outputs are dropped with their unsynced records, so a lost record is never acknowledged.
         self.disk.crash();
+        self.lose_deferred_records(run);
         self.reported_durable = 0;
         self.backlog.crash();
+        self.random_keys = RoundTripKeys::default();
         self.protocol.stop(self.disk.durable(), run);
     }
 
     fn lose_disk(&mut self) {
         self.disk = Disk::default();
+        self.background_disk = None;
         self.backlog.lose_disk();
         self.protocol.lose_disk();
     }

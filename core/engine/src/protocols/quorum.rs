@@ -6,13 +6,16 @@ use std::any::Any;
 use crate::driver::{ConsistencyLevel, Driver, Replica};
 use std::collections::BTreeMap;
 
+use netsplit_base::random::RandomKey;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
+use netsplit_machines::internal::{is_coordinating, seed_read_routing};
 use netsplit_machines::replication::quorum::{
     Input, Quorum, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Record, Ring, Round,
     Timer,
 };
 
+use crate::driver::operation_keys::RoundTrip;
 use crate::driver::{
     Checkpoint, Effect, Incoming, Job, MachineSettings, Protocol, Runtime, TaskId, TimerKey,
 };
@@ -102,6 +105,15 @@ impl Protocol for QuorumReplica {
         self.checkpoint = Checkpoint::default();
     }
 
+    /// Observed as an erased disk that gets its surviving copies back at once.
+    fn lose_records(&mut self, log: &[Record], run: &mut dyn Runtime) {
+        run.observe(Observed::Crashed { after: 0 });
+        for record in self.checkpoint.compact(log, compact_record) {
+            run.observe(observation_of(&record));
+        }
+        self.observed_count = log.len();
+    }
+
     fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
         let key = request.key;
         match request.verb {
@@ -179,6 +191,29 @@ impl Protocol for QuorumReplica {
             QuorumMessage::Value { .. } => MessageKind::Value,
             QuorumMessage::Written { .. } => MessageKind::Acknowledge,
         }
+    }
+
+    fn round_trip(message: &QuorumMessage) -> Option<RoundTrip> {
+        let (round, phase, is_response) = match *message {
+            QuorumMessage::Read { round, .. } => (round, 0, false),
+            QuorumMessage::Value { round, .. } => (round, 0, true),
+            QuorumMessage::Write { round, .. } | QuorumMessage::Hint { round, .. } => {
+                (round, 1, false)
+            }
+            QuorumMessage::Written { round } => (round, 1, true),
+            QuorumMessage::Compare { .. } => return None,
+        };
+        let operation = u64::from(round.incarnation) << 32 | u64::from(round.number);
+        Some(RoundTrip { operation, phase, is_response })
+    }
+
+    fn is_in_flight(&self, operation: u64) -> bool {
+        let round = Round { incarnation: (operation >> 32) as u32, number: operation as u32 };
+        is_coordinating(&self.quorum, round)
+    }
+
+    fn set_request_key(&mut self, key: RandomKey) {
+        seed_read_routing(&mut self.quorum, key);
     }
 
     /// There is no leader: the process that receives a request coordinates it.

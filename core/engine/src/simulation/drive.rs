@@ -10,12 +10,14 @@ use netsplit_machines::transactions::two_phase;
 
 use super::event::Event;
 use super::run::Simulation;
+use crate::driver::operation_keys::OperationKeys;
 use crate::driver::{
     Address, Driver, FanOut, Job, OutboundCall, Runtime, TaskId, TimerKey, TransactionMessages,
 };
 use crate::packet::{Body, Packet, Request};
 use crate::payload::{Payload, SessionVersions};
 use crate::payload_store::{PayloadHandle, PayloadStore};
+use crate::plan::options::PlanOptions;
 use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::recording::{Annotation, StepEvent};
@@ -25,6 +27,8 @@ use crate::vocabulary::{MessageKind, NO_REQUEST, Observed, Outcome, ReportName};
 pub(super) struct DriverRuntime<'a> {
     simulation: &'a mut Simulation,
     process: u32,
+    /// See [`Runtime::set_random_key`].
+    random_key: Option<RandomKey>,
 }
 
 impl Simulation {
@@ -37,7 +41,7 @@ impl Simulation {
         let Some(mut driver) = self.processes.take_driver(process) else {
             return;
         };
-        action(&mut *driver, &mut DriverRuntime { simulation: self, process });
+        action(&mut *driver, &mut DriverRuntime { simulation: self, process, random_key: None });
         self.processes.put_driver(process, driver);
     }
 
@@ -138,7 +142,9 @@ impl Runtime for DriverRuntime<'_> {
         let Some(route) = self.simulation.shape.peer_routes[process_info.node as usize] else {
             return self.simulation.transport.payloads().discard(letter);
         };
-        let stream_key = RandomKey::of_request(process_info.entity, to, ordinal);
+        let stream_key = self
+            .random_key
+            .unwrap_or_else(|| RandomKey::of_request(process_info.entity, to, ordinal));
         let link = self.simulation.shape.routes[route as usize].link(process_info.replica, to);
         let entity = self.simulation.shape.entities[0];
         let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 1, 0));
@@ -191,14 +197,30 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn begin_conversation(&mut self, conversation: u64, fortune: RandomKey, traced: bool) {
-        self.simulation.transport.begin_conversation(conversation, fortune, traced);
+        self.simulation.transport.begin_conversation(
+            conversation,
+            TransactionMessages::new(fortune, traced),
+            Some(OperationKeys::new(fortune)),
+        );
     }
 
     fn begin_own_conversation(&mut self, conversation: u64) {
         let entity = self.simulation.shape.processes[self.process as usize].entity;
         let stream_key = RandomKey::of_request(entity, NO_REQUEST, 0);
         let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 0, 0));
-        self.begin_conversation(conversation, stream_key, traced);
+        let messages = TransactionMessages::new(stream_key, traced);
+        self.simulation.transport.begin_conversation(conversation, messages, None);
+    }
+
+    fn set_random_key(&mut self, key: Option<RandomKey>) {
+        self.random_key = key;
+    }
+
+    fn transaction_key(&mut self, transaction: u64, step: u32, stage: u8) -> Option<RandomKey> {
+        let node = self.simulation.processes[self.process].node;
+        let entity = self.simulation.shape.entities[node as usize];
+        let keys = self.simulation.transport.transaction_keys(transaction)?;
+        Some(keys.next_attempt(entity, u64::from(step) << 8 | u64::from(stage)))
     }
 
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32) {
@@ -231,11 +253,16 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn call(&mut self, errand: &OutboundCall) {
-        self.simulation.start_outbound_call(self.process, errand, None);
+        self.simulation.start_outbound_call(self.process, errand, None, self.random_key);
     }
 
     fn call_with(&mut self, errand: &OutboundCall, payload: Payload, endpoint: u16) {
-        self.simulation.start_outbound_call(self.process, errand, Some((payload, endpoint)));
+        self.simulation.start_outbound_call(
+            self.process,
+            errand,
+            Some((payload, endpoint)),
+            self.random_key,
+        );
     }
 
     fn call_step(&mut self, number: u32, call: &StepCall) {
@@ -296,7 +323,7 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn start_job(&mut self, number: u32, job: Job) -> bool {
-        self.simulation.start_job(self.process, number, job)
+        self.simulation.start_job(self.process, number, job, self.random_key)
     }
 
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span) {
@@ -320,15 +347,24 @@ impl Runtime for DriverRuntime<'_> {
         };
         machine.sync_count += 1;
         let life = machine.life;
-        let key = DrawKey::ordinal(machine.sync_count);
+        let key = DrawKey::ordinal(self.random_key.map_or(machine.sync_count, RandomKey::as_u64));
         let draw = self.draw(Purpose::Fsync, key);
         let node = self.simulation.processes[process].node;
         if let Some(fsync) = &self.simulation.settings.nodes[node as usize].fsync {
             let duration = self.simulation.faults.sync_time(process, fsync.sample(draw));
-            self.simulation.recorder.record_if_stalled(node, duration);
+            if !self.defers_fsync() {
+                self.simulation.recorder.record_if_stalled(node, duration);
+            }
             let completes_at = self.simulation.now + duration;
             self.simulation.schedule(completes_at, Event::Synced { process, life });
         }
+    }
+
+    fn defers_fsync(&self) -> bool {
+        PlanOptions::defers_fsync(
+            &self.simulation.settings,
+            self.simulation.processes[self.process].node,
+        )
     }
 
     fn observe(&mut self, observation: Observed) {

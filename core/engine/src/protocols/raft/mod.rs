@@ -15,6 +15,7 @@ use netsplit_machines::consensus::raft::{
 };
 use netsplit_machines::consensus::{ClientCommand, ClientReply};
 
+use crate::driver::operation_keys::RoundTrip;
 use crate::driver::raft;
 use crate::driver::{ConsistencyLevel, Driver, Incoming, Job, Leadership, Replica};
 use crate::driver::{Effect, MachineSettings, Protocol, Runtime, TaskId, TimerKey, Timers};
@@ -182,6 +183,18 @@ impl Protocol for RaftReplica {
             PeerMessage::Request(..) => MessageKind::Write,
             _ => MessageKind::Value,
         }
+    }
+
+    fn round_trip(message: &Self::Message) -> Option<RoundTrip> {
+        let (PeerMessage::Request(operation, _) | PeerMessage::Reply(operation, ..)) = *message
+        else {
+            return None;
+        };
+        Some(RoundTrip {
+            operation,
+            phase: 0,
+            is_response: matches!(message, PeerMessage::Reply(..)),
+        })
     }
 
     fn must_hand_over(&self) -> Option<bool> {

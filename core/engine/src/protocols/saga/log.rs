@@ -5,10 +5,12 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use netsplit_base::machine::Output;
+use netsplit_base::random::RandomKey;
 
 use super::waiting::{DeferredEffect, split_outputs};
+use crate::driver::operation_keys::with_random_key;
 use crate::driver::replicated_log::{Cursor, LeadershipChange, ReplicatedLog, TIMERS};
-use crate::driver::{Driver, Runtime, TimerKey, begin_sync};
+use crate::driver::{Driver, Runtime, TimerKey};
 use crate::kernel::Disk;
 use crate::packet::Packet;
 use crate::payload_store::PayloadHandle;
@@ -17,11 +19,28 @@ use crate::vocabulary::Observed;
 /// A log of records `P`, and the outputs `O` that wait until their records are durable.
 pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
 
+/// Returns the random key of a sync whose first record is the given one.
+type SyncKey<P> = fn(&P, &mut dyn Runtime) -> Option<RandomKey>;
+
+/// Like [`TransactionLog::new`], but each sync of an unreplicated log draws by the key of its first record.
+pub fn keyed_log<P: Clone + 'static, O>(
+    number: u32,
+    replicas: u32,
+    sync_key: SyncKey<P>,
+) -> TransactionLog<P, O> {
+    TransactionLog(if replicas > 1 {
+        Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
+    } else {
+        Storage::Disk { disk: Disk::default(), started: None, sync_key }
+    })
+}
+
 enum Storage<P: Clone + 'static, O> {
     Disk {
         disk: Disk<P, DeferredEffect<O>>,
         /// The incarnation of a process that has started and has not read its log yet.
         started: Option<u32>,
+        sync_key: SyncKey<P>,
     },
     Group(Box<ReplicatedLog<P, DeferredEffect<O>>>),
 }
@@ -41,11 +60,7 @@ pub enum LogEvent<P, O> {
 impl<P: Clone + 'static, O> TransactionLog<P, O> {
     /// Creates the log of the process with index `number`, in a node of `replicas` processes.
     pub fn new(number: u32, replicas: u32) -> Self {
-        Self(if replicas > 1 {
-            Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
-        } else {
-            Storage::Disk { disk: Disk::default(), started: None }
-        })
+        keyed_log(number, replicas, |_, _| None)
     }
 
     /// True if several processes share the log.
@@ -79,7 +94,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         run: &mut dyn Runtime,
     ) -> Option<LogEvent<P, O>> {
         let released_item = match &mut self.0 {
-            Storage::Disk { disk, started } => {
+            Storage::Disk { disk, started, .. } => {
                 if let Some(incarnation) = started.take() {
                     let records = disk.durable()[cursor.index as usize..].to_vec();
                     cursor.index += records.len() as u64;
@@ -108,8 +123,11 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
 
     /// Starts a disk sync of the new records. Does nothing for a replicated log, which syncs on its own.
     pub fn begin_sync(&mut self, run: &mut dyn Runtime) {
-        if let Storage::Disk { disk, .. } = &mut self.0 {
-            begin_sync(disk, run);
+        if let Storage::Disk { disk, sync_key, .. } = &mut self.0
+            && disk.begin_sync()
+        {
+            let key = sync_key(&disk.fresh()[0], run);
+            with_random_key(run, key, |run| run.sync());
         }
     }
 

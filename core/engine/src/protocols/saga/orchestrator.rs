@@ -16,7 +16,7 @@ use netsplit_machines::transactions::saga::{
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
 use super::commands::PendingCommands;
 use super::keyed_timers::KeyedTimers;
-use super::log::{Archive, LogEvent, TransactionLog};
+use super::log::{Archive, LogEvent, TransactionLog, keyed_log};
 use super::settings::{OrchestratorSettings, SagaStepPlan};
 use crate::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::packet::{Packet, Request};
@@ -68,7 +68,12 @@ fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]>
 
 impl OrchestratorDriver {
     pub(super) fn new(settings: OrchestratorSettings, undo: UndoPolicy, number: u32) -> Self {
-        let log = TransactionLog::new(number, settings.replicas);
+        let log = keyed_log(number, settings.replicas, |record, run| match *record {
+            Record::Begun { saga, .. } => run.transaction_key(saga, 0, 0),
+            Record::Done { saga, step } => run.transaction_key(saga, step, 1),
+            Record::Aborted { saga, .. } => run.transaction_key(saga, 0, 2),
+            Record::Compensated { saga, step } => run.transaction_key(saga, step, 3),
+        });
         let timer = log.first_free_timer();
         Self {
             id_prefix: u32::from(settings.node),

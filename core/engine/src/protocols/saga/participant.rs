@@ -10,6 +10,7 @@ use super::commands::{InService, Sender, accepts};
 use super::settings::{ParticipantSettings, RemoteLogSettings};
 use super::stored::{AGAIN, Completed, StoredLog};
 use super::waiting::{DeferredEffect, next_output, split_outputs};
+use crate::driver::operation_keys::with_random_key;
 use crate::driver::{Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::kernel::Disk;
 use crate::packet::{Packet, Request};
@@ -77,10 +78,12 @@ impl ParticipantDriver {
     /// Starts making the new records durable, unless a sync is in progress.
     fn start_sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
-            match &mut self.remote_log {
-                Some((log, _)) => log.write(&self.disk, self.disk.fresh()[0].key.saga as u32, run),
+            let Entry { key, effect, .. } = self.disk.fresh()[0];
+            let random_key = run.transaction_key(key.saga, key.step, effect as u8);
+            with_random_key(run, random_key, |run| match &mut self.remote_log {
+                Some((log, _)) => log.write(&self.disk, key.saga as u32, run),
                 None => run.sync(),
-            }
+            });
         }
     }
 

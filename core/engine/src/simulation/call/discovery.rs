@@ -29,7 +29,7 @@ impl Simulation {
             key: u32::from(self.shape.routes[route as usize].to),
             value: 0,
         };
-        let context = self.background_context(process, &lookup);
+        let context = self.background_context(process, &lookup, None);
         self.start_call(Caller::Lookup { route }, process, lookup.route, 0, context);
     }
 

@@ -18,10 +18,11 @@ impl Simulation {
         process: u32,
         outbound_call: &OutboundCall,
         content: Option<(Payload, u16)>,
+        random_key: Option<RandomKey>,
     ) {
         let task_context = outbound_call.task.and_then(|task| self.tasks.call_context(task));
-        let (attempt, context) =
-            task_context.unwrap_or_else(|| (0, self.background_context(process, outbound_call)));
+        let (attempt, context) = task_context
+            .unwrap_or_else(|| (0, self.background_context(process, outbound_call, random_key)));
         let caller = Caller::Machine { number: outbound_call.number, task: outbound_call.task };
         let is_forwarded = task_context.is_some()
             && (outbound_call.verb, outbound_call.value) == (context.verb, context.value);
@@ -81,14 +82,12 @@ impl Simulation {
         let previous_calls = self.saga_steps.count_call(call);
         let (tag, value) = call.payload().pack();
         let context = CallContext {
-            stream_key: saga.fortune,
-            lineage: saga.fortune,
             tag,
             value,
             endpoint: call.target.endpoint,
             is_original: previous_calls == 0,
             traced: saga.traced,
-            ..self.background_context(process, &call.outbound_call(number))
+            ..self.background_context(process, &call.outbound_call(number), Some(saga.fortune))
         };
         let operation = call.key.step * 2 + u32::from(call.compensates);
         let call_site = u64::from(previous_calls) << 32 | u64::from(operation);
@@ -98,18 +97,20 @@ impl Simulation {
         self.record_step_call(id);
     }
 
-    /// Builds the context of a driver's call that belongs to no task. Its random numbers derive from the process and the call id. A write of an
-    /// existing value is attributed to the request that first wrote that value.
+    /// Builds the context of a driver's call that belongs to no task. Its random numbers derive from `random_key`, or else from the process and the call id.
+    /// A write of an existing value is attributed to the request that first wrote that value.
     pub(super) fn background_context(
         &self,
         process: u32,
         outbound_call: &OutboundCall,
+        random_key: Option<RandomKey>,
     ) -> CallContext {
         let writer = writer_of(outbound_call.value);
         let writer = writer.filter(|_| outbound_call.verb.mutates());
         let entity = self.shape.processes[process as usize].entity;
-        let stream_key =
-            RandomKey::of_request(entity, u32::from(outbound_call.route), outbound_call.number);
+        let stream_key = random_key.unwrap_or_else(|| {
+            RandomKey::of_request(entity, u32::from(outbound_call.route), outbound_call.number)
+        });
         CallContext {
             stream_key,
             lineage: stream_key,

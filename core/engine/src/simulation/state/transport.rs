@@ -1,5 +1,6 @@
 //! Transport: moves packets over links, and stores protocol payloads while they are in flight.
 
+mod exclusive;
 mod ordered;
 
 pub(crate) use ordered::ConnectionSharing;
@@ -7,9 +8,11 @@ pub(crate) use ordered::ConnectionSharing;
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::random::{Purpose, RandomKey, Rng};
+use netsplit_base::random::{Purpose, Rng};
 use netsplit_base::time::Instant;
+use slotmap::SlotMap;
 
+use crate::driver::operation_keys::OperationKeys;
 use crate::driver::{Address, TransactionMessages};
 use crate::kernel::{
     Class, LinkCondition, LinkProfile, MessageRng, Network, Queue, RETRANSMISSION_LIMIT, Streams,
@@ -20,7 +23,7 @@ use crate::payload_store::{PayloadHandle, PayloadStore};
 use crate::plan::{Plan, Settings, Shape};
 use crate::recording::failures::FailureSource;
 use crate::recording::{MessageNote, Recorder};
-use crate::simulation::event::Event;
+use crate::simulation::event::{Event, LostPacketId};
 use crate::vocabulary::MessageKind;
 
 /// The wire size of a message between replicas, in bytes.
@@ -149,10 +152,12 @@ pub(crate) struct Transport {
     shape: Arc<Shape>,
     network: Network<Packet>,
     streams: Streams<Packet>,
+    lost_packets: SlotMap<LostPacketId, exclusive::LostPacket>,
     /// How each link shares connections.
     connection_sharing: Vec<ConnectionSharing>,
     payloads: PayloadStore,
-    conversations: SortedMap<u64, TransactionMessages>,
+    /// A conversation that serves no single operation, such as polling, has no keys and draws by its message count.
+    conversations: SortedMap<u64, (TransactionMessages, Option<OperationKeys>)>,
     /// The end of the run.
     run_end: Instant,
 }
@@ -164,6 +169,7 @@ impl Transport {
         Self {
             shape: Arc::clone(shape),
             streams: Streams::new(links.len()),
+            lost_packets: SlotMap::with_key(),
             connection_sharing: ConnectionSharing::of_links(plan),
             network: Network::new(links.map(|link| link.from).collect()),
             payloads: PayloadStore::default(),
@@ -182,8 +188,11 @@ impl Transport {
     ) {
         let shape = &self.shape;
         let link = packet.link;
-        let (rng, condition) = path.rng_and_condition(&packet, shape);
         let profile = profile_of(shape, path.settings, link);
+        if profile.stream && !path.condition.cut {
+            return self.send_exclusive(packet, 0, path, out);
+        }
+        let (rng, condition) = path.rng_and_condition(&packet, shape);
         let size = || message_size(shape, path.settings, link);
         let network = &mut self.network;
         match network.send(out.now, link, profile, condition, size, rng) {
@@ -193,7 +202,7 @@ impl Transport {
                     self.duplicate(packet, second, out);
                 }
             }
-            Transit::Lost => self.drop_permanently(packet, path.settings, out),
+            Transit::Lost => self.drop_packet(packet, out),
             Transit::Held => self.hold_for_retransmission(packet, out),
         }
     }
@@ -327,16 +336,25 @@ impl Transport {
 
     /// The number of packets that streams keep for retransmission.
     pub(crate) fn held_count(&self) -> u64 {
-        (self.network.held() + self.streams.len()) as u64
+        (self.network.held() + self.streams.len() + self.lost_packets.len()) as u64
     }
 
     pub(crate) fn conversation(&mut self, id: u64) -> Option<&mut TransactionMessages> {
-        self.conversations.get_mut(&id)
+        self.conversations.get_mut(&id).map(|(messages, _)| messages)
+    }
+
+    pub(crate) fn transaction_keys(&mut self, id: u64) -> Option<&mut OperationKeys> {
+        self.conversations.get_mut(&id)?.1.as_mut()
     }
 
     /// Creates the message bookkeeping ([`TransactionMessages`]) of a distributed transaction, unless it already exists.
-    pub(crate) fn begin_conversation(&mut self, id: u64, fortune: RandomKey, traced: bool) {
-        self.conversations.entry(id).or_insert_with(|| TransactionMessages::new(fortune, traced));
+    pub(crate) fn begin_conversation(
+        &mut self,
+        id: u64,
+        messages: TransactionMessages,
+        keys: Option<OperationKeys>,
+    ) {
+        self.conversations.entry(id).or_insert_with(|| (messages, keys));
     }
 
     /// Wraps the next payload of a conversation in a packet. Discards the payload if the conversation is unknown.
@@ -348,15 +366,22 @@ impl Transport {
         payload: PayloadHandle,
     ) -> Option<Packet> {
         let route = &self.shape.routes[address.route as usize];
-        let Some(conversation) = self.conversations.get_mut(&id) else {
+        let Some((conversation, keys)) = self.conversations.get_mut(&id) else {
             self.payloads.discard(payload);
             return None;
         };
         let message_count = &mut conversation.letters[usize::from(address.back)];
         *message_count += 1;
-        let message_ordinal = u64::from(*message_count) << 1 | u64::from(address.back);
+        let directed = |label: u64| label << 1 | u64::from(address.back);
+        // The calling replica is no part of the key, so a transaction keeps its numbers under another leader.
+        let fortune = match keys {
+            Some(keys) => {
+                keys.next_attempt(route.entity, directed(u64::from(callee) << 8 | kind as u64))
+            }
+            None => conversation.fortune.call(route.entity, directed(u64::from(*message_count))),
+        };
         Some(Packet {
-            fortune: conversation.fortune.call(route.entity, message_ordinal),
+            fortune,
             link: route.link(address.caller, callee) ^ u32::from(address.back),
             request: id as u32,
             attempt: conversation.attempt,

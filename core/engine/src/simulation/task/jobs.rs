@@ -22,9 +22,16 @@ impl Simulation {
     }
 
     /// See [`crate::driver::Runtime::start_job`].
-    pub(in crate::simulation) fn start_job(&mut self, process: u32, job_id: u32, job: Job) -> bool {
+    pub(in crate::simulation) fn start_job(
+        &mut self,
+        process: u32,
+        job_id: u32,
+        job: Job,
+        random_key: Option<RandomKey>,
+    ) -> bool {
         let entity = self.shape.processes[process as usize].entity;
-        let stream_key = RandomKey::of_request(entity, NO_REQUEST - 1, job_id);
+        let stream_key =
+            random_key.unwrap_or_else(|| RandomKey::of_request(entity, NO_REQUEST - 1, job_id));
         let request = Request { key: job_id, ..Request::internal(stream_key) };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
         pool.queue = pool.queue.filter(|_| job != Job::Apply);

@@ -10,12 +10,13 @@
 //! The coordinator's state is volatile. A crash loses the operations in flight, and their clients get no reply.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::random::{RandomKey, mix64};
 use netsplit_base::time::Instant;
 
 use super::phase::Phase;
 use super::spare_assignments::{Reachability, SpareAssignments};
 use super::{
-    Output, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Ring, Round, Timer,
+    Output, Quorum, QuorumMessage, QuorumReply, QuorumSettings, QuorumVariants, Ring, Round, Timer,
     Version, Versioned,
 };
 
@@ -212,6 +213,18 @@ pub(super) struct Coordinator<T> {
     /// The operation ID (round) that the next operation will get.
     next_round: Round,
     operations: SortedMap<Round, PendingOperation<T>>,
+    /// Breaks the ties of read routing. Without it, the operation ID does.
+    routing_key: Option<RandomKey>,
+}
+
+/// True while this process coordinates the operation.
+pub fn is_coordinating<T>(quorum: &Quorum<T>, round: Round) -> bool {
+    quorum.coordinator.operations.contains_key(&round)
+}
+
+/// Makes the next routed read choose among equally near replicas by `key`.
+pub fn seed_read_routing<T>(quorum: &mut Quorum<T>, key: RandomKey) {
+    quorum.coordinator.routing_key = Some(key);
 }
 
 /// Generates increasing versions for this coordinator's writes.
@@ -240,6 +253,7 @@ impl<T: Clone> Coordinator<T> {
             reachability: Reachability::default(),
             next_round: Round { incarnation, number },
             operations: SortedMap::new(),
+            routing_key: None,
         }
     }
 
@@ -348,7 +362,9 @@ impl<T: Clone> Coordinator<T> {
             let is_up =
                 |replica: &u32| !self.reachability.is_overdue(now, *replica, routing.down_after);
             let mut live_replicas: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
-            routing.sort_nearest_first(&mut live_replicas, me, round, &self.settings.regions);
+            let operation_id = u64::from(me) << 32 | u64::from(round.number);
+            let salt = mix64(self.routing_key.take().map_or(operation_id, RandomKey::as_u64));
+            routing.sort_nearest_first(&mut live_replicas, me, salt, &self.settings.regions);
             operation.uncontacted_replicas =
                 live_replicas.split_off(live_replicas.len().min(self.settings.read as usize));
             for replica in live_replicas {

@@ -55,7 +55,7 @@
 //! bounded staleness", section 3 (what W + R <= N gives); Terry et al. 2013, "Consistency-based service level agreements for cloud
 //! storage", section 4.4 (the timestamp that a read must reach in a session).
 
-mod coordinator;
+pub(crate) mod coordinator;
 mod copies;
 mod hints;
 mod merkle;

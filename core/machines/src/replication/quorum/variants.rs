@@ -4,7 +4,7 @@ use netsplit_base::random::mix64;
 use netsplit_base::sort;
 use netsplit_base::time::Span;
 
-use super::{QuorumSettings, Regions, Ring, Round};
+use super::{QuorumSettings, Regions, Ring};
 
 /// Variants of a strict quorum, for [`Quorum::with_variants`](super::Quorum::with_variants). None of them weakens W + R > N.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
@@ -48,15 +48,14 @@ impl ReadRouting {
         Self { down_after, speculate_after: None, regions: Regions::default() }
     }
 
-    /// Sorts replicas nearest first. Ties are broken pseudo-randomly per operation, which spreads the load.
+    /// Sorts replicas nearest first. Ties are broken by the operation's `salt`, which spreads the load.
     pub(super) fn sort_nearest_first(
         &self,
         replicas: &mut [u32],
         me: u32,
-        round: Round,
+        salt: u64,
         quorum_regions: &Regions,
     ) {
-        let salt = mix64(u64::from(me) << 32 | u64::from(round.number));
         sort::by_key(replicas, |&replica| {
             let is_near =
                 self.regions.share_region(replica, me) && quorum_regions.share_region(replica, me);

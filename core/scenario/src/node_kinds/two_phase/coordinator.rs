@@ -6,7 +6,7 @@ use std::sync::Arc;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::BranchAccess;
+use netsplit_engine::internal::{BranchAccess, keyed_log};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::payload_store::PayloadHandle;
@@ -72,7 +72,13 @@ fn database_command(
 impl CoordinatorDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
-        let log = TransactionLog::new(number, settings.replicas);
+        let log = keyed_log(number, settings.replicas, |record, run| match *record {
+            CoordinatorRecord::Begun { transaction, .. } => run.transaction_key(transaction, 0, 0),
+            CoordinatorRecord::Committed { transaction, .. } => {
+                run.transaction_key(transaction, 0, 1)
+            }
+            CoordinatorRecord::Ended { transaction } => run.transaction_key(transaction, 0, 2),
+        });
         let timer = log.first_free_timer();
         Self {
             replica_number: number,

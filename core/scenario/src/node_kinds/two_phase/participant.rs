@@ -6,6 +6,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::{Driver, MachineSettings, OutboundCall, Runtime, TaskId, TimerKey};
+use netsplit_engine::internal::with_random_key;
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::Payload;
@@ -23,6 +24,9 @@ use netsplit_machines::transactions::two_phase::{
 
 use super::branch::{loss_observation, state_observation};
 use super::settings::ParticipantSettings;
+
+/// The stage in the random key of a call to the participant's service. A log record has its branch's state as its stage.
+const SERVICE_CALL_STAGE: u8 = u8::MAX;
 
 /// The timer number for inquiries about branches in doubt. Timer 0 ends a service time.
 const INQUIRY_TIMER: u32 = 1;
@@ -94,13 +98,14 @@ impl ParticipantDriver {
     /// Starts making new records durable, unless a sync is in progress.
     fn start_sync(&mut self, run: &mut dyn Runtime) {
         if self.disk.begin_sync() {
-            match &mut self.remote_log {
-                Some(remote_log) => {
-                    let request = self.disk.fresh()[0].branch.key.transaction as u32;
-                    remote_log.write(&self.disk, request, run);
-                }
+            let record = &self.disk.fresh()[0];
+            let branch = record.branch.key;
+            let random_key =
+                run.transaction_key(branch.transaction, branch.part, record.turn as u8);
+            with_random_key(run, random_key, |run| match &mut self.remote_log {
+                Some(remote_log) => remote_log.write(&self.disk, branch.transaction as u32, run),
                 None => run.sync(),
-            }
+            });
         }
     }
 
@@ -117,7 +122,10 @@ impl ParticipantDriver {
                     key: command.change().0,
                     value: written_by(key.transaction as u32),
                 };
-                run.call_with(&call, Payload::Value(call.value), 0);
+                let random_key = run.transaction_key(key.transaction, key.part, SERVICE_CALL_STAGE);
+                with_random_key(run, random_key, |run| {
+                    run.call_with(&call, Payload::Value(call.value), 0);
+                });
             }
             _ => self.vote(number, true, run),
         }

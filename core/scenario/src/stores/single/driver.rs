@@ -3,6 +3,7 @@
 use netsplit_engine::driver::{
     Checkpoint, Driver, MachineSettings, Runtime, TaskId, TimerKey, begin_sync,
 };
+use netsplit_engine::internal::{request_key, with_random_key};
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload_store::PayloadHandle;
@@ -122,7 +123,7 @@ impl Driver for SingleDriver {
                 Input::CompareAndSet { request: task, expected: request.expected(), record }
             }
         };
-        self.step(input, run);
+        with_random_key(run, Some(request_key(request, 0)), |run| self.step(input, run));
     }
 
     fn receive(&mut self, _: u32, _: &Packet, _: PayloadHandle, _: &mut dyn Runtime) {}

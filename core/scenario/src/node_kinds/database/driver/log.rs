@@ -4,7 +4,9 @@ use std::cell::{Ref, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
-use netsplit_engine::driver::{Driver, Runtime, begin_sync};
+use netsplit_base::random::RandomKey;
+use netsplit_engine::driver::{Driver, Runtime};
+use netsplit_engine::internal::{request_key, with_random_key};
 use netsplit_engine::kernel::Disk;
 use netsplit_engine::vocabulary::Observed;
 
@@ -35,6 +37,8 @@ pub(super) struct Log {
     acknowledged_lsn: Lsn,
     /// The records of an unreplicated database.
     disk: Disk<Lsn, ()>,
+    /// The random key of the first request that waits for the next sync.
+    sync_key: Option<RandomKey>,
     /// True if records are acknowledged before they reach the disk.
     is_volatile: bool,
     replication: Option<Replication>,
@@ -54,6 +58,7 @@ impl Log {
             tail: None,
             acknowledged_lsn: Lsn::default(),
             disk: Disk::default(),
+            sync_key: None,
             is_volatile: matches!(settings.storage, Storage::Memory),
             replication,
             events: VecDeque::new(),
@@ -105,6 +110,12 @@ impl Log {
         let Some((timeline, previous)) = self.tail else {
             return self.acknowledged_lsn;
         };
+        self.sync_key = self.sync_key.or_else(|| match &*record {
+            Record::Committed(commit) => Some(request_key(&commit.request, 0)),
+            Record::Prepared(prepared) => Some(request_key(&prepared.request, 1)),
+            Record::RolledBack(branch) => run.transaction_key(branch.transaction, branch.part, 0),
+            Record::Relayed(_) => None,
+        });
         let tail = (timeline, previous);
         let lsn = self.wal.borrow_mut().append(tail, record, observations);
         self.tail = Some((timeline, lsn));
@@ -161,7 +172,11 @@ impl Log {
                 }
             }
             Some(LogEvent::Readable(..) | LogEvent::Writable(_)) => {}
-            None => begin_sync(&mut self.disk, run),
+            None => {
+                if self.disk.begin_sync() {
+                    with_random_key(run, self.sync_key.take(), |run| run.sync());
+                }
+            }
         }
         event
     }
