@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
 use netsplit_core::input::{decode, scenario_json};
+use netsplit_core::internal::session::retimed_link;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
@@ -42,7 +43,7 @@ pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Iss
     let mut link = match &contents {
         Some(contents) => parse_scenario(display_name(source), &contents.text)?,
         None if presets::find(source).is_some() => Link::open(&format!("lab={source}"), ""),
-        None => Link::follow(source)?,
+        None => retimed_link(Link::follow(source)?, Link::parts(source).0),
     };
     link.document = link.document.with_limits(crate::arguments::run_limits());
     for notice in link.notices() {

@@ -4,6 +4,7 @@ use std::path::Path;
 
 use netsplit_core::block::{Block, BlockError, Resolved, Source};
 use netsplit_core::internal::formats::poster_name;
+use netsplit_core::internal::session::retimed_block;
 use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::presets;
 
@@ -76,7 +77,7 @@ fn resolve_block(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>>
     let source = source.map_err(|issues| block.source_error(issues.to_string()))?;
     Ok(LoadedBlock {
         file: file.to_owned(),
-        resolved: block.resolve(&source)?,
+        resolved: retimed_block(&block, &source, &[])?,
         poster_name: poster_name(text, &source),
         parsed: block,
     })

@@ -1,7 +1,8 @@
 //! Draws the poster of a block for the remark plugin.
 
 use netsplit_core::block::{Block, BlockError, Source};
-use netsplit_core::internal::formats::{block_revisions, poster_name, resolve_with_revisions};
+use netsplit_core::internal::formats::{block_revisions, poster_name};
+use netsplit_core::internal::session::retimed_block;
 use netsplit_core::presets::Revision;
 use netsplit_picture::internal::Poster;
 use serde_json::json;
@@ -31,8 +32,8 @@ pub fn draw_poster(
         (Source::File(path), None) => return Ok(json!({ "needs": { "src": path } }).to_string()),
         (_, source) => source.unwrap_or_default(),
     };
-    let block = resolve_with_revisions(&block, &source, &revisions.unwrap_or_default())
-        .map_err(first_error)?;
+    let block =
+        retimed_block(&block, &source, &revisions.unwrap_or_default()).map_err(first_error)?;
     let poster = Poster::of(&block).map_err(|issues| issues.to_string())?;
     let files = poster.files().map_err(|issue| issue.to_string())?;
     Ok(json!({ "name": poster_name(text, &source), "title": block.title, "files": files })

@@ -8,8 +8,8 @@ use netsplit_model::internal::path_control;
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::change;
-use netsplit_scenario::internal::Origin;
 use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::internal::{Origin, as_lab, inherit_lab};
 use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_controls, located};
 use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
@@ -27,17 +27,15 @@ pub(super) fn resolve(
     block: &Block,
     source: &str,
     revision: Option<u32>,
+    adjust: fn(&mut Document, u32),
 ) -> Result<Resolved, Issues> {
     let keys = &block.keys;
     let root = Path::root();
     let listed_steps = keys.listed_steps()?;
-    let mut original = load_scenario(block, source)?;
-    Origin::of_mut(&mut original).revision = revision;
-    if let Some(engine) = keys.e {
-        // Refuses a newer engine.
-        Link::follow_with(&format!("?lab=&e={engine}"), |_| Ok(original.clone()))?;
-    }
+    let original = load_revision(block, source, revision)?;
     let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
+    adjust(&mut document, keys.seed.unwrap_or(DEFAULT_SEED));
+    inherit_lab(&original, &mut document);
     if let Some(steps) = &listed_steps {
         document.set("story.tries", steps.iter().map(to_story_step).collect())?;
         if keys.lab.is_some() {
@@ -122,6 +120,20 @@ fn expected_metric(cases: &[Case], allow_passing: bool) -> Option<&str> {
         Some(verdict) => Harm::metric_of_verdict(verdict.id),
         None => catalogue.unit_of(id).map(|_| id),
     })
+}
+
+/// Loads the scenario, and records where it comes from.
+fn load_revision(block: &Block, source: &str, revision: Option<u32>) -> Result<Document, Issues> {
+    let mut original = load_scenario(block, source)?;
+    if block.keys.lab.is_some() {
+        original = as_lab(original);
+    }
+    Origin::of_mut(&mut original).revision = revision;
+    if let Some(engine) = block.keys.e {
+        // Refuses a newer engine.
+        Link::follow_with(&format!("?lab=&e={engine}"), |_| Ok(original.clone()))?;
+    }
+    Ok(original)
 }
 
 /// Loads and validates the scenario, without applying the block's settings.

@@ -2,6 +2,7 @@
 
 use netsplit_model::link::Link;
 use netsplit_model::presets::Revision;
+use netsplit_scenario::scenario::Document;
 
 use super::resolve::resolve;
 use super::{Block, BlockError, Resolved};
@@ -35,12 +36,25 @@ pub fn resolve_with_revisions(
     source: &str,
     texts: &[String],
 ) -> Result<Resolved, Vec<BlockError>> {
+    resolve_adjusted(block, source, texts, |_, _| {})
+}
+
+/// Like [`resolve_with_revisions`]. `adjust` gets the scenario with the block's settings, and the seed, before any step or design applies.
+///
+/// # Errors
+/// Those of [`resolve_with_revisions`].
+pub fn resolve_adjusted(
+    block: &Block,
+    source: &str,
+    texts: &[String],
+    adjust: fn(&mut Document, u32),
+) -> Result<Resolved, Vec<BlockError>> {
     let mut earlier = block_revisions(block).into_iter().enumerate().map(|(index, revision)| {
         let text = revision.text.or(texts.get(index).map(String::as_str));
         let missing = || block.source_issue(format!("could not load {}", revision.file_name()));
-        resolve(block, text.ok_or_else(missing)?, Some(revision.engine))
+        resolve(block, text.ok_or_else(missing)?, Some(revision.engine), adjust)
     });
-    let current = || resolve(block, source, None);
+    let current = || resolve(block, source, None, adjust);
     let resolved = match block.keys.e {
         Some(_) => earlier.next().unwrap_or_else(current),
         None => current().or_else(|issues| earlier.find_map(Result::ok).ok_or(issues)),

@@ -3,11 +3,13 @@
 //! Each line of `released_links.jsonl` has a link as the page shared it, and its message. Add a line for each new protocol figure; never change a line.
 
 use netsplit_analysis::internal::RunStore;
-use netsplit_model::link::Link;
+use netsplit_formats::block::Block;
+use netsplit_model::link::{Link, pack};
 use netsplit_replay::internal::drawing::Transit;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
+use super::opening::{block_address, retimed_block, retimed_link};
 use super::{MessageRef, TracedRun, faults_of, update};
 use crate::session::Source;
 
@@ -17,7 +19,11 @@ fn frozen_rows() -> impl Iterator<Item = Value> {
 
 /// The scenario and the seed that the page runs for a row's link.
 fn open(row: &Value) -> (Document, u32) {
-    let (query, fragment) = Link::parts(row["link"].as_str().unwrap());
+    open_address(row["link"].as_str().unwrap())
+}
+
+fn open_address(address: &str) -> (Document, u32) {
+    let (query, fragment) = Link::parts(address);
     let source = Source::Link { query: query.to_owned(), fragment: fragment.to_owned(), lab: None };
     let (design, seed) = source.open().unwrap().first;
     (Document::parse(design.text()).unwrap(), seed)
@@ -65,4 +71,35 @@ fn a_released_link_finds_its_message_again_after_an_edit() {
         update(&before, &mut edited, seed, &RunStore::default()).unwrap();
         assert_eq!(lost_message(&edited, seed).as_ref(), Ok(&row["message"]), "{}", row["name"]);
     }
+}
+
+/// A link as it was released, with a fault that misses its message on this engine, and that message.
+fn outdated_link() -> (Link, Value) {
+    let row = frozen_rows().find(|row| row["name"] == "orchestrated saga of 852fca4").unwrap();
+    let link = Link::follow(row["link"].as_str().unwrap()).unwrap();
+    assert!(lost_message(&link.document, link.seed).is_err());
+    (link, row["message"].clone())
+}
+
+#[test]
+fn a_saved_design_a_block_and_a_baseline_find_their_message() {
+    let (link, message) = outdated_link();
+    let set = json!({ "faults": faults_of(&link.document) });
+    let block = Block::parse(&json!({ "lab": link.lab, "e": 6, "set": set }).to_string()).unwrap();
+    let lab = link.original.text();
+    let compared = link.clone().compared_with(&link.document, link.seed);
+    for (name, document) in [
+        ("saved design", open_address(&format!("#s1={}", pack(link.document.value()))).0),
+        ("block", retimed_block(&block, &lab, &[]).unwrap().link.document),
+        ("embed", open_address(&block_address(&block, &block.resolve(&lab).unwrap().link)).0),
+        ("baseline", retimed_link(compared, "e=6").baseline().unwrap().0),
+    ] {
+        assert_eq!(lost_message(&document, link.seed).as_ref(), Ok(&message), "{name}");
+    }
+}
+
+#[test]
+fn a_link_of_this_engine_keeps_its_times() {
+    let (link, _) = outdated_link();
+    assert_eq!(faults_of(&open_address(&link.address()).0), faults_of(&link.document));
 }

@@ -8,7 +8,7 @@ use netsplit_base::time::Instant;
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{latencies, opening_figure};
 use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, SLIDERS, fault_starts, question, slider_names,
+    IMMUNE_TO, Locks, SLIDERS, fault_starts, is_lab, marked_text, question, slider_names,
 };
 use netsplit_scenario::scenario::{
     ControlState, Document, controls, global_controls, located, standard_among,
@@ -20,11 +20,13 @@ use super::edit_command::matching_step_document;
 use super::steps::{self, TrySetting};
 use super::{Documents, Outline};
 use crate::finding::clip::Clip;
+use crate::message_fault::opening::retimed_link;
 
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
     text: String,
+    is_lab: bool,
     /// The scenario's title, duration and tutorial text.
     pub outline: Arc<Outline>,
     /// The scenario's UI controls, such as sliders, with their current and original values.
@@ -95,6 +97,7 @@ impl Design {
         let plan = has_zones.then(|| experiment::plan(document).ok()).flatten();
         Ok(Arc::new(Self {
             text,
+            is_lab: is_lab(document),
             outline: Arc::new(Outline::of(&scenario)),
             standard: standard_among(&controls, &global),
             controls,
@@ -151,6 +154,11 @@ impl Design {
     pub fn text(&self) -> &str {
         &self.text
     }
+}
+
+/// True if the design is a built-in lab, with no changes but those that the lab offers.
+pub fn is_lab_design(design: &Design) -> bool {
+    design.is_lab
 }
 
 /// A URL or file from which to load a scenario.
@@ -214,7 +222,12 @@ impl Source {
                 Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
             }
         };
-        OpenedLink::of(&link)
+        OpenedLink::of(&match self {
+            Self::Link { query, .. } | Self::LinkWithRevisions { query, .. } => {
+                retimed_link(link, query)
+            }
+            Self::File { .. } => link,
+        })
     }
 }
 
@@ -230,7 +243,7 @@ pub(super) fn parse_runnable(text: &str) -> Result<Document, Issues> {
 pub struct OpenedLink {
     /// Name of the lab (example scenario) that the URL is based on, if any.
     ///
-    /// An earlier revision of a lab counts as a custom scenario, so URLs made from it contain the whole scenario.
+    /// An earlier revision of a lab has no name here, so URLs made from it contain the whole scenario.
     pub lab: Option<String>,
     /// The base scenario, before the URL's overrides are applied.
     pub original: Arc<Design>,
@@ -260,7 +273,8 @@ impl OpenedLink {
     /// # Errors
     /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
-        let design_of = |document: &Document| Design::of(document, document.text(), &link.original);
+        let design_of =
+            |document: &Document| Design::of(document, marked_text(document), &link.original);
         let current_run = (
             design_of(matching_step_document(link).as_ref().unwrap_or(&link.document))?,
             link.seed,

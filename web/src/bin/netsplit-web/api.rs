@@ -9,7 +9,8 @@ use netsplit_base::summary::{Line, Summary};
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_model::scenario::{self, Document};
-use netsplit_scenario::internal::with_units;
+use netsplit_scenario::internal::{inherit_lab, marked_text, with_units};
+use netsplit_session::internal::retimed_link;
 use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
@@ -51,7 +52,7 @@ pub fn resolve_run(
         .and_then(|resolved| experiment::plan(&resolved.0.document).map(|_| resolved));
     let (link, sample) =
         resolved.map_err(|issues| scenario_error(&with_positions(scenario, issues)))?;
-    Ok(Array::of3(&link.document.text().into(), &link.seed.into(), &sample.into()))
+    Ok(Array::of3(&marked_text(&link.document).into(), &link.seed.into(), &sample.into()))
 }
 
 /// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
@@ -137,6 +138,7 @@ fn apply_options(
             sample_interval = Some(parse_sample_interval(&interval)?);
         }
         scenario::change(&mut link.document, &parse_settings(&options)?)?;
+        inherit_lab(&link.original, &mut link.document);
     }
     Ok((link, sample_interval))
 }
@@ -198,6 +200,7 @@ fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
         revisions.push((revision.engine, catalog.revision(&revision.file_name())?));
     }
     Link::follow_with_revisions(text, |id| catalog.lab(id), &revisions)
+        .map(|link| retimed_link(link, query))
 }
 
 fn stringify_scenario(scenario: &JsValue) -> Result<String, Issues> {

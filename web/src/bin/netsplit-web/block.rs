@@ -3,6 +3,7 @@
 use netsplit_formats::block::{Block, BlockError, Source, Variant};
 use netsplit_formats::internal::{block_revisions, resolve_with_revisions, with_engine};
 use netsplit_model::presets::{self, Revision};
+use netsplit_session::internal::block_address;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -54,7 +55,7 @@ fn resolve(
     let variant_to_json =
         |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
     Ok(json!({
-        "link": resolved.link.address(),
+        "link": block_address(&block, &resolved.link),
         "title": resolved.title,
         "height": resolved.height,
         "maxHeight": resolved.max_height,
