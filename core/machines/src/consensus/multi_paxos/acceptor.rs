@@ -57,9 +57,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             let record = Record::Accepted { ballot, after, entries, chosen: self.applied_to };
             self.match_index = last_index;
             self.update_and_persist(record, out);
-        } else if self.unsynced_records > 0 {
-            // The reply depends on an earlier record that is not durable yet. Persisting another record delays the reply until it is.
-            self.update_and_persist(Record::Promised(ballot), out);
+        } else {
+            self.await_changes(out);
         }
         let message =
             MultiPaxosMessage::Accepted { ballot, joined: self.match_index, gap: has_gap, round };

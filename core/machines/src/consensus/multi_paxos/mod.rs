@@ -62,6 +62,8 @@ pub struct MultiPaxos<C, S: StateMachine<C>, R> {
     durable: Durable<C>,
     /// Number of records that are not durable yet. This field and the following ones are volatile.
     unsynced_records: u64,
+    /// The number of unsynced records after the last one with a change. They only delay a reply, so nothing else waits for them.
+    barrier_records: u64,
     role: Role,
     /// The last applied index. All entries up to it are chosen.
     applied_to: Index,
@@ -102,6 +104,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             parameters,
             durable: Durable::restored(records),
             unsynced_records: 0,
+            barrier_records: 0,
             role: Role::Follower,
             applied_to: 0,
             apply_limit: None,
@@ -131,6 +134,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             Input::Read { request, query, seen } => self.handle_read(request, (query, seen), out),
             Input::Persisted { records } => {
                 self.unsynced_records -= records.min(self.unsynced_records);
+                self.barrier_records = self.barrier_records.min(self.unsynced_records);
             }
         }
     }
@@ -221,10 +225,20 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     fn persist(&mut self, record: Record<C>, out: &mut Effects<C, S::Reply, R>) {
         self.unsynced_records += 1;
+        self.barrier_records = 0;
         if let Some(checkpoint) = &mut self.recovery_checkpoint {
             checkpoint.invalidate_overwritten(&record);
         }
         out.push(Output::Persist(record));
+    }
+
+    /// Delays the later messages of this step until every change is durable, with a record that changes nothing.
+    fn await_changes(&mut self, out: &mut Effects<C, S::Reply, R>) {
+        if self.unsynced_records > self.barrier_records {
+            self.unsynced_records += 1;
+            self.barrier_records += 1;
+            out.push(Output::Persist(Record::Promised(self.promised())));
+        }
     }
 
     fn set_election_timer(&self, out: &mut Effects<C, S::Reply, R>) {

@@ -132,6 +132,8 @@ pub(super) struct DurabilityTracker {
     new_snapshot: bool,
     /// One item per unsynced record: the index up to which the in-memory log will be durable once that record is synced.
     unsynced_indices: VecDeque<Index>,
+    /// The number of unsynced records up to the last one with a change. Later records only delay a message, so nothing else waits for them.
+    awaited_records: usize,
     /// Index up to which the log in memory is durable.
     durable_index: Index,
 }
@@ -168,7 +170,7 @@ impl DurabilityTracker {
 
     /// True if everything is durable.
     pub(super) fn is_synced(&self) -> bool {
-        !self.dirty && self.unsynced_indices.is_empty()
+        !self.dirty && self.awaited_records == 0
     }
 
     /// Builds the record for this step's changes, and tracks it as unsynced.
@@ -177,7 +179,9 @@ impl DurabilityTracker {
         state: &Durable<C, S>,
     ) -> Record<C, S> {
         self.unsynced_indices.push_back(state.log.last().index);
-        self.dirty = false;
+        if std::mem::take(&mut self.dirty) {
+            self.awaited_records = self.unsynced_indices.len();
+        }
         let with_snapshot = std::mem::take(&mut self.new_snapshot);
         state.build_record(self.changed_after.take(), with_snapshot)
     }
@@ -185,6 +189,7 @@ impl DurabilityTracker {
     /// Marks the oldest `records` unsynced records as durable.
     pub(super) fn mark_synced(&mut self, records: u64) {
         let count = self.unsynced_indices.len().min(records as usize);
+        self.awaited_records = self.awaited_records.saturating_sub(count);
         if let Some(durable) = self.unsynced_indices.drain(..count).next_back() {
             self.durable_index = durable;
         }

@@ -388,7 +388,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Sends a message that relies on the durability of this replica's term, vote and log.
     ///
-    /// If a record from an earlier step is not durable yet, this method persists another record so that the message waits for both.
+    /// If a change from an earlier step is not durable yet, this method persists another record so that the message waits for both.
     fn send_once_durable(
         &mut self,
         to: u32,
