@@ -5,9 +5,9 @@ use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
 
 use super::super::{ClientCommand, ClientReply, StateMachine};
-use super::{Effects, Index, Input, Raft, RaftMessage, Record, Timer};
+use super::{Effects, Index, Input, Raft, RaftMessage, Record, Term, Timer};
 
-/// How long a follower waits for the leader's reply, in addition to two election timeouts, as in etcd.
+/// How long a request waits for a leader and its reply, in addition to two election timeouts, as in etcd.
 const REPLY_TIMEOUT: Span = Span::from_millis(5_000);
 
 /// What a follower does with a request that only the leader can serve.
@@ -20,6 +20,7 @@ pub enum Forwarding {
     /// It forwards the request, and relays the leader's reply at once, as in Consul.
     Proxy,
     /// It forwards the request, and replies once it has stored and applied the log up to that request, as in etcd.
+    /// A member without a leader holds the request until it has one, and repeats unanswered reads at each new leader.
     Apply,
 }
 
@@ -29,7 +30,7 @@ pub enum Forwarding {
 pub enum Caller<R> {
     /// A client of this replica.
     Client(R),
-    /// A follower, with its number for the request.
+    /// A follower, with its number for the request. A leader also names itself, for a read that it may have to forward later.
     Follower(u32, u64),
 }
 
@@ -51,24 +52,26 @@ pub type ForwarderEffect<C, S, R> =
 
 type HeldReply<R, T> = (R, ClientReply<T>);
 
-/// A request that waits for the leader's reply.
+/// A request that waits for a leader, or for the leader's reply.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-struct Forwarded<R> {
+struct Forwarded<C, Q, R> {
     request: R,
-    is_read: bool,
+    command: ClientCommand<C, Q>,
+    /// True for a write that has been sent to a leader.
+    may_have_effect: bool,
 }
 
 /// The volatile state with which a [`Raft`] replica forwards requests. Create a new one after a restart.
 ///
-/// A request is forwarded once. If the leader changes or does not reply, a write fails with [`ClientReply::Deposed`], because its outcome is unknown.
+/// A write is forwarded once. If the leader changes or does not reply, it fails with [`ClientReply::Deposed`], because its outcome is unknown.
 /// Requests are numbered by the clock, which must therefore keep running across restarts.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Forwarder<C, S: StateMachine<C>, R> {
     mode: Forwarding,
     last_number: u64,
-    /// The leader that has received the `unanswered` requests.
-    leader: Option<u32>,
-    unanswered: SortedMap<u64, Forwarded<R>>,
+    /// The leader that has received the `unanswered` requests, and its term.
+    leader: Option<(u32, Term)>,
+    unanswered: SortedMap<u64, Forwarded<C, S::Query, R>>,
     /// The replies that wait for a log index, by that index and their request's number.
     held_replies: SortedMap<(Index, u64), HeldReply<R, S::Reply>>,
     replied_index: Index,
@@ -100,7 +103,7 @@ impl<C: Clone, S: StateMachine<C>, R> Forwarder<C, S, R> {
         &mut self,
         raft: &mut Raft<C, S, Caller<R>>,
         now: Instant,
-        input: Input<C, S, Caller<R>>,
+        mut input: Input<C, S, Caller<R>>,
         out: &mut Vec<ForwarderEffect<C, S, R>>,
     ) {
         let may_forward = self.mode != Forwarding::Redirect && raft.leader() != Some(raft.me());
@@ -112,16 +115,20 @@ impl<C: Clone, S: StateMachine<C>, R> Forwarder<C, S, R> {
             | Input::Members(_)
             | Input::Persisted { .. } => None,
         };
+        if self.mode == Forwarding::Apply && !may_forward {
+            self.track_own_read(raft.me(), now, &mut input);
+        }
         raft.step(now, input, &mut self.buffer);
+        let redirect =
+            self.buffer.pop_if(|output| command.is_some() && is_client_redirect::<C, S, R>(output));
         self.expire_requests(raft, now, out);
-        if let Some((command, to)) = command.zip(raft.leader())
-            && let Some(Output::Reply { request: Caller::Client(request), .. }) =
-                self.buffer.pop_if(|output| is_client_redirect::<C, S, R>(output))
+        self.follow_leader(raft, now, out);
+        if let Some((command, Output::Reply { request: Caller::Client(request), .. })) =
+            command.zip(redirect)
         {
-            self.last_number = now.0.max(self.last_number + 1);
-            let is_read = matches!(command, ClientCommand::Read(_));
-            self.unanswered.insert(self.last_number, Forwarded { request, is_read });
-            out.push(Output::Send { to, message: PeerMessage::Request(self.last_number, command) });
+            let number = self.next_number(now);
+            self.unanswered.insert(number, Forwarded { request, command, may_have_effect: false });
+            self.dispatch(raft, now, number, out);
         }
         self.flush(raft, out);
     }
@@ -142,6 +149,8 @@ impl<C: Clone, S: StateMachine<C>, R> Forwarder<C, S, R> {
                 let request = Caller::Follower(from, number);
                 self.step(raft, now, Input::Request { request, command }, out);
             }
+            PeerMessage::Reply(number, _, ClientReply::NotLeader { .. })
+                if self.can_repeat(number) => {}
             PeerMessage::Reply(number, index, answer) => {
                 if let Some(Forwarded { request, .. }) = self.unanswered.remove(&number) {
                     let waits =
@@ -166,22 +175,102 @@ impl<C: Clone, S: StateMachine<C>, R> Forwarder<C, S, R> {
         self.flush(raft, out);
     }
 
-    /// Fails the requests whose leader has been replaced, or has not replied in time.
+    fn next_number(&mut self, now: Instant) -> u64 {
+        self.last_number = now.0.max(self.last_number + 1);
+        self.last_number
+    }
+
+    /// Keeps a read of the leader's own client, so that the next leader can serve it if this one steps down.
+    fn track_own_read(&mut self, me: u32, now: Instant, input: &mut Input<C, S, Caller<R>>) {
+        if let Input::Read { request: caller @ Caller::Client(_), query, .. }
+        | Input::Request {
+            request: caller @ Caller::Client(_),
+            command: ClientCommand::Read(query),
+        } = input
+        {
+            let number = self.next_number(now);
+            if let Caller::Client(request) = std::mem::replace(caller, Caller::Follower(me, number))
+            {
+                let command = ClientCommand::Read(query.clone());
+                self.unanswered
+                    .insert(number, Forwarded { request, command, may_have_effect: false });
+            }
+        }
+    }
+
+    /// True if a request may wait for the next leader.
+    fn can_repeat(&self, number: u64) -> bool {
+        self.mode == Forwarding::Apply
+            && self.unanswered.get(&number).is_some_and(|pending| !pending.may_have_effect)
+    }
+
+    /// Passes a request to the leader, which may be this replica. Without a leader, the request waits or fails.
+    fn dispatch(
+        &mut self,
+        raft: &mut Raft<C, S, Caller<R>>,
+        now: Instant,
+        number: u64,
+        out: &mut Vec<ForwarderEffect<C, S, R>>,
+    ) {
+        let Some((to, pending)) = raft.leader().zip(self.unanswered.get_mut(&number)) else {
+            if !self.can_repeat(number) || !raft.configuration().voters().contains(raft.me()) {
+                self.fail(number, out);
+            }
+            return;
+        };
+        let command = pending.command.clone();
+        pending.may_have_effect = !matches!(command, ClientCommand::Read(_));
+        if to == raft.me() {
+            let request = Caller::Follower(to, number);
+            raft.step(now, Input::Request { request, command }, &mut self.buffer);
+        } else {
+            out.push(Output::Send { to, message: PeerMessage::Request(number, command) });
+        }
+    }
+
+    fn fail(&mut self, number: u64, out: &mut Vec<ForwarderEffect<C, S, R>>) {
+        if let Some(Forwarded { request, may_have_effect, .. }) = self.unanswered.remove(&number) {
+            let answer = if may_have_effect {
+                ClientReply::Deposed
+            } else {
+                ClientReply::NotLeader { hint: None }
+            };
+            out.push(Output::Reply { request, answer });
+        }
+    }
+
+    /// Repeats or fails the unanswered requests if the leader has changed.
+    fn follow_leader(
+        &mut self,
+        raft: &mut Raft<C, S, Caller<R>>,
+        now: Instant,
+        out: &mut Vec<ForwarderEffect<C, S, R>>,
+    ) {
+        let leader = raft.leader().map(|leader| (leader, raft.term()));
+        if std::mem::replace(&mut self.leader, leader) == leader {
+            return;
+        }
+        let numbers: Vec<_> = self.unanswered.keys().copied().collect();
+        for number in numbers {
+            if self.can_repeat(number) {
+                self.dispatch(raft, now, number, out);
+            } else {
+                self.fail(number, out);
+            }
+        }
+    }
+
+    /// Fails the requests that have waited too long.
     fn expire_requests(
         &mut self,
         raft: &Raft<C, S, Caller<R>>,
         now: Instant,
         out: &mut Vec<ForwarderEffect<C, S, R>>,
     ) {
-        let has_new_leader = std::mem::replace(&mut self.leader, raft.leader()) != raft.leader();
         while let Some((&number, _)) = self.unanswered.first_key_value()
-            && (has_new_leader
-                || now.since(Instant(number)) > REPLY_TIMEOUT + raft.parameters.election_min * 2)
-            && let Some((_, Forwarded { request, is_read })) = self.unanswered.pop_first()
+            && now.since(Instant(number)) > REPLY_TIMEOUT + raft.parameters.election_min * 2
         {
-            let answer =
-                if is_read { ClientReply::NotLeader { hint: None } } else { ClientReply::Deposed };
-            out.push(Output::Reply { request, answer });
+            self.fail(number, out);
         }
     }
 
@@ -194,25 +283,37 @@ impl<C: Clone, S: StateMachine<C>, R> Forwarder<C, S, R> {
             out.push(Output::Reply { request, answer });
         }
         let redirects = self.mode == Forwarding::Redirect;
-        out.extend(self.buffer.drain(..).map(|output| match output {
-            Output::Send { to, message } => {
-                Output::Send { to, message: PeerMessage::Raft(message) }
-            }
-            Output::Reply { request, mut answer } => {
-                if let ClientReply::NotLeader { hint } = &mut answer {
-                    *hint = hint.filter(|_| redirects);
+        out.extend(self.buffer.drain(..).filter_map(|output| {
+            Some(match output {
+                Output::Send { to, message } => {
+                    Output::Send { to, message: PeerMessage::Raft(message) }
                 }
-                match request {
-                    Caller::Client(request) => Output::Reply { request, answer },
-                    Caller::Follower(to, number) => {
-                        let message = PeerMessage::Reply(number, raft.last_applied(), answer);
-                        Output::Send { to, message }
+                Output::Reply { request, mut answer } => {
+                    if let ClientReply::NotLeader { hint } = &mut answer {
+                        *hint = hint.filter(|_| redirects);
+                    }
+                    match request {
+                        Caller::Client(request) => Output::Reply { request, answer },
+                        Caller::Follower(to, number) if to == raft.me() => {
+                            // `follow_leader` has taken over the reads of a leader that stepped down.
+                            if matches!(answer, ClientReply::NotLeader { .. }) {
+                                return None;
+                            }
+                            Output::Reply {
+                                request: self.unanswered.remove(&number)?.request,
+                                answer,
+                            }
+                        }
+                        Caller::Follower(to, number) => {
+                            let message = PeerMessage::Reply(number, raft.last_applied(), answer);
+                            Output::Send { to, message }
+                        }
                     }
                 }
-            }
-            Output::Persist(record) => Output::Persist(record),
-            Output::SetTimer { timer, min, max } => Output::SetTimer { timer, min, max },
-            Output::CancelTimer(timer) => Output::CancelTimer(timer),
+                Output::Persist(record) => Output::Persist(record),
+                Output::SetTimer { timer, min, max } => Output::SetTimer { timer, min, max },
+                Output::CancelTimer(timer) => Output::CancelTimer(timer),
+            })
         }));
     }
 }
