@@ -38,6 +38,8 @@ pub struct Replica<T> {
     pub(super) min_in_sync: u32,
     /// True from a start after a disk loss until the monitor's first ping.
     has_lost_disk: bool,
+    /// True from a start after a disk loss until a leader's entries match the log.
+    needs_whole_log: bool,
     /// The term that this replica may have led before it lost its disk. It asks the monitor for the next term instead.
     forgotten_term: Option<u64>,
 }
@@ -68,11 +70,12 @@ impl<T: Clone> Replica<T> {
         last_unchanged
     }
 
-    /// Tells a restarted replica that it has lost its disk at some time.
+    /// Tells a restarted replica that it has lost its disk, or its last acknowledged records, at some time.
     ///
     /// If the monitor has not replaced it as the leader, it leads again, and its followers discard their data, as in Redis.
     pub fn note_disk_loss(&mut self) {
         self.has_lost_disk = true;
+        self.needs_whole_log = true;
     }
 
     fn with_log(settings: LeaderFollowerSettings, me: u32, log: Log) -> Self {
@@ -92,6 +95,7 @@ impl<T: Clone> Replica<T> {
             apply_limit: u64::MAX,
             min_in_sync: 1,
             has_lost_disk: false,
+            needs_whole_log: false,
             forgotten_term: None,
         }
     }
@@ -106,6 +110,7 @@ impl<T: Clone> Replica<T> {
         if self.settings.fencing && self.leads() && now >= self.lease_expiry {
             self.become_follower(self.term, None, out);
         }
+        self.expire_semi_sync_wait(now, out);
         match input {
             Input::Request { request, what } => self.handle_request(now, request, what, out),
             Input::Received { from, message } => self.receive(now, from, message, out),
@@ -197,7 +202,7 @@ impl<T: Clone> Replica<T> {
     /// Handles the first ping after a disk loss. A follower asks for the log.
     fn rejoin(&mut self, term: u64, leader: u32, out: &mut Vec<Output<T>>) {
         if leader != self.id {
-            let message = Message::Differs { term, last: self.log.last_position() };
+            let message = Message::Differs { term, last: self.rewind_position() };
             out.push(Output::Send { to: leader, message });
         } else if term > self.appointed_term {
             self.appointed_term = term;
@@ -253,14 +258,20 @@ impl<T: Clone> Replica<T> {
                 self.truncate_log(start, out);
             }
             if self.log.position_at(after.index) == after {
+                self.needs_whole_log = false;
                 return self.extend_log(after.index, entries, out);
             }
             self.truncate_log(after.index.saturating_sub(1), out);
         }
         let term = self.term;
-        let last = self.log.last_position();
+        let last = self.rewind_position();
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
+    }
+
+    /// The position that a rejection reports. Only an empty log makes the leader forget what this replica has acknowledged.
+    fn rewind_position(&self) -> Position {
+        if self.needs_whole_log { Position::default() } else { self.log.last_position() }
     }
 
     fn truncate_log(&mut self, index: u64, out: &mut Vec<Output<T>>) {

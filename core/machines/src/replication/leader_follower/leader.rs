@@ -29,6 +29,10 @@ pub(super) struct Leader<T> {
     followers: Vec<Progress>,
     /// The commit index: the last index stored by enough replicas to be acknowledged.
     commit_index: u64,
+    /// The uncommitted entries that wait for a follower, as `(start of the wait, log index)` pairs.
+    waiting_entries: VecDeque<(Instant, u64)>,
+    /// The last index for which semi-synchronous replication has stopped waiting.
+    fallback_index: u64,
     /// Replies that wait until an index is confirmed, in order.
     pending_replies: VecDeque<(u64, T, SessionReply)>,
 }
@@ -114,6 +118,8 @@ impl<T: Clone> Replica<T> {
             delayed_entries: VecDeque::new(),
             followers: (0..self.settings.replicas).map(initial_progress).collect(),
             commit_index: 0,
+            waiting_entries: VecDeque::from([(now, term_start_index)]),
+            fallback_index: 0,
             pending_replies: VecDeque::new(),
         });
         self.retransmit(out);
@@ -170,13 +176,14 @@ impl<T: Clone> Replica<T> {
         self.log.applied_index() < index && index <= self.log.last_position().index
     }
 
-    /// Delays replication of the last entry by `lag`.
+    /// Starts the wait for the last entry, and delays its replication by `lag`.
     fn delay_replication(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let lag = self.settings.lag;
         let last_index = self.log.last_position().index;
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
+        leader_state.waiting_entries.push_back((now, last_index));
         leader_state.delayed_entries.push_back((now + lag, last_index));
         if lag == Span::ZERO {
             self.send_delayed_entries(now, out);
@@ -292,6 +299,20 @@ impl<T: Clone> Replica<T> {
         }
     }
 
+    /// Falls back from semi-synchronous to asynchronous replication once an entry has waited for `timeout`, as MySQL does.
+    /// All followers are then behind the commit index, so no write waits until one of them has caught up.
+    pub(super) fn expire_semi_sync_wait(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
+        if self.settings.acknowledge == AckMode::SemiSync
+            && let Role::Leader(leader_state) = &mut self.role
+            && let Some(&(since, _)) = leader_state.waiting_entries.front()
+            && now.since(since) >= self.settings.timeout
+        {
+            leader_state.waiting_entries.clear();
+            leader_state.fallback_index = self.log.last_position().index;
+            self.advance_commit_index(out);
+        }
+    }
+
     /// Probes whether a follower's log matches at the last index sent.
     fn probe_match_index(&self, to: u32, out: &mut Vec<Output<T>>) {
         if let Role::Leader(leader_state) = &self.role {
@@ -385,7 +406,9 @@ impl<T: Clone> Replica<T> {
         });
         let replicated_index = match self.settings.acknowledge {
             AckMode::Async => None,
-            AckMode::SemiSync => stored_indexes.max(),
+            AckMode::SemiSync => {
+                stored_indexes.max().map(|index| index.max(leader_state.fallback_index))
+            }
             AckMode::Sync => stored_indexes.min(),
         };
         let version_bound =
@@ -397,6 +420,13 @@ impl<T: Clone> Replica<T> {
         let old_confirmed = leader_state.commit_index;
         leader_state.commit_index = old_confirmed.max(commit_limits.fold(local_index, u64::min));
         self.log.apply_through(leader_state.commit_index);
+        while leader_state
+            .waiting_entries
+            .front()
+            .is_some_and(|(_, index)| *index <= leader_state.commit_index)
+        {
+            leader_state.waiting_entries.pop_front();
+        }
         while let Some((index, ..)) = leader_state.pending_replies.front()
             && *index <= leader_state.commit_index
             && let Some((_, request, answer)) = leader_state.pending_replies.pop_front()

@@ -74,7 +74,11 @@ impl Log {
             }
         }
         checkpoint.record_count = records.len();
-        let synced_len = checkpoint.entries.len().min(self.durable_index as usize);
+        let mut synced_len = checkpoint.entries.len().min(self.durable_index as usize);
+        // A driver that reports records as durable before their sync can lose a truncation.
+        while synced_len > 0 && self.entries[synced_len - 1] != checkpoint.entries[synced_len - 1] {
+            synced_len -= 1;
+        }
         let unsynced_pairs =
             self.entries[synced_len..].iter().zip(&checkpoint.entries[synced_len..]);
         let unchanged_len = synced_len

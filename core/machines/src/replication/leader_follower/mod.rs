@@ -57,7 +57,7 @@ pub enum AckMode {
     /// Asynchronous replication: a write is acknowledged once the leader has persisted it.
     Async,
     /// Semi-synchronous replication: a write waits until the leader and one follower have persisted it. By default, the leader alone suffices
-    /// while no follower is reachable.
+    /// while the monitor reaches no follower, and from the time that a write has waited for `timeout` until a follower has caught up.
     SemiSync,
     /// Synchronous replication: a write waits for the leader and every follower that the failover monitor can reach.
     Sync,

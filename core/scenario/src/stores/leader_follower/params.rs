@@ -40,7 +40,7 @@ choices! {
         /// Asynchronous replication: the leader acknowledges a write without waiting for any follower.
         Async = "async",
         /// Semi-synchronous replication: the leader acknowledges a write once one follower has also stored it. Semi-synchronous
-        /// replication falls back to asynchronous replication while the failover monitor cannot reach any follower.
+        /// replication falls back to asynchronous replication once no follower has responded for the failover `timeout`, until one catches up.
         SemiSync = "semi-sync",
         /// Synchronous replication: the leader acknowledges a write once every reachable follower has stored it. The failover monitor
         /// decides which followers count as reachable, and never promotes a follower that may lack an acknowledged write.
