@@ -1,7 +1,7 @@
 //! The simulation kernel: event queue, network, clocks, disks and fault effects. It is independent of node kinds.
 //!
-//! Ordering and loss are modelled per connection. [`Network`] handles messages that have a dedicated connection, and computes their retransmissions at
-//! send time. `Streams` handles messages that share a connection, where loss recovery depends on later traffic.
+//! Ordering and loss are modelled per connection. [`Network`] decides the fate of each transmission.
+//! `Streams` handles messages that share a connection, where loss recovery depends on later traffic.
 
 mod clock;
 mod condition;
@@ -14,8 +14,8 @@ mod wheel;
 pub use clock::Clock;
 pub use condition::{ActiveEffects, Conditions, Effect, LinkCondition, ProcessCondition};
 pub use disk::Disk;
-pub(crate) use network::RETRANSMISSION_LIMIT;
 pub use network::{LinkProfile, MessageRng, Network, Transit};
+pub(crate) use network::{RETRANSMISSION_LIMIT, transmission_offsets};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
 pub(crate) use streams::{Expiry, SegmentId, StreamId, Streams};

@@ -126,6 +126,8 @@ impl<M> Network<M> {
     }
 
     /// Sends a message on a link. `size` returns the message's size in bytes, and is called only if the link has a bandwidth limit.
+    ///
+    /// Retransmissions are predicted from `condition`. A simulation, whose faults can change meanwhile, sends only datagrams this way.
     #[inline]
     pub fn send(
         &mut self,
@@ -143,7 +145,7 @@ impl<M> Network<M> {
         let departure_time = link_state.reserve_departure(now, profile.bandwidth, size);
         let mut arrival_time = departure_time + condition.extra;
         if is_lossy(profile, condition) {
-            let Some(delay) = loss_delay(departure_time, profile, condition, luck) else {
+            let Some(delay) = loss_delay(now, profile, condition, luck) else {
                 return Transit::Lost;
             };
             arrival_time += delay;
@@ -171,9 +173,7 @@ impl<M> Network<M> {
         }
         let departure_time =
             self.links[link as usize].reserve_departure(now, profile.bandwidth, size);
-        if is_lossy(profile, condition)
-            && is_lost(departure_time, profile, condition, luck, try_number)
-        {
+        if is_lossy(profile, condition) && is_lost(now, profile, condition, luck, try_number) {
             return None;
         }
         Some(
@@ -286,7 +286,7 @@ fn is_lost(
 /// The delay that retransmissions add to a message; `None` if every transmission is lost.
 #[cold]
 fn loss_delay(
-    departure_time: Instant,
+    sent_at: Instant,
     profile: &LinkProfile,
     condition: LinkCondition,
     rng: MessageRng,
@@ -294,7 +294,7 @@ fn loss_delay(
     let max_transmissions = if profile.stream { MAX_TRANSMISSIONS } else { 1 };
     let mut schedule = (0..max_transmissions).zip(transmission_offsets(profile.retransmit));
     let (_, delay) = schedule.find(|(transmission, delay)| {
-        !is_lost(departure_time + *delay, profile, condition, rng, *transmission)
+        !is_lost(sent_at + *delay, profile, condition, rng, *transmission)
     })?;
     Some(delay)
 }
@@ -305,7 +305,7 @@ pub(super) fn backoff_rto(initial_rto: Span, timeouts: u32) -> Span {
 }
 
 /// The send times of all transmissions of one message, as offsets from the first transmission, until the sender gives up.
-pub(super) fn transmission_offsets(initial_rto: Span) -> impl Iterator<Item = Span> {
+pub(crate) fn transmission_offsets(initial_rto: Span) -> impl Iterator<Item = Span> {
     (0..MAX_TRANSMISSIONS).scan(Span::ZERO, move |next_offset, timeouts| {
         let delay = *next_offset;
         *next_offset = delay + backoff_rto(initial_rto, timeouts);

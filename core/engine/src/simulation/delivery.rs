@@ -4,7 +4,7 @@ use netsplit_base::random::{DrawKey, Entity, Purpose};
 use netsplit_base::time::Instant;
 use slotmap::KeyData;
 
-use super::event::TimerOwner;
+use super::event::{LostPacketId, TimerOwner};
 use super::run::Simulation;
 use super::state::call::{Attempt, Call};
 use super::state::transport::{ConnectionSharing, DeliverySink, LinkContext};
@@ -124,6 +124,14 @@ impl Simulation {
         if id == SegmentId::placeholder(id.stream) || self.transport.retransmit(id, path, out) {
             self.abort_connection(id.stream);
         }
+    }
+
+    /// Handles the expired retransmission timer of a packet that has a connection to itself.
+    #[cold]
+    pub(super) fn retransmit_exclusive(&mut self, link: u32, id: LostPacketId) {
+        let path = LinkContext::new(self.rng, &self.settings, self.faults.link_condition(link));
+        let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
+        self.transport.retransmit_exclusive(id, path, out);
     }
 
     /// Handles a multiplexed connection that has reached its retransmission limit. If the caller was the sender, its pool replaces the connection.

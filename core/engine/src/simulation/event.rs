@@ -178,6 +178,16 @@ pub(super) enum TimerOwner {
     Attempts(RouteTimers),
     /// The retransmission timers of a message on an ordered stream.
     Segment(SegmentId),
+    /// The retransmission timer of a packet that has a connection to itself.
+    LostPacket {
+        link: u32,
+        id: LostPacketId,
+    },
+}
+
+slotmap::new_key_type! {
+    /// The id of a packet that waits for its retransmission.
+    pub(crate) struct LostPacketId;
 }
 
 impl From<TimerOwner> for Event {

@@ -193,6 +193,7 @@ impl Simulation {
         unfinished.annotations = recording.unfinished.annotations;
         unfinished.failures = recording.unfinished.failures;
         unfinished.disk_stalls = recording.unfinished.disk_stalls;
+        unfinished.exhausted_periods = recording.unfinished.exhausted_periods;
         unfinished.totals = recording.unfinished.totals;
         Recording { unfinished, ..recording }
     }
@@ -272,6 +273,7 @@ impl Simulation {
         let list = match owner {
             TimerOwner::Attempts(list) => list,
             TimerOwner::Segment(id) => return self.retransmit(id),
+            TimerOwner::LostPacket { link, id } => return self.retransmit_exclusive(link, id),
         };
         // All callers on a route share the list. Only the expired timer is held, so one paused caller cannot delay the others.
         if let Some(event) = self.pop_first_timer(list)

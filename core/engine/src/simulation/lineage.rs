@@ -145,6 +145,9 @@ fn trigger_of(event: &Event) -> Trigger {
         Event::FirstTimer(TimerList(TimerOwner::Segment(id))) => {
             Trigger::Retransmission(id.stream.link)
         }
+        Event::FirstTimer(TimerList(TimerOwner::LostPacket { link, .. })) => {
+            Trigger::Retransmission(*link)
+        }
         Event::Synced { .. } => Trigger::Sync,
         Event::Worked(_) => Trigger::Work,
         Event::Timer { .. } | Event::Local { .. } => Trigger::Timer,

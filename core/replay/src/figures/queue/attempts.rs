@@ -41,6 +41,7 @@ pub(in crate::figures) struct Attempt {
     is_lost: bool,
     /// True if any transmission of the attempt was lost.
     pub was_lost: bool,
+    pub response: ResponseFate,
 }
 
 impl Attempt {
@@ -97,7 +98,7 @@ struct TraceReader<'a> {
     latest_sent: Latest,
     /// The latest attempt that each process has received for each request. The key is `(process, request, 0)`.
     latest_received: Latest,
-    /// True once a request has been lost. Only then can a message be a retransmission.
+    /// True once a message has been lost. Only then can a message be a retransmission.
     any_lost: bool,
 }
 
@@ -185,6 +186,14 @@ fn is_request(kind: MessageKind) -> bool {
     matches!(kind, Read | Write | CompareAndSet | Drop | Event | Connect)
 }
 
+/// Whether the network has lost the response of an attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(in crate::figures) enum ResponseFate {
+    Intact,
+    Lost,
+    Retransmitted,
+}
+
 impl TraceReader<'_> {
     fn apply(&mut self, now: Instant, what: TraceEvent) {
         match what {
@@ -193,6 +202,9 @@ impl TraceReader<'_> {
             }
             TraceEvent::Received { link, request, kind, attempt } => {
                 self.record_receive(now, (link, request, attempt), kind);
+            }
+            TraceEvent::Lost { link, request, kind, attempt } if kind.is_response() => {
+                self.mark_response_lost(now, (link, request, attempt), kind);
             }
             TraceEvent::Lost { link, request, kind, attempt } => {
                 self.mark_lost(now, (link, request, attempt), kind);
@@ -239,10 +251,38 @@ impl TraceReader<'_> {
         }
     }
 
+    /// A response that is lost as it is sent has no send entry, but its attempt leaves the callee all the same.
+    fn mark_response_lost(&mut self, now: Instant, key: Key, kind: MessageKind) {
+        let request_key = (key.0 ^ 1, key.1, key.2);
+        if self.find_lost_response(request_key).is_none() {
+            self.record_send(now, key, kind);
+            if let Some(index) = self.find_attempt(request_key, |attempt| attempt.left == now) {
+                self.attempts.all[index].response = ResponseFate::Lost;
+                self.any_lost = true;
+            }
+        }
+    }
+
+    /// The attempt whose response waits for its retransmission.
+    fn find_lost_response(&self, key: Key) -> Option<usize> {
+        if !self.any_lost || !self.is_stream(key.0) {
+            return None;
+        }
+        self.find_attempt(key, |attempt| attempt.response == ResponseFate::Lost)
+    }
+
+    fn is_stream(&self, link: u32) -> bool {
+        self.settings.profiles[usize::from(self.plan.shape.link_profiles[link as usize])].stream
+    }
+
     fn record_send(&mut self, now: Instant, key: Key, kind: MessageKind) {
         let link = &self.plan.shape.topology.links[key.0 as usize];
         if kind.is_response() {
             let key = (key.0 ^ 1, key.1, key.2);
+            if let Some(index) = self.find_lost_response(key) {
+                self.attempts.all[index].response = ResponseFate::Retransmitted;
+                return;
+            }
             let is_at_callee =
                 |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
             let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_at_callee(attempt);
@@ -253,8 +293,9 @@ impl TraceReader<'_> {
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
             }
         } else if self.any_lost
-            && let Some(index) =
-                self.find_attempt(key, |attempt| attempt.is_lost && attempt.ended > now)
+            && let Some(index) = self.find_attempt(key, |attempt| {
+                attempt.is_lost && (attempt.ended > now || self.is_stream(key.0))
+            })
         {
             self.attempts.all[index].is_lost = false;
         } else if is_request(kind) && !self.plan.shape.is_between_peers(link.route as u16) {
@@ -279,6 +320,7 @@ impl TraceReader<'_> {
                 previous_with_key: self.latest_sent.insert(key, index),
                 is_lost: false,
                 was_lost: false,
+                response: ResponseFate::Intact,
             });
         }
     }

@@ -1,8 +1,6 @@
 //! The lost packets of a request, and the retransmissions that arrived while its client waited.
 
-use netsplit_base::random::{DrawKey, Entity, Purpose, Rng, Seed};
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::settings_at;
 use netsplit_engine::kernel::LinkCondition;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -11,9 +9,6 @@ use netsplit_engine::recording::{Recording, TraceEvent};
 use super::notes::NoteKind;
 use super::row::RowEnding;
 use crate::figures::traffic::entries_within;
-
-/// The number of latency samples drawn to check that a link's normal latency stays below its retransmission timeout.
-const LATENCY_SAMPLES: u64 = 2000;
 
 pub(super) fn add_packet_notes(
     facts: &EvaluationContext<'_>,
@@ -27,12 +22,6 @@ pub(super) fn add_packet_notes(
             TraceEvent::Lost { link, request, kind, attempt }
             | TraceEvent::Received { link, request, kind, attempt }
                 if request == traced_request =>
-            {
-                (link, kind, attempt)
-            }
-            TraceEvent::Sent { link, request, kind, attempt, arrives }
-                if request == traced_request
-                    && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
             {
                 (link, kind, attempt)
             }
@@ -67,27 +56,4 @@ pub(in crate::figures) fn link_condition(
 ) -> LinkCondition {
     let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&at);
     plan.conditions(is_active, &recording.resolved_targets).links[link as usize]
-}
-
-/// True if only a retransmission explains a message's delay. The trace records a random loss on a TCP link only as a late arrival.
-pub(in crate::figures) fn is_retransmitted(
-    plan: &Plan,
-    recording: &Recording,
-    link: u32,
-    sent: Instant,
-    arrives: Instant,
-) -> bool {
-    let profile =
-        &settings_at(plan, sent).profiles[usize::from(plan.shape.link_profiles[link as usize])];
-    if !profile.stream || profile.bandwidth.is_some() || arrives - sent < profile.retransmit {
-        return false;
-    }
-    let condition = link_condition(plan, recording, link, sent);
-    let random_draw = |index| {
-        Rng::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
-    };
-    profile.loss + profile.added_loss + condition.loss > 0.0
-        && arrives - sent >= profile.retransmit + condition.extra
-        && (0..LATENCY_SAMPLES)
-            .all(|index| profile.latency.sample(random_draw(index)) < profile.retransmit)
 }

@@ -10,7 +10,7 @@ use super::script::AnimationScript;
 use crate::figures::drawing::{Label, Style};
 use crate::figures::queue::attempts::Attempt;
 use crate::figures::replicas::VersionRead;
-use crate::figures::request::packets::{is_retransmitted, link_condition};
+use crate::figures::request::packets::link_condition;
 
 pub(super) enum Reason {
     /// The callee did not admit the attempt.
@@ -80,17 +80,6 @@ pub(super) fn client_outcome_label(outcome: Outcome, read: Option<&VersionRead>)
         }
         _ => Style::Bad.label(""),
     }
-}
-
-/// True if a message on a stream arrived late because a packet was lost.
-pub(super) fn is_delayed_by_loss(
-    script: &AnimationScript<'_>,
-    link: u32,
-    sent: Instant,
-    arrived: Instant,
-) -> bool {
-    arrived != Instant::NEVER
-        && is_retransmitted(script.plan, script.recording, link, sent, arrived)
 }
 
 /// Why a packet of an attempt was lost.

@@ -15,7 +15,7 @@ use super::SystemSource;
 use super::reason::{self, Reason};
 use crate::figures::drawing::Stop::{Entrance, Exit, Middle, QueueHead, QueueTail};
 use crate::figures::drawing::{Label, Stop, Style, Token};
-use crate::figures::queue::attempts::Attempt;
+use crate::figures::queue::attempts::{Attempt, ResponseFate};
 
 /// The minimum time for a request to cross a wire, in playback seconds.
 const HOP_SECONDS: f64 = 0.45;
@@ -308,7 +308,7 @@ impl AnimationScript<'_> {
                 && (is_awaited || attempt.succeeded == Some(false))
             {
                 self.place_on_wire(edge);
-                if reason::is_delayed_by_loss(self, attempt.link ^ 1, attempt.left, attempt.ended) {
+                if attempt.response == ResponseFate::Retransmitted && attempt.ended != NEVER {
                     let loss_label = tag(Mechanism::Spent(Delay::Retransmission));
                     self.lose_packet([Entrance, Middle], attempt.ended, loss_label);
                 }
@@ -377,9 +377,7 @@ impl AnimationScript<'_> {
             self.add_leg([Entrance, Entrance], attempt.ended, MIN_DISPLAY_SECONDS);
             return false;
         }
-        if attempt.was_lost
-            || reason::is_delayed_by_loss(self, attempt.link, attempt.sent, attempt.arrived)
-        {
+        if attempt.was_lost {
             let until = attempt.arrived.min(attempt.ended);
             self.lose_packet([Exit, Middle], until, reason::loss_reason(self, attempt));
         }

@@ -137,7 +137,7 @@ impl Transport {
 
     /// The arrival time of one transmission; `None` if it is lost.
     #[inline(always)]
-    fn transmit(
+    pub(super) fn transmit(
         &mut self,
         packet: &Packet,
         losses: u32,
