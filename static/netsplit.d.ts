@@ -2111,6 +2111,8 @@ export type ScenarioFields<Short> = {
       check_quorum?: boolean;
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
@@ -2154,6 +2156,8 @@ export type ScenarioFields<Short> = {
       dependencies?: boolean;
       /** Failure detection time: how long a replica may leave requests unanswered before a coordinator marks it down and reads from other replicas. Its next response clears the mark. Range: 1ms to 3600s. It has no effect without `read_all_replicas: false` or `fail_fast`. Default: `"18s"`. */
       down_after?: string | Shorthand<Short, 0>;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** A coordinator refuses a request at once if it has marked too many of the key's replicas down, like Cassandra's `UnavailableException`. Otherwise the request fails after `timeout`. Default: `false`. */
       fail_fast?: boolean;
       /** Hinted handoff interval: how often a spare node or coordinator tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, hinted writes never reach the intended replica. Range: 1ms to 3600s. It has no effect without `spares` or `coordinator_hints`. Default: `"1s"`. */
@@ -2203,6 +2207,8 @@ export type ScenarioFields<Short> = {
       acknowledge?: "async" | "semi-sync" | "sync";
       /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
       bound?: string | Shorthand<Short, 0>;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
@@ -2236,6 +2242,8 @@ export type ScenarioFields<Short> = {
       data?: "register" | "counter" | "set";
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
@@ -2255,6 +2263,8 @@ export type ScenarioFields<Short> = {
       backoff?: string | Shorthand<Short, 0>;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
       mode: "paxos";
       /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
@@ -2268,6 +2278,8 @@ export type ScenarioFields<Short> = {
       batch?: number;
       /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
@@ -3217,6 +3229,8 @@ export type ScenarioFields<Short> = {
       check_quorum?: boolean;
       /** The clock drift that leader leases tolerate, as the ratio of the fastest clock's speed to the slowest clock's speed. With `lease` reads, a leader's lease lasts `election_timeout` divided by `drift_bound`. Range: 1 to 100. It has no effect without lease reads. Default: `1.1`. */
       drift_bound?: number;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
       election_spread?: string | Shorthand<Short, 0>;
       /** Minimum time without a message from the leader before a follower starts an election. Range: 1ms to 60s. Default: `"150ms"`. */
@@ -3254,6 +3268,8 @@ export type ScenarioFields<Short> = {
       coordinators?: number;
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Hinted handoff interval: how often a spare node or coordinator tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, hinted writes never reach the intended replica. Range: 1ms to 3600s. It has no effect without `spares` or `coordinator_hints`. Default: `"1s"`. */
       handoff?: string | Shorthand<Short, 0> | null;
       /** Hinted handoff interval: how often a spare node or coordinator tries to forward hinted writes to the replica that was unreachable when they were made. If `hinted_handoff` is `null`, hinted writes never reach the intended replica. Range: 1ms to 3600s. It has no effect without `spares` or `coordinator_hints`. Default: `"1s"`. */
@@ -3295,6 +3311,8 @@ export type ScenarioFields<Short> = {
       acknowledge?: "async" | "semi-sync" | "sync";
       /** Staleness bound: the maximum replication lag at which a follower may still serve `bounded` reads. Followers measure their replication lag only at each heartbeat, so with a bound below the heartbeat interval they cannot confirm that they are fresh enough and redirect most reads to the leader. Range: 1ms to 3600s. It has no effect without `reads: bounded`. Default: `"500ms"`. */
       bound?: string | Shorthand<Short, 0>;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain). Default: `false`. */
       fencing?: boolean;
       /** The interval at which the failover monitor probes the replicas. Range: 1ms to 60s. Default: `"200ms"`. */
@@ -3328,6 +3346,8 @@ export type ScenarioFields<Short> = {
       data?: "register" | "counter" | "set";
       /** Causal dependency tracking: each write records the earlier writes that the writing user had seen, including their transitive dependencies. Once a user has seen a write, that user's later reads wait until the write's causal dependencies are visible. Dependency tracking guarantees read-your-writes, monotonic reads, monotonic writes and writes-follow-reads. Default: `false`. */
       dependencies?: boolean;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Anti-entropy interval: how often replicas compare which writes they have and fetch the writes that they are missing. Range: 1ms to 3600s. Default: `"1s"`. */
       exchange?: string | Shorthand<Short, 0>;
       /** Hybrid logical clocks: a replica gives each new write a later timestamp than every write that it has seen. Without hybrid logical clocks, clock skew can make a newer write lose to an older write. Default: `false`. */
@@ -3347,6 +3367,8 @@ export type ScenarioFields<Short> = {
       backoff?: string | Shorthand<Short, 0>;
       /** Maximum number of client requests that a proposer batches into one log entry. Range: 1 to 10000. Default: `64`. */
       batch?: number;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Leaderless Paxos: the replicas run a separate round of Paxos consensus for each log entry. */
       mode: "paxos";
       /** Number of dedicated Paxos proposers, which do not vote. If `proposers` is 0, the Paxos acceptors also act as proposers. Availability zones (`zones`) are assigned in list order, first to the Paxos acceptors and then to the proposers. Range: 0 to 9. Default: `0`. */
@@ -3360,6 +3382,8 @@ export type ScenarioFields<Short> = {
       batch?: number;
       /** Write quorum: the number of replicas, including the leader, that must store a write before it is acknowledged. The write quorum defaults to a majority of the replicas. Range: 1 to 9. */
       commit_quorum?: number | null;
+      /** When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs in the background, so a power failure of all replicas loses acknowledged writes. Default: `"fsync"`. */
+      durability?: "fsync" | "memory";
       /** Election quorum (Paxos phase 1): the number of replicas that must send a promise before a candidate becomes leader. The election quorum plus the write quorum must exceed the number of replicas. By default, the election quorum is the smallest one that overlaps every write quorum. Range: 1 to 9. */
       election_quorum?: number | null;
       /** Election timeout jitter: the maximum random delay added to each election timeout to make split votes rare. Range: 0s to 60s. Default: `"150ms"`. */
@@ -4674,6 +4698,7 @@ export type CanonicalScenario = {
       batch?: number;
       check_quorum?: boolean;
       drift_bound?: number;
+      durability?: "fsync" | "memory";
       election_spread?: string;
       election_timeout?: string;
       first_leader?: number | null;
@@ -4696,6 +4721,7 @@ export type CanonicalScenario = {
       coordinators?: number;
       dependencies?: boolean;
       down_after?: string;
+      durability?: "fsync" | "memory";
       fail_fast?: boolean;
       handoff?: string | null;
       local?: boolean;
@@ -4716,6 +4742,7 @@ export type CanonicalScenario = {
     } | {
       acknowledge?: "async" | "semi-sync" | "sync";
       bound?: string;
+      durability?: "fsync" | "memory";
       fencing?: boolean;
       heartbeat?: string;
       lag?: string;
@@ -4732,6 +4759,7 @@ export type CanonicalScenario = {
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       data?: "register" | "counter" | "set";
       dependencies?: boolean;
+      durability?: "fsync" | "memory";
       exchange?: string;
       hybrid_clock?: boolean;
       lag?: string;
@@ -4742,6 +4770,7 @@ export type CanonicalScenario = {
     } | {
       backoff?: string;
       batch?: number;
+      durability?: "fsync" | "memory";
       mode: "paxos";
       proposers?: number;
       replicas?: number;
@@ -4749,6 +4778,7 @@ export type CanonicalScenario = {
     } | {
       batch?: number;
       commit_quorum?: number | null;
+      durability?: "fsync" | "memory";
       election_quorum?: number | null;
       election_spread?: string;
       election_timeout?: string;
@@ -5146,6 +5176,7 @@ export type CanonicalScenario = {
       batch?: number;
       check_quorum?: boolean;
       drift_bound?: number;
+      durability?: "fsync" | "memory";
       election_spread?: string;
       election_timeout?: string;
       first_leader?: number | null;
@@ -5165,6 +5196,7 @@ export type CanonicalScenario = {
       anti_entropy?: string | null;
       coordinators?: number;
       dependencies?: boolean;
+      durability?: "fsync" | "memory";
       handoff?: string | null;
       local?: boolean;
       mode: "quorum";
@@ -5181,6 +5213,7 @@ export type CanonicalScenario = {
     } | {
       acknowledge?: "async" | "semi-sync" | "sync";
       bound?: string;
+      durability?: "fsync" | "memory";
       fencing?: boolean;
       heartbeat?: string;
       lag?: string;
@@ -5197,6 +5230,7 @@ export type CanonicalScenario = {
       conflicts?: "last-write-wins" | "siblings" | "union" | "merge" | "crdt";
       data?: "register" | "counter" | "set";
       dependencies?: boolean;
+      durability?: "fsync" | "memory";
       exchange?: string;
       hybrid_clock?: boolean;
       lag?: string;
@@ -5207,6 +5241,7 @@ export type CanonicalScenario = {
     } | {
       backoff?: string;
       batch?: number;
+      durability?: "fsync" | "memory";
       mode: "paxos";
       proposers?: number;
       replicas?: number;
@@ -5214,6 +5249,7 @@ export type CanonicalScenario = {
     } | {
       batch?: number;
       commit_quorum?: number | null;
+      durability?: "fsync" | "memory";
       election_quorum?: number | null;
       election_spread?: string;
       election_timeout?: string;

@@ -1,5 +1,8 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::censoring::{
+    bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
+};
 pub use crate::challenge::Locks;
 pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::confidence::binomial_test_rejects;
@@ -9,10 +12,14 @@ pub use crate::evaluation::incident::{Incident, is_incident_metric, may_cost_mor
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
 pub use crate::planner::fault_label::{MESSAGE_LOSS, NOT_STARTED};
+pub use crate::results::{Declaration, DurationKind, Precondition, ResultKind};
 pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
+pub use crate::scenario::built_in::{
+    as_lab, inherit_lab, is_lab, marked_text, parse_marked, with_mark,
+};
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
@@ -55,6 +62,7 @@ pub use crate::node_kinds::limiter::plan::limit_of;
 pub use crate::node_kinds::router::settings::RouterSettings;
 pub use crate::node_kinds::table::observer::torn_writes;
 pub use crate::node_kinds::two_phase::settings::CoordinatorSettings;
+pub use crate::node_kinds::weaknesses::node_weaknesses;
 pub use crate::planner::deployments::hosting;
 pub use crate::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
 pub use crate::scenario::control_target::dangling_controls;

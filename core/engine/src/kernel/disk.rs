@@ -83,6 +83,12 @@ impl<R, W> Disk<R, W> {
         self.awaiting_sync.clear();
     }
 
+    /// Like [`Self::crash`], but keeps at most `length` records.
+    pub(crate) fn crash_at(&mut self, length: usize) {
+        self.durable_len = self.durable_len.min(length);
+        self.crash();
+    }
+
     /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
         let old_len = self.log.len();

@@ -22,6 +22,8 @@ pub struct PlanOptions {
     pub serial_rollouts: Vec<u32>,
     /// The scenario indices of the faults that hit the disk: a crash or restart erases it, and a slowdown applies only to it.
     pub disk_faults: Vec<u32>,
+    /// The replicated nodes that acknowledge a record before its fsync, by index.
+    pub deferred_fsync_nodes: Vec<u16>,
     /// Warnings about guessed inputs that the results depend on.
     pub assumptions: Assumptions,
     /// The source document, unless the scenario is a lab. It distinguishes explicit values from defaults.
@@ -54,6 +56,7 @@ pub(super) static NONE: PlanOptions = PlanOptions {
     routes: Vec::new(),
     serial_rollouts: Vec::new(),
     disk_faults: Vec::new(),
+    deferred_fsync_nodes: Vec::new(),
     assumptions: Assumptions {
         fit: None,
         capacity: None,
@@ -89,6 +92,11 @@ impl PlanOptions {
         let node = shape.processes[process as usize].node;
         shape.topology.nodes[usize::from(node)].kind == "store"
             && settings.lifecycle(node).monitor != Some(process)
+    }
+
+    /// True if the replicas of a node acknowledge a record before its fsync.
+    pub fn defers_fsync(settings: &Settings, node: u16) -> bool {
+        Self::of(settings).deferred_fsync_nodes.contains(&node)
     }
 
     /// The options of a route.

@@ -78,6 +78,14 @@ impl Protocol for LeaderFollowerProcess {
         self.has_lost_disk = true;
     }
 
+    fn lose_records(&mut self, _: &[Record], _: &mut dyn Runtime) {
+        self.lose_disk();
+    }
+
+    fn stores_data(&self) -> bool {
+        matches!(self.machine, LeaderFollower::Replica(_))
+    }
+
     fn requested(request: TaskId, incoming: &Request, _: u64) -> Result<Self::Input, Outcome> {
         let key = incoming.key;
         let value = incoming.written();

@@ -79,6 +79,15 @@ impl Protocol for MultiLeaderReplica {
         self.needs_resync = true;
     }
 
+    /// Observed as an erased disk that gets its surviving writes back at once.
+    fn lose_records(&mut self, log: &[Write], run: &mut dyn Runtime) {
+        self.lose_disk();
+        run.observe(Observed::Crashed { after: 0 });
+        self.machine =
+            MultiLeader::recover(self.settings, self.replica_index, log, &mut Vec::new());
+        self.observe_step(run);
+    }
+
     fn stop(&mut self, _: &[Write], _: &mut dyn Runtime) {
         self.anti_entropy_generation += 1;
     }

@@ -31,9 +31,11 @@ fn document_with_setting(name: &str, text: &str) -> Result<Document, String> {
 fn switching_variants_drops_unsupported_keys() {
     let mut document = document();
     apply(&mut document, "nodes.s.replication.durability", "memory").unwrap();
+    apply(&mut document, "nodes.s.replication.idempotency", "{}").unwrap();
     apply(&mut document, "nodes.s.replication.mode", "raft").unwrap();
     apply(&mut document, "nodes.s.replication.replicas", "5").unwrap();
-    assert_eq!(document.get("nodes.s.replication.durability"), None);
+    assert_eq!(document.get("nodes.s.replication.idempotency"), None);
+    assert_eq!(document.get("nodes.s.replication.durability"), Some(&Value::from("memory")));
     let replicas = document.get("nodes.s.replication.replicas");
     assert_eq!(replicas, Some(&Value::from(5)));
     assert!(document.scenario().is_ok());

@@ -76,6 +76,7 @@ fn settings_of(mechanism: Mechanism) -> &'static [Setting] {
         (M::RetryLoad, _) => &[Relevant(Call, "retry.attempts"), Relevant(Call, "retry.budget")],
         (M::RetryDenied, _) => &[Relevant(Call, "retry.active"), Relevant(Call, "retry.budget"), Relevant(Call, "retry.tokens")],
         (M::RevisitedHost, _) => &[Relevant(Call, "retry.host")],
+(M::Unflushed, _) => &[Relevant(Replication, "durability")],
         (M::EmptyDisk, _) => &[REPLICATION_FACTOR, WRITE_QUORUM, READ_QUORUM, REPLICATION_TIMEOUT],
         (M::DeposedLeader, _) => &[Decisive(Replication, "fencing")],
         (M::Overwritten, _) => &[Decisive(Replication, "conflicts")],

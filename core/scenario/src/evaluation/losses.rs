@@ -21,7 +21,7 @@ use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
 use crate::node_kinds::{self, unconfirmed_flushes};
 use crate::stores::losses::{StoreLosses, unreplicated_stores};
-use crate::stores::parts::OutrankedWrites;
+use crate::stores::parts::{OutrankedWrites, lost_updates, resurrected_items};
 use crate::stores::wipes::Wipes;
 use crate::stores::{is_acknowledged_write, stranded_writes};
 
@@ -54,7 +54,24 @@ pub(super) const LOSSES: Observer = Observer {
 /// True if any part of the scenario can lose an acknowledged write.
 fn may_lose_writes(plan: &Plan) -> bool {
     let mut losses = super::all().flat_map(|observer| observer.losses);
+    let is_wanted = plan.wants("nothing-lost") || plan.wants("writes_lost");
     losses.any(|detector| (detector.applies)(plan))
+        || is_wanted && unreplicated_stores(plan).any(|(node, _)| plan.shape.traits[node].is_store)
+}
+
+/// The reason why a store may have lost writes that no detector can identify.
+fn undetectable_losses(facts: &EvaluationContext<'_>) -> Option<&'static str> {
+    if facts.get::<Wipes>().hit_paxos_store(facts.plan) {
+        Some(
+            "A disk of a Paxos store was erased, and its lost writes cannot be identified. Use `linearizable`.",
+        )
+    } else if !lost_updates(facts).is_empty() || !resurrected_items(facts).is_empty() {
+        Some(
+            "A store of counters or sets has undone updates, which this check does not cover. Use `updates-kept`.",
+        )
+    } else {
+        None
+    }
 }
 
 /// Every loss of a run, in the order in which they happened.
@@ -100,6 +117,9 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
                 "Some acknowledged writes exist only on replicas that are down or unreachable at the end of the run (writes: {stranded}). The writes are lost unless those replicas return."
             ));
         }
+        if let Some(reason) = undetectable_losses(facts) {
+            return CheckResult::inconclusive(reason.to_owned());
+        }
         let message = "No acknowledged write was lost.".to_owned();
         let count = acknowledging_nodes(facts).count();
         let judgement = CheckResult::checked(count, "acknowledged writes", message, None);
@@ -137,7 +157,7 @@ pub(super) fn attribute_lost_writes(facts: &EvaluationContext<'_>) -> Vec<Part> 
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;
         let mechanism = if facts.get::<Wipes>().explain_loss(facts, node, loss) {
-            Mechanism::EmptyDisk
+            facts.get::<Wipes>().mechanism(node)
         } else if plan.settings[0].nodes[node].machine_as::<QuorumSettings>().is_some() {
             facts.get::<QuorumVersions>().loss_cause(facts, node, loss)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {

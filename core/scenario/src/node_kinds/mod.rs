@@ -32,6 +32,7 @@ pub mod store;
 pub mod table;
 mod transaction_counts;
 pub(crate) mod two_phase;
+pub(crate) mod weaknesses;
 
 pub(crate) use broker::observer::{longest_wait, pending_predicate};
 pub(crate) use broker::{

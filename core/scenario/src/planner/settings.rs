@@ -46,6 +46,9 @@ pub(super) fn resolve(
         stores::check_followers(&keys, &settings.nodes[usize::from(node)], &path, &mut issues);
         let replicas = shape.topology.nodes[usize::from(node)].members();
         stores::check_first_leader(&keys, replicas, &path, &mut issues);
+        if keys.disks.durability == stores::Durability::Memory {
+            options.deferred_fsync_nodes.push(node);
+        }
         leader_reads.push(keys.followers.leader_reads);
     }
     for (route, plan) in shape.topology.routes.iter().zip(&shape.routes) {

@@ -1,12 +1,15 @@
 //! The disks that faults have erased, and the harms that are due to them.
+//!
+//! The crash of a replica that acknowledges from memory counts too, because it erases the end of its log.
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::{PlanOptions, settings_at};
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss, LossDefinition, Observer};
 use netsplit_engine::plan::{Plan, PlannedFault};
-use netsplit_engine::vocabulary::NO_REQUEST;
+use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
 use netsplit_machines::consensus::paxos;
 use netsplit_machines::replication::leader_follower::{AckMode, LeaderFollowerSettings};
 use netsplit_machines::replication::multi_leader::MultiLeaderSettings;
@@ -19,18 +22,23 @@ pub(super) const WIPES: Observer = Observer {
     ..Observer::NONE
 };
 
-/// True if a fault erases a disk outside a Paxos store, whose observations do not identify writes.
+/// True if a disk can be erased outside a Paxos store, whose observations do not identify writes.
 fn can_lose_logged_writes(plan: &Plan) -> bool {
-    let is_paxos = |process: &u32| {
-        let node = usize::from(plan.shape.processes[*process as usize].node);
-        plan.settings[0].nodes[node].machine_as::<paxos::Parameters>().is_some()
-    };
+    let is_paxos =
+        |process: &u32| is_paxos_store(plan, plan.shape.processes[*process as usize].node.into());
     let mut wipes = plan.faults.iter().filter(|fault| PlanOptions::wipes_disk(plan, fault));
+    let mut deferring_nodes = PlanOptions::of(&plan.settings[0]).deferred_fsync_nodes.iter();
     wipes.any(|fault| !fault.processes.iter().all(is_paxos))
+        || deferring_nodes
+            .any(|node| !is_paxos(&plan.shape.topology.nodes[usize::from(*node)].first))
 }
 
-/// Each erased disk as `(node, time, process)`, sorted.
-pub(crate) struct Wipes(Vec<(usize, Instant, u32)>);
+fn is_paxos_store(plan: &Plan, node: usize) -> bool {
+    plan.settings[0].nodes[node].machine_as::<paxos::Parameters>().is_some()
+}
+
+/// Each erased disk as `(node, time, process)`, sorted, and the nodes that have lost a whole disk.
+pub(crate) struct Wipes(Vec<(usize, Instant, u32)>, SortedSet<usize>);
 
 impl Derived for Wipes {
     fn of(facts: &EvaluationContext<'_>) -> Self {
@@ -51,12 +59,28 @@ impl Derived for Wipes {
                 }
             }
         }
+        let emptied_nodes = wipes.iter().map(|wipe| wipe.0).collect();
+        for &node in &PlanOptions::of(&plan.settings[0]).deferred_fsync_nodes {
+            let node = usize::from(node);
+            let observations = facts.observations_of(&plan.shape.topology.nodes[node]);
+            let crashes = observations.filter(|seen| matches!(seen.what, Observed::Crashed { .. }));
+            wipes.extend(crashes.map(|seen| (node, seen.at, seen.process)));
+        }
         sort::ascending(&mut wipes);
-        Self(wipes)
+        Self(wipes, emptied_nodes)
     }
 }
 
 impl Wipes {
+    pub(crate) fn hit_paxos_store(&self, plan: &Plan) -> bool {
+        self.0.iter().any(|(node, ..)| is_paxos_store(plan, *node))
+    }
+
+    /// How the replicas of a node have lost records.
+    pub(crate) fn mechanism(&self, node: usize) -> Mechanism {
+        if self.1.contains(&node) { Mechanism::EmptyDisk } else { Mechanism::Unflushed }
+    }
+
     /// The processes of a node whose disks were erased in a closed time range, in time order.
     pub(crate) fn between(
         &self,
@@ -108,7 +132,7 @@ pub(crate) fn broken_agreements(facts: &EvaluationContext<'_>) -> Vec<Part> {
     let part = |(process, at): (u32, Instant)| {
         let node = usize::from(facts.plan.shape.processes[process as usize].node);
         let wiped = wipes.between(node, Instant::ZERO, at).last()?;
-        Some(Mechanism::EmptyDisk.at(wiped).hits(NO_REQUEST, at))
+        Some(wipes.mechanism(node).at(wiped).hits(NO_REQUEST, at))
     };
     violations.into_iter().filter_map(part).collect()
 }

@@ -8,7 +8,7 @@ use std::fmt;
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::node_kinds;
+use netsplit_scenario::internal::node_weaknesses;
 use netsplit_scenario::scenario::Document;
 
 use super::cures::{self, CandidateFix, Leads};
@@ -394,8 +394,7 @@ fn is_much_worse(before: &Run, after: &Run) -> bool {
 /// loss.
 fn count_missing_guarantees(document: &Document) -> Option<usize> {
     let scenario = document.scenario().ok()?;
-    let nodes = scenario.nodes.values();
-    Some(nodes.map(|node| node_kinds::of(node).weaknesses().len()).sum())
+    Some(scenario.nodes.keys().map(|name| node_weaknesses(&scenario, name).len()).sum())
 }
 
 /// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.

@@ -3,6 +3,7 @@
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Load, Slo};
 use netsplit_scenario::internal::input_text;
+use netsplit_scenario::internal::node_weaknesses;
 use netsplit_scenario::node_kinds::contract::{Guarantee, Weakness};
 use serde_json::{Value, json};
 
@@ -16,8 +17,8 @@ fn find_missing_guarantees(
     why_needed: impl Fn(&NodeShape, &Weakness) -> Option<String>,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (_, node, kind) in system.nodes() {
-        for weakness in merge_by_field(kind.weaknesses()) {
+    for (_, node, _) in system.nodes() {
+        for weakness in merge_by_field(node_weaknesses(&system.scenario, &node.name)) {
             let Some(reason) = why_needed(node, &weakness) else {
                 continue;
             };
@@ -180,8 +181,8 @@ fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<Strin
 
 pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
-    for (index, node, kind) in system.nodes() {
-        let weaknesses = kind.weaknesses();
+    for (index, node, _) in system.nodes() {
+        let weaknesses = node_weaknesses(&system.scenario, &node.name);
         let weakness = weaknesses.iter().find(|weakness| weakness.promise != Guarantee::Spare);
         let is_store = system.traits(index).is_store;
         let Some((weakness, reason)) =

@@ -321,7 +321,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Handles a failed consistency check: rewinds to an index at which the logs may agree, and retries.
     ///
     /// A rejection is ignored if its entries have matched since, or if it answers a probe other than the latest one. The exception is a follower
-    /// with an empty log, which may have lost its disk.
+    /// that may have lost acknowledged entries: its log is empty, or it rejects the latest message at its own match index.
     fn handle_conflict(
         &mut self,
         from: u32,
@@ -331,7 +331,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         out: &mut Effects<C, S, R>,
     ) {
         let progress = &mut self.leader_state.progress[from as usize];
-        if term.is_none() && conflict_start == 1 {
+        let denies_match = previous == progress.match_index && progress.next_index == previous + 1;
+        if denies_match || term.is_none() && conflict_start == 1 {
             progress.match_index = 0;
         }
         let is_outdated = previous <= progress.match_index

@@ -45,6 +45,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let last_on_disk = disk.log.last().index;
         if memory.log.start() == disk.log.start() {
             last_unchanged = self.durability.durable_index().clamp(last_unchanged, last_on_disk);
+            // A driver that reports records as durable before their sync can lose a truncation.
+            while last_unchanged > disk.log.start().index
+                && memory.log.position(last_unchanged) != disk.log.position(last_unchanged)
+            {
+                last_unchanged -= 1;
+            }
             while last_unchanged < last_on_disk
                 && memory.log.position(last_unchanged + 1) == disk.log.position(last_unchanged + 1)
             {
@@ -58,6 +64,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         (memory.term, memory.voted_for) = (disk.term, disk.voted_for);
         memory.snapshot.clone_from(&disk.snapshot);
         self.durability = DurabilityTracker::synced_up_to(last_on_disk);
+        if checkpoint.applied_index > last_unchanged {
+            (checkpoint.applied_index, checkpoint.state) = (0, Sessions::default());
+        }
         last_unchanged
     }
 

@@ -41,7 +41,8 @@ pub(in crate::evaluation) fn attribute_stale_reads(facts: &EvaluationContext<'_>
                 let is_erased = mechanism == Mechanism::Unknown
                     && facts.get::<Wipes>().explain_miss(facts.plan, store, period);
                 let cause =
-                    if is_erased { Mechanism::EmptyDisk } else { mechanism }.at(first_process);
+                    if is_erased { facts.get::<Wipes>().mechanism(store) } else { mechanism }
+                        .at(first_process);
                 let loss = lost.get(&(cause.place, Some(missed.request)));
                 let loss = loss.filter(|loss| loss.witness.at <= call.completed);
                 parts.push(loss.map_or(cause, |loss| loss.cause).hits(call.request, call.invoked));

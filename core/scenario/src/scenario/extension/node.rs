@@ -7,12 +7,15 @@ use netsplit_engine::plan::LifecycleSettings;
 use super::group::groups;
 use crate::scenario::pattern::NODES;
 use crate::scenario::pattern::Segment::{Any, At, When};
+use crate::stores::Durability;
 
 groups! {
     /// The keys of a node that the struct of its kind has no field for. The groups of other kinds have their defaults.
     pub struct NodeKeys in [NODES, Any] {
         /// The keys of leader-follower `replication`.
         followers: FollowerOptions = [When("kind", &["store", "database"]), At("replication"), When("mode", &["leader-follower"])];
+        /// The keys of `replication` in every mode with replicas.
+        disks: ReplicaDurability = [When("kind", &["store", "database"]), At("replication"), When("mode", &["leader-follower", "multi-leader", "quorum", "raft", "paxos", "multi-paxos"])];
         /// The keys of Raft `replication`.
         raft: RaftVariants = [When("kind", &["store", "database"]), At("replication"), When("mode", &["raft"])];
         /// The keys of a key-value store's Raft `replication`.
@@ -98,6 +101,15 @@ declare! {
 }
 
 declare! {
+    /// The durability of a replica's writes.
+    pub struct ReplicaDurability {
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
+    }
+}
+
+declare! {
     /// The operations that depend on followers.
     pub struct FollowerOptions {
         /// The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication
@@ -144,6 +156,7 @@ choices! {
         /// The follower forwards the request and relays the leader's response, as in Consul.
         Proxy = "proxy",
         /// The follower forwards the request, and responds once its own disk has the log up to that request, as in etcd.
+        /// Without a leader, it holds the request for up to 5 s plus two election timeouts.
         Forward = "forward",
     }
 }

@@ -24,6 +24,15 @@ pub struct SingleSettings {
     pub idempotency: Option<Idempotency>,
 }
 
+impl Durability {
+    /// The guarantee that a store gives up with this setting, if any.
+    pub(crate) fn weakness(self) -> Option<Weakness> {
+        let reason = "writes are acknowledged before they reach the disk, so a crash can lose them";
+        let fix = [("replication.durability", json!("fsync"))];
+        (self == Self::Memory).then(|| Weakness::new(Guarantee::Kept, reason, &fix))
+    }
+}
+
 impl StoreMode for Single {
     fn replicas(&self) -> u32 {
         1
@@ -34,10 +43,7 @@ impl StoreMode for Single {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        let can_lose_writes = self.durability == Durability::Memory;
-        let reason = "writes are acknowledged before they reach the disk, so a crash can lose them";
-        let fix = [("replication.durability", json!("fsync"))];
-        can_lose_writes.then(|| Weakness::new(Guarantee::Kept, reason, &fix)).into_iter().collect()
+        self.durability.weakness().into_iter().collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -4,6 +4,7 @@ use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use netsplit_scenario::internal::input_text;
+use netsplit_scenario::internal::node_weaknesses;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, placement};
@@ -222,9 +223,11 @@ pub(super) fn quorum_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFix>
 /// Candidate fixes that give a node the guarantees that it lacks, both separately and combined.
 pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     let mut fixes = Vec::new();
-    for (index, node, kind) in system.nodes() {
-        let node_cures: Vec<_> =
-            kind.weaknesses().into_iter().map(|weakness| weakness.fix).collect();
+    for (index, node, _) in system.nodes() {
+        let node_cures: Vec<_> = node_weaknesses(&system.scenario, &node.name)
+            .into_iter()
+            .map(|weakness| weakness.fix)
+            .collect();
         let combined_fix = (node_cures.len() > 1).then(|| node_cures.concat());
         fixes.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
             let remedy = format!("{} at {}", describe_fix(&fix), node.name);

@@ -15,6 +15,7 @@ use super::causes::{attribute_write, is_last_write_wins};
 use super::guarantees::writer_request;
 use super::writes::{AcceptedWrite, AllWrites, AppliedUpdate, WriteHistory};
 use crate::cause::{Mechanism, Part};
+use crate::stores::wipes::Wipes;
 
 /// Updates that merges have undone, in all stores.
 #[derive(Default)]
@@ -56,7 +57,7 @@ impl Derived for UndoneUpdates {
                     .chain(audit.undone_additions.iter())
                     .map(attribute_to_merge),
             );
-            undone.add_erased_updates(store);
+            undone.add_erased_updates(facts, store);
             undone.unchecked_replicas +=
                 audit.incomplete_since.values().filter(|since| **since < facts.window().1).count();
             undone.resurrected.extend(audit.undone_removals.iter().map(attribute_to_merge));
@@ -67,14 +68,16 @@ impl Derived for UndoneUpdates {
 
 impl UndoneUpdates {
     /// Adds the updates whose last copy a fault has erased.
-    fn add_erased_updates(&mut self, store: &WriteHistory) {
+    fn add_erased_updates(&mut self, facts: &EvaluationContext<'_>, store: &WriteHistory) {
+        let node = facts.plan.shape.processes[store.first_process as usize].node;
+        let mechanism = facts.get::<Wipes>().mechanism(node.into());
         let writes: SortedSet<_> =
             store.applied_updates.iter().map(|applied| applied.write).collect();
         for write in writes.iter().map(|write| &store.accepted_writes[*write as usize]) {
             let Some(at) = write.erased_at else {
                 continue;
             };
-            self.lost.push(attribute_write(Mechanism::EmptyDisk, store, write));
+            self.lost.push(attribute_write(mechanism, store, write));
             self.first_violation.get_or_insert_with(|| Evidence {
                 at: at.as_secs(),
                 requests: writer_request(write).into_iter().collect(),

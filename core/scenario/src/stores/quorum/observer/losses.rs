@@ -6,7 +6,7 @@
 use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::observer::{EvaluationContext, Loss};
@@ -49,6 +49,7 @@ fn erased_writes(facts: &EvaluationContext<'_>, store: &NodeShape) -> SortedMap<
     // By key: every version so far, and the version of each process, in its data or in a hint for a replica.
     let mut versions: SortedMap<u32, SortedSet<Version>> = SortedMap::new();
     let mut copies: SortedMap<u32, SortedMap<(u32, Option<u8>), Version>> = SortedMap::new();
+    let mut last_wipe = None;
     for seen @ &Observation { at, process, what } in facts.observations_of(store) {
         if let Some((key, version)) = stored_version(seen) {
             let home = if let Observed::Hinted { home, .. } = what { Some(home) } else { None };
@@ -56,9 +57,21 @@ fn erased_writes(facts: &EvaluationContext<'_>, store: &NodeShape) -> SortedMap<
             *copy = version.max(*copy);
             versions.entry(key).or_default().insert(version);
             losses.remove(&(key, version.2));
+            // A copy that survives a crash is observed again at once, and still supersedes the older versions.
+            if last_wipe == Some((at, process)) {
+                for &(.., value) in versions[&key].range(..version) {
+                    if losses
+                        .get(&(key, value))
+                        .is_some_and(|loss: &Loss| (loss.at, loss.process) == (at, process))
+                    {
+                        losses.remove(&(key, value));
+                    }
+                }
+            }
         } else if let Observed::HandedOver { key, home } = what {
             copies.entry(key).or_default().remove(&(process, Some(home)));
         } else if is_wipe(seen) {
+            last_wipe = Some((at, process));
             for (&key, copies) in &mut copies {
                 copies.retain(|(holder, _), _| *holder != process);
                 let newest = copies.values().max().copied().unwrap_or_default();
@@ -118,7 +131,9 @@ pub(crate) fn stranded_writes(facts: &EvaluationContext<'_>) -> usize {
         let node = facts.plan.shape.processes[store.first as usize].node.into();
         let wipes = facts.get::<Wipes>();
         let survives = |seen: &&Observation| {
-            wipes.between(node, seen.at, Instant::NEVER).all(|process| process != seen.process)
+            wipes
+                .between(node, seen.at + Span(1), Instant::NEVER)
+                .all(|process| process != seen.process)
         };
         for observation in facts.observations_of(store).filter(survives) {
             let Some((key, version)) =
