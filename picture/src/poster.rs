@@ -8,7 +8,7 @@ use netsplit_formats::block::Resolved;
 use netsplit_model::link::Link;
 use netsplit_replay::figures;
 use netsplit_scenario::editing::{change, changed};
-use netsplit_scenario::internal::{DIAGRAM, question};
+use netsplit_scenario::internal::{DIAGRAM, question, value_text};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::{Document, Scenario, Try};
 use netsplit_session::internal::{
@@ -192,9 +192,8 @@ impl Panel {
             Some(ids) => ids.split(',').find_map(|id| summary.metric(id)),
             None => finding.metrics.iter().find_map(|id| summary.metric(id)),
         };
-        let headline_metric = metric.and_then(|metric| {
-            Some(format!("{} {}", metric.name, metric.unit.print(metric.value?)))
-        });
+        let headline_metric =
+            metric.and_then(|metric| Some(format!("{} {}", metric.name, value_text(metric)?)));
         let subject = match link.shown("view") {
             Some("charts") => {
                 let first_chart = summary.charts.first().map(|chart| chart.id.as_str());

@@ -40,7 +40,7 @@ fn exceeded_bounds(case: &Value, summary: &Summary) -> Vec<(String, String)> {
 
 fn has_cause(run: &experiment::Run, mechanism: &Value) -> bool {
     let profile = Profiler::new(&run.plan, &run.recording, run.summary.clone(), 1).finish();
-    let mut parts = Harm::ALL.iter().flat_map(|(harm, _)| profile.parts(*harm));
+    let mut parts = Harm::ALL.iter().flat_map(|harm| profile.parts(*harm));
     parts.any(|part| serde_json::to_value(part.cause.mechanism).is_ok_and(|id| id == *mechanism))
 }
 

@@ -3,8 +3,9 @@
 use netsplit_core::experiment::seeds::{
     self, Design, Domain, Estimate, PairedComparison, RunResults,
 };
-use netsplit_core::internal::analysis::{ChangeStudy, Scope};
+use netsplit_core::internal::analysis::{ChangeStudy, LowerBounds, Scope};
 use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::{bound_prefix, is_lab};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
@@ -29,6 +30,8 @@ struct ComparisonJson<'a> {
     b: EstimateJson,
     difference: EstimateJson,
     differs: bool,
+    /// The designs whose mean is a lower bound.
+    at_least: Vec<&'static str>,
 }
 
 /// An estimate in the JSON output.
@@ -73,10 +76,15 @@ pub(super) fn compare(compare: &Compare) -> Result<CheckOutcome, Issues> {
     // Prices matter only if the designs differ in cost, and a lab does not model a real system.
     let costs_differ =
         comparisons.iter().any(|row| row.id == "cost" && row.difference.mean.abs() > 0.005);
-    print_assumptions(named_designs(), costs_differ && link.document.get("id").is_none());
+    print_assumptions(named_designs(), costs_differ && !is_lab(&link.document));
     print_seed_notices(named_designs().map(|(name, _)| name).zip([a_caveats, b_caveats]));
     if compare.json {
-        output::print_json(&comparisons.iter().map(comparison_json).collect::<Vec<_>>())?;
+        output::print_json(
+            &comparisons
+                .iter()
+                .map(|row| comparison_json(row, LowerBounds::of(&row.id, [&a, &b])))
+                .collect::<Vec<_>>(),
+        )?;
     } else {
         let explanation =
             explain_difference([&link.document, &other_document], [a.clone(), b.clone()])?;
@@ -110,13 +118,18 @@ fn run_seeds(
     (answers, caveats.into_iter().flatten().flatten().collect())
 }
 
-fn comparison_json(comparison: &PairedComparison) -> ComparisonJson<'_> {
+fn comparison_json(comparison: &PairedComparison, bounds: LowerBounds) -> ComparisonJson<'_> {
     ComparisonJson {
         metric: &comparison.id,
         a: EstimateJson::new(comparison.a, comparison.domain()),
         b: EstimateJson::new(comparison.b, comparison.domain()),
         difference: EstimateJson::new(comparison.difference, comparison.domain().difference()),
-        differs: comparison.difference.is_clear(),
+        differs: comparison.difference.is_clear() && !bounds.hides_difference(comparison),
+        at_least: ["a", "b"]
+            .into_iter()
+            .zip(bounds.0)
+            .filter_map(|(name, is_bound)| is_bound.then_some(name))
+            .collect(),
     }
 }
 
@@ -124,12 +137,24 @@ fn format_comparison(rows: &[PairedComparison], a: &[RunResults], b: &[RunResult
     let mut table = Table::new(1..4);
     table.add_row(&["", "A", "B", "B - A", ""]);
     for row in rows {
+        let bounds = LowerBounds::of(&row.id, [a, b]);
+        let cell = |prefix: &str, domain, estimate| {
+            prefix.to_owned() + &format_estimate(row.unit, domain, estimate)
+        };
+        let (difference, word) = if bounds.hides_difference(row) {
+            ("unknown".to_owned(), "")
+        } else {
+            (
+                cell(bounds.difference_prefix(), row.domain().difference(), row.difference),
+                row.word(),
+            )
+        };
         table.add_row(&[
             &row.id,
-            &format_estimate(row.unit, row.domain(), row.a),
-            &format_estimate(row.unit, row.domain(), row.b),
-            &format_estimate(row.unit, row.domain().difference(), row.difference),
-            row.word(),
+            &cell(bound_prefix(bounds.0[0]), row.domain(), row.a),
+            &cell(bound_prefix(bounds.0[1]), row.domain(), row.b),
+            &difference,
+            word,
         ]);
     }
     let seed_count = crate::report::counted(a.len(), "seed");

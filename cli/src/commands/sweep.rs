@@ -6,7 +6,9 @@ use netsplit_core::assumptions::is_cost;
 use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::experiment::space::{Axis, Space, label};
 use netsplit_core::experiment::sweep::Threshold;
+use netsplit_core::internal::analysis::is_mean_lower_bound;
 use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::{bound_prefix, has_lower_bound};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::cell;
 use netsplit_core::summary::{CheckOutcome, Metric};
@@ -54,6 +56,11 @@ impl<'a> SweepRun<'a> {
             (design.run_for(seed, metrics), None)
         };
         Self { settings, design, seed, results, caveats }
+    }
+
+    /// Those of `ids` whose values are lower bounds.
+    fn lower_bounds<'b>(&self, ids: impl Iterator<Item = &'b String>) -> Vec<&'b str> {
+        ids.map(String::as_str).filter(|id| has_lower_bound(&self.results.metrics, id)).collect()
     }
 
     fn is_inconclusive(&self) -> bool {
@@ -182,8 +189,12 @@ fn format_table(
         let cells = metrics.iter().map(|metric| {
             let estimate = metric_mean(metric, settings, &groups);
             let domain = Domain::of(&metric.id, metric.unit);
-            estimate
-                .map_or_else(|| "-".to_owned(), |mean| format_estimate(metric.unit, domain, mean))
+            let results = point_runs.iter().map(|run| &run.results);
+            let prefix = bound_prefix(is_mean_lower_bound(&metric.id, results));
+            estimate.map_or_else(
+                || "-".to_owned(),
+                |mean| prefix.to_owned() + &format_estimate(metric.unit, domain, mean),
+            )
         });
         let failed_count = point_runs.iter().filter(|run| has_failed_check(&run.results)).count();
         let undecided_note = match point_runs.iter().filter(|run| run.is_inconclusive()).count() {
@@ -263,6 +274,10 @@ fn format_json_lines(metrics: &[String], runs: &[SweepRun<'_>]) -> String {
         }
         line.insert("violated".to_owned(), has_failed_check(&run.results).into());
         line.insert("undecided".to_owned(), run.is_inconclusive().into());
+        let lower_bounds = run.lower_bounds(metrics.iter());
+        if !lower_bounds.is_empty() {
+            line.insert("at_least".to_owned(), lower_bounds.into());
+        }
         output::escape_json(&Value::Object(line).to_string()) + "\n"
     };
     runs.iter().map(format_run).collect()
@@ -270,12 +285,16 @@ fn format_json_lines(metrics: &[String], runs: &[SweepRun<'_>]) -> String {
 
 fn format_csv(axes: &[Axis], metrics: &[Metric], runs: &[SweepRun<'_>]) -> String {
     let ids = metrics.iter().map(|metric| metric.id.as_str());
+    let lower_bounds =
+        |run: &SweepRun<'_>| run.lower_bounds(metrics.iter().map(|metric| &metric.id)).join(";");
+    let has_bounds = runs.iter().any(|run| !lower_bounds(run).is_empty());
     let heading: Vec<_> = axes
         .iter()
         .map(|axis| axis.name.as_str())
         .chain(["seed"])
         .chain(ids)
         .chain(["violated", "undecided"])
+        .chain(has_bounds.then_some("at_least"))
         .collect();
     let format_run = |run: &SweepRun<'_>| {
         let values = metrics.iter().map(|metric| run.results.value(&metric.id));
@@ -288,6 +307,7 @@ fn format_csv(axes: &[Axis], metrics: &[Metric], runs: &[SweepRun<'_>]) -> Strin
                 [has_failed_check(&run.results), run.is_inconclusive()]
                     .map(|flag| flag.to_string()),
             )
+            .chain(has_bounds.then(|| cell(&lower_bounds(run))))
             .collect();
         cells.join(",") + "\n"
     };

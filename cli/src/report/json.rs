@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_core::internal::analysis::Answer;
 use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::is_lower_bound;
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };
@@ -20,6 +21,8 @@ const LEADER_METRICS: [&str; 3] = ["first_leader", "leaderless", "terms"];
 #[derive(Serialize)]
 pub(crate) struct RunJson<'a> {
     summary: BTreeMap<&'a str, Option<f64>>,
+    /// The ids of the metrics in `summary` that are lower bounds.
+    at_least: Vec<&'a str>,
     nodes: &'a [NodeSummary],
     routes: Vec<Value>,
     curves: BTreeMap<&'a str, &'a [(f64, f64)]>,
@@ -61,6 +64,12 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
     let slo_json = |result| SloJson::new(report, result);
     RunJson {
         summary: metrics,
+        at_least: summary
+            .metrics
+            .iter()
+            .filter(|metric| is_lower_bound(metric))
+            .map(|metric| metric.id.as_str())
+            .collect(),
         nodes: &summary.nodes,
         routes: summary.routes.iter().map(route_json).collect(),
         curves: summary

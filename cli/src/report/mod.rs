@@ -1,6 +1,5 @@
 //! Formats runs and checked histories as text, JSON, `JUnit` XML and Markdown.
 
-mod censoring;
 mod json;
 mod judged;
 mod junit;
@@ -41,8 +40,6 @@ pub(crate) struct Report {
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
     pub(crate) answers: Vec<Answer>,
-    /// The ids of the metrics that are lower bounds.
-    censored_ids: Vec<&'static str>,
 }
 
 impl Report {
@@ -56,7 +53,6 @@ impl Report {
             digest: run.recording.digest(),
             caveats: diagnosis.caveats,
             answers: diagnosis.answers,
-            censored_ids: censoring::censored_ids(run),
         }
     }
 

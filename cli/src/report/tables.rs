@@ -1,12 +1,12 @@
 //! The tables that `--verbose` adds to the report of a run.
 
 use netsplit_core::experiment::Run;
+use netsplit_core::internal::scenario::{is_lower_bound, measurement_note};
 use netsplit_core::internal::session::outcome_word;
 use netsplit_core::summary::{CheckOutcome, Evidence, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
-use super::censoring::censored_ids;
 use super::outcomes::format_legend;
 use crate::output::sanitize_line;
 use crate::table::Table;
@@ -26,7 +26,7 @@ pub(crate) fn format_tables(run: &Run) -> String {
     let metrics_title = format!("Metrics, measured from {from} to {to}");
     let sections = [
         ("Verdicts", format_verdicts(summary, &verdicts)),
-        (metrics_title.as_str(), format_metrics(&summary.metrics, &censored_ids(run))),
+        (metrics_title.as_str(), format_metrics(&summary.metrics)),
         ("Incident", incident_cost_note(summary)),
         ("Nodes", format_nodes(summary)),
         ("Routes", format_routes(&summary.routes)),
@@ -41,10 +41,10 @@ pub(super) fn format_value(unit: Unit, value: Option<f64>) -> String {
     value.map_or_else(|| NO_VALUE.to_owned(), |value| unit.print(value))
 }
 
-fn format_metrics(metrics: &[Metric], censored_ids: &[&str]) -> String {
+fn format_metrics(metrics: &[Metric]) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
-        let bound = if censored_ids.contains(&metric.id.as_str()) { " (at least)" } else { "" };
+        let bound = if is_lower_bound(metric) { " (at least)" } else { "" };
         table.add_row(&[
             &metric.id,
             &format_value(metric.unit, metric.value),
@@ -157,7 +157,7 @@ pub(super) fn process_names<'a>(summary: &'a Summary, evidence: &Evidence) -> Ve
 
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
 fn incident_cost_note(summary: &Summary) -> String {
-    let note = summary.metric("incident_cost").and_then(|metric| metric.note.as_ref());
+    let note = summary.metric("incident_cost").and_then(measurement_note);
     note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 

@@ -21,6 +21,7 @@ mod harness;
 mod labs;
 mod links;
 mod lint;
+mod lower_bounds;
 mod model;
 mod optimize;
 mod outcomes;

@@ -76,6 +76,7 @@ fn json_output_has_named_fields() {
     assert_eq!(
         names,
         [
+            "at_least",
             "caveats",
             "curves",
             "diagnosis",

@@ -12,6 +12,7 @@ pub use crate::diagnosis::trigger::find_triggers;
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;
+pub use crate::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
 pub use crate::experiment::store::{
     Detail, Picture, PlannedRun, RecordedRun, RunKey, RunStore, StoredRun, View,
 };

@@ -4,7 +4,7 @@
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
 use netsplit_formats::internal::yaml;
 use netsplit_scenario::editing::{apply, change};
-use netsplit_scenario::internal::WholeCall;
+use netsplit_scenario::internal::{WholeCall, inherit_lab};
 use netsplit_scenario::scenario::{Document, canonical_path, read_json};
 use serde_json::{Map, Value};
 
@@ -75,7 +75,10 @@ pub fn apply_settings(
         let setting = (name.clone(), from_yaml(document, name, text)?);
         expanded.extend(field_settings(document, &setting).unwrap_or_else(|| vec![setting]));
     }
-    change(document, &expanded)
+    let original = document.clone();
+    change(document, &expanded)?;
+    inherit_lab(&original, document);
+    Ok(())
 }
 
 /// Converts a value in YAML to the text that [`change`] takes. Plain values, and the values of text parameters, are returned unchanged.

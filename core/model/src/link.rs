@@ -15,7 +15,7 @@ pub(crate) mod view;
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_base::time::Span;
 use netsplit_scenario::editing::apply;
-use netsplit_scenario::internal::moves_since;
+use netsplit_scenario::internal::{as_lab, inherit_lab, moves_since};
 use netsplit_scenario::scenario::{ControlState, Document, POSITIONS, controls, differences};
 use serde_json::Value;
 
@@ -73,7 +73,7 @@ impl Link {
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
     ) -> Self {
-        let mut link = Self::open_unchecked(query, fragment, find);
+        let mut link = Self::open_unchecked(query, fragment, |id| find(id).map(as_lab));
         link.check_view();
         link
     }
@@ -111,6 +111,7 @@ impl Link {
             link.problems.extend(issues.0);
             link.document = link.original.clone();
         }
+        inherit_lab(&link.original, &mut link.document);
         link
     }
 
@@ -383,7 +384,7 @@ fn preset_document(id: &str) -> Result<Document, String> {
 }
 
 fn open_packed(packed: &str) -> Result<Document, Issues> {
-    let document = Document::from_value(unpack(packed).map_err(with_fragment_path)?)?;
+    let document = packed::unpack_scenario(packed).map_err(with_fragment_path)?;
     document.scenario()?;
     Ok(document)
 }

@@ -13,6 +13,7 @@ pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search, search_with_keywords};
 
 use netsplit_base::params::{Issue, Issues, capitalize};
+use netsplit_scenario::internal::as_lab;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -187,7 +188,7 @@ impl Preset {
     /// # Panics
     /// Never: a test reads every preset.
     pub fn document(&self) -> Document {
-        Document::parse(self.text).expect("a test reads every preset")
+        as_lab(Document::parse(self.text).expect("a test reads every preset"))
     }
 
     /// The scenario's title, or its id if it has none.

@@ -1,14 +1,19 @@
 //! Durations that the end of a run cuts off (right censoring), such as the latency of an event that is still waiting.
 //!
 //! A metric counts such a duration until the end of the run, which makes it a lower bound. An SLO must also hold in the worst case.
+//!
+//! [`Metric`] is released and cannot gain a field, so a fixed last sentence of its `note` carries the mark. Only this module writes and reads it.
 
 use std::cell::Cell;
 
+use netsplit_base::summary::Metric;
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 
 /// A wait that exceeds any SLO: about three years.
 const FOREVER: Span = Span(100_000_000 * SECOND);
+
+const LOWER_BOUND_MARK: &str = "The measurement was cut off, so the true value is at least this.";
 
 struct WorstCase(Cell<bool>);
 
@@ -20,7 +25,12 @@ impl Derived for WorstCase {
 
 /// The time at which unfinished work is taken to end. [`Derived`] data must not depend on it.
 pub(crate) fn censoring_time(facts: &EvaluationContext<'_>) -> Instant {
-    facts.recording.end + FOREVER * u64::from(is_worst_case(facts))
+    facts.recording.end + overrun(facts, true)
+}
+
+/// The time to add to a duration if it `is_unfinished`: zero, except in the worst case.
+pub(crate) fn overrun(facts: &EvaluationContext<'_>, is_unfinished: bool) -> Span {
+    FOREVER * u64::from(is_unfinished && is_worst_case(facts))
 }
 
 /// True while a metric must give the largest value that the run allows.
@@ -34,4 +44,35 @@ pub(crate) fn in_worst_case<T>(facts: &EvaluationContext<'_>, measure: impl FnOn
     let result = measure();
     facts.get::<WorstCase>().0.set(false);
     result
+}
+
+pub(crate) fn mark_lower_bound(metric: &mut Metric) {
+    let note = metric.note.take().map_or_else(String::new, |note| note + " ");
+    metric.note = Some(note + LOWER_BOUND_MARK);
+}
+
+/// True if the end of the run cut off this duration.
+pub fn is_lower_bound(metric: &Metric) -> bool {
+    metric.note.as_ref().is_some_and(|note| note.ends_with(LOWER_BOUND_MARK))
+}
+
+/// True if the metric `id` is among `metrics`, and is a lower bound.
+pub fn has_lower_bound(metrics: &[Metric], id: &str) -> bool {
+    metrics.iter().any(|metric| metric.id == id && is_lower_bound(metric))
+}
+
+/// The note of a metric without the mark, for a text that already says "at least".
+pub fn measurement_note(metric: &Metric) -> Option<&str> {
+    let note = metric.note.as_ref()?.trim_end_matches(LOWER_BOUND_MARK).trim_end();
+    (!note.is_empty()).then_some(note)
+}
+
+/// The words before a value.
+pub fn bound_prefix(is_lower_bound: bool) -> &'static str {
+    if is_lower_bound { "at least " } else { "" }
+}
+
+/// The value of a metric as text, such as `at least 11.0 s`.
+pub fn value_text(metric: &Metric) -> Option<String> {
+    Some(bound_prefix(is_lower_bound(metric)).to_owned() + &metric.unit.print(metric.value?))
 }

@@ -10,6 +10,7 @@
 //! | `assumptions` | the guesses that a result depends on |
 //! | [`planner`] | validates a scenario and compiles it to a plan |
 //! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
+//! | `results` | the family, harm and kind of each metric and verdict |
 //! | `cause` | the typed cause of a harm |
 //! | `violations` | the number of violations that each check finds |
 //! | `censoring` | durations that the end of a run cuts off |
@@ -33,6 +34,7 @@ pub mod internal;
 pub mod node_kinds;
 pub mod planner;
 pub mod policies;
+mod results;
 pub mod runner;
 pub mod scenario;
 pub mod stores;

@@ -79,6 +79,14 @@ export const tests = {
     assert.equal(await page.locator(".find-fix").count(), 0);
   },
 
+  "a design with a lab's id and steps is still the user's own": async (world) => {
+    world.explores = false;
+    const story = { tries: [{ text: "Add a replica.", set: { "nodes.app.replicas": 3 } }] };
+    const page = await world.open(fragment({ ...OUTAGE, id: "start", story }));
+    await shows(sentence(page), /Trigger:.*Cause:/);
+    await button(page, "Find a fix").waitFor();
+  },
+
   "a design without a fix says so, and one without an SLO gets only a cause": async (world) => {
     world.explores = false;
     const page = await world.open(fragment({ ...OUTAGE, faults: [], slos: ["p50 <= 1ms"] }));

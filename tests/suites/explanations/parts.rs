@@ -51,7 +51,7 @@ fn attributed_causes_add_up_to_their_metric() {
     let random_designs = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
     let planted_designs =
         planted_weaknesses().into_iter().map(|plant| plant.before_and_after()[1].clone());
-    let mut uncovered_metrics: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
+    let mut uncovered_metrics: Vec<_> = Harm::ALL.into_iter().filter_map(Harm::metric).collect();
     for document in planted_designs.chain(labs).chain(variants).chain(random_designs) {
         let run = labs::run(&document, 1);
         let profile = profile(&run);

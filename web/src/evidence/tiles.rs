@@ -4,6 +4,8 @@ use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_picture::sparkline;
+use netsplit_scenario::internal::{bound_prefix, has_lower_bound, is_lower_bound};
+use netsplit_session::internal::Point;
 use yew::prelude::*;
 
 use crate::browser;
@@ -123,7 +125,7 @@ fn Tile(props: &TileProps) -> Html {
     html! {
         <div class={classes!("tile", props.highlighted.then_some("pointed"))} data-metric={metric.id.clone()}>
             <button type="button" class="name" aria-describedby={id.clone()}>{ &metric.name }</button>
-            <p class="value">{ value_with_previous(metric, props.earlier.as_deref(), metric.value) }</p>
+            <p class="value">{ value_with_previous(metric, props.earlier.as_deref(), None) }</p>
             <div class="trend"><div class="course" ref={node_ref}>{ draw_sparkline(props, width) }</div>{ breakdown_link(props) }</div>
             { baseline_difference(props) }
             <div class="tip" role="tooltip" {id}>
@@ -135,15 +137,21 @@ fn Tile(props: &TileProps) -> Html {
     }
 }
 
-/// Renders a metric's value `now`, preceded by its value in the earlier run if there is one: `92.9 → 100 %`.
+/// Renders a metric's value, or its value at a slider's `point`, preceded by its value in the earlier run if there is one: `92.9 → 100 %`.
 pub(crate) fn value_with_previous(
     metric: &Metric,
     before: Option<&Summary>,
-    now: Option<f64>,
+    point: Option<&Point>,
 ) -> Html {
+    let at_point = point.and_then(|point| {
+        Some((*point.metric(&metric.id)?, point.lower_bounds.contains(&metric.id)))
+    });
+    let (now, is_bound) = at_point.unwrap_or((metric.value, is_lower_bound(metric)));
     let unit = metric.unit;
     // A truncated run covers another time range, so its values are not comparable.
     let before = before.filter(|run| run.truncated.is_none());
+    let old_prefix =
+        bound_prefix(before.is_some_and(|run| has_lower_bound(&run.metrics, &metric.id)));
     let before = before.map(|run| run.metric(&metric.id).and_then(|earlier| earlier.value));
     let parts = |value: Option<f64>| {
         value.map_or_else(|| ("\u{2013}".to_owned(), ""), |value| unit.parts(value))
@@ -158,7 +166,8 @@ pub(crate) fn value_with_previous(
     });
     html! {
         <>
-            if let Some(before) = before { <span class="was">{ before }{ " \u{2192} " }</span> }
+            if let Some(before) = before { <span class="was">{ old_prefix }{ before }{ " \u{2192} " }</span> }
+            if is_bound { <small>{ bound_prefix(true) }</small> }
             <span class="v">{ number }</span>{ " " }<small>{ symbol }</small>
         </>
     }
@@ -215,13 +224,20 @@ fn baseline_difference(props: &TileProps) -> Html {
     let (Some(now), Some(baseline_value)) = (metric.value, baseline_result) else {
         return Html::default();
     };
+    let was_bound = props
+        .baseline
+        .as_ref()
+        .is_some_and(|baseline| has_lower_bound(&baseline.summary.metrics, &metric.id));
+    let baseline_text = bound_prefix(was_bound).to_owned() + &metric.unit.print(baseline_value);
+    if was_bound || is_lower_bound(metric) {
+        return html! { <p class="d">{ format!("A: {baseline_text}") }</p> };
+    }
     let change = now - baseline_value;
     let size = format_difference(metric.unit, change.abs());
     if change == 0.0 || size.starts_with("0 ") || size == "0" {
         return html! { <p class="d">{ "same as A" }</p> };
     }
     let sign = if change > 0.0 { "+" } else { "\u{2212}" };
-    let baseline_text = metric.unit.print(baseline_value);
     html! { <p class="d">{ format!("{sign}{size} (A: {baseline_text})") }</p> }
 }
 

@@ -2,6 +2,7 @@
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
+use netsplit_scenario::internal::bound_prefix;
 use netsplit_session::internal::{Curve, Point, Scale, is_clear_change};
 use yew::prelude::*;
 
@@ -90,7 +91,8 @@ impl<'a> SliderSamples<'a> {
             .enumerate()
             .filter(|(index, _)| [0, count / 2, count - 1].contains(index));
         let values = key_points.filter_map(|(_, (_, text, point))| {
-            Some(format!("{} at {text}", metric.unit.print((*point.metric(&metric.id)?)?)))
+            let prefix = bound_prefix(point.lower_bounds.contains(&metric.id));
+            Some(format!("{prefix}{} at {text}", metric.unit.print((*point.metric(&metric.id)?)?)))
         });
         let values: Vec<_> = values.collect();
         if values.is_empty() {

@@ -62,7 +62,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         .retain(|check| check.holds == CheckOutcome::No && !state.is_decided_later(summary, check));
     let tiles = metrics.into_iter().map(|metric| {
         let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);
-        results::metric_tile(metric, value_with_previous(metric, None, metric.value), is_failing)
+        results::metric_tile(metric, value_with_previous(metric, None, None), is_failing)
     });
     html! { <div class="c-numbers">{ for tiles }</div> }
 }

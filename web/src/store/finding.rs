@@ -80,8 +80,10 @@ impl Findings {
     }
 
     /// True if the design opened with a diagnosis. It stays true after a fix, so that the layout does not change.
-    pub(crate) fn opened_with_symptoms(&self, settings: &Settings) -> bool {
+    pub(crate) fn opened_with_symptoms(&self, state: &State) -> bool {
+        let settings = &state.settings;
         settings.lab().is_none()
+            && !is_narrated(state)
             && self.first_of_step(settings).is_some_and(|answer| answer.1.has_symptoms)
     }
 
@@ -123,9 +125,14 @@ pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
     caveats
 }
 
+/// True for a block with steps, whose author has written its sentences.
+fn is_narrated(state: &State) -> bool {
+    state.view.is_embed() && !state.outline().tries.is_empty()
+}
+
 /// True if a custom design misses an SLO.
 pub(crate) fn misses_own_slo(state: &State) -> bool {
-    let summary = state.runs.summary().filter(|_| state.settings.lab().is_none());
+    let summary = state.runs.summary().filter(|_| state.settings.is_own_design());
     summary
         .is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == CheckOutcome::No))
 }
@@ -143,8 +150,8 @@ pub(crate) fn shows_diagnosis(state: &State) -> bool {
     let is_drawing =
         state.workspace.is_open() && misses_own_slo(state) && state.sliders.last_moved().is_none();
     has_symptoms
-        && settings.lab().is_none()
-        && !settings.is_challenge()
+        && settings.is_own_design()
+        && !is_narrated(state)
         && runs.is_current()
         && !state.edits.is_busy()
         && comparison.baseline().is_none()
@@ -205,7 +212,7 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     let is_in_step = settings.step_index().is_some() && !state.workspace.is_open();
     let is_needed =
         reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
-    let is_own_draft = settings.lab().is_none() && state.workspace.is_open();
+    let is_own_draft = settings.is_own_design() && state.workspace.is_open();
     if !is_final || !(is_needed || is_own_draft || misses_own_slo(state)) {
         return None;
     }

@@ -1,8 +1,10 @@
 //! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
 use netsplit_analysis::experiment::seeds::{self, Domain, Estimate, PairedComparison, RunResults};
+use netsplit_analysis::internal::LowerBounds;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
+use netsplit_scenario::internal::bound_prefix;
 use yew::prelude::*;
 
 use super::samples::Samples;
@@ -89,7 +91,7 @@ fn results_table(answers: &[Vec<RunResults>]) -> Html {
                 </tbody>
                 <tbody>
                     { heading("Means", has_baseline) }
-                    { for seeds::compare(a, b).iter().map(|row| metric_row(row, has_baseline)) }
+                    { for seeds::compare(a, b).iter().map(|row| metric_row(row, LowerBounds::of(&row.id, [a, b]), has_baseline)) }
                 </tbody>
             </table>
         </>
@@ -100,24 +102,26 @@ fn heading(title: &'static str, has_baseline: bool) -> Html {
     html! { <tr><th scope="rowgroup" colspan={if has_baseline { "4" } else { "2" }}>{ title }</th></tr> }
 }
 
-fn metric_row(row: &PairedComparison, has_baseline: bool) -> Html {
+fn metric_row(row: &PairedComparison, bounds: LowerBounds, has_baseline: bool) -> Html {
     html! {
         <tr key={row.id.clone()} data-compared={row.id.clone()}>
             <th scope="row">{ &row.name }</th>
             if has_baseline {
-                { mean_cell(row, row.a) }
+                { mean_cell(row, row.a, bounds.0[0]) }
             }
-            { mean_cell(row, row.b) }
-            if has_baseline {
+            { mean_cell(row, row.b, bounds.0[1]) }
+            if has_baseline && bounds.hides_difference(row) {
+                <td>{ "unknown" }</td>
+            } else if has_baseline {
                 { difference_cell(row) }
             }
         </tr>
     }
 }
 
-fn mean_cell(row: &PairedComparison, estimate: Estimate) -> Html {
+fn mean_cell(row: &PairedComparison, estimate: Estimate, is_lower_bound: bool) -> Html {
     let uncertainty = format_uncertainty(row.unit, row.domain(), estimate);
-    html! { <td>{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
+    html! { <td>{ bound_prefix(is_lower_bound) }{ row.unit.print(estimate.mean) }{ " " }<small>{ uncertainty }</small></td> }
 }
 
 /// Formats the margin of error, or the interval if the margin would exceed the metric's valid range.

@@ -64,7 +64,7 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
             { status_with_button(props, &work, is_current) }
             { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
-                <Heatmap pairs={pairs.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                <Heatmap pairs={pairs.clone()} metric={samples.charted(metric)} means={means(&samples, &metric.id)}
                     limits={Threshold::on(&metric.id, first_run)} here={pairs.fractional_indices(&props.design)} dispatch={props.dispatch.clone()} />
             }
         </div>

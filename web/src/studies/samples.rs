@@ -2,6 +2,7 @@
 
 use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::experiment::sweep::Threshold;
+use netsplit_analysis::internal::is_mean_lower_bound;
 use netsplit_base::summary::Metric;
 
 use crate::workers::pool::Task;
@@ -84,6 +85,15 @@ impl Samples {
         let selected_metric = find(&|metric| Some(&metric.id) == self.selected_metric_id.as_ref());
         let first_with_slo = || find(&|metric| !Threshold::on(&metric.id, answers).is_empty());
         selected_metric.or_else(first_with_slo).or(answers.metrics.first())
+    }
+
+    /// A metric as a chart names it, which says if some of its means are lower bounds.
+    pub(crate) fn charted(&self, metric: &Metric) -> Metric {
+        let mut metric = metric.clone();
+        if is_mean_lower_bound(&metric.id, self.results.iter().flatten().flatten()) {
+            metric.name += " (at least)";
+        }
+        metric
     }
 
     pub(crate) fn design_count(&self) -> usize {

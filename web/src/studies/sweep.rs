@@ -66,7 +66,7 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
             { validation_errors(swept, &samples) }
             { truncation_warning(&samples) }
             if let Some((first_run, metric)) = first_run.zip(metric) {
-                <SweepChart swept={swept.clone()} metric={metric.clone()} means={means(&samples, &metric.id)}
+                <SweepChart swept={swept.clone()} metric={samples.charted(metric)} means={means(&samples, &metric.id)}
                     findings={describe_passing_values(&samples, &swept.values, &metric.id, &Threshold::on(&metric.id, first_run))}
                     limits={Threshold::on(&metric.id, first_run)} here={swept.fractional_index(&props.design)} seeds={range.seeds()} dispatch={props.dispatch.clone()} />
             }

@@ -8,6 +8,7 @@ use netsplit_core::guidance::{
     self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
 use netsplit_core::internal::analysis::{Answer, Diagnosis};
+use netsplit_core::internal::scenario::parse_marked;
 use netsplit_core::internal::session::apply_fix;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
@@ -26,7 +27,7 @@ fn with_simulator(
     measure: impl FnOnce(&Document, &Simulator<'_>) -> Result<Value, Issues>,
 ) -> Result<String, String> {
     let try_measure = || {
-        let document = Document::parse(scenario)?;
+        let document = parse_marked(scenario)?;
         let seeds = guidance::affordable_seeds(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
@@ -48,7 +49,7 @@ fn answers(document: &Document, seed: u32, sample: Option<u32>) -> Result<Vec<An
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String, String> {
-    let answers = Document::parse(scenario).and_then(|document| answers(&document, seed, sample));
+    let answers = parse_marked(scenario).and_then(|document| answers(&document, seed, sample));
     to_json_result(answers.map(|answers| json!(answers)))
 }
 
@@ -58,7 +59,7 @@ pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String
 /// If the scenario is invalid.
 #[wasm_bindgen(js_name = findFixes, skip_typescript)]
 pub fn find_fixes(scenario: &str, seed: u32) -> Result<String, String> {
-    to_json_result(Document::parse(scenario).and_then(|document| {
+    to_json_result(parse_marked(scenario).and_then(|document| {
         let mut remaining = answers(&document, seed, None)?;
         let mut groups = Vec::new();
         while let Some(answer) = remaining.first().cloned() {

@@ -3,7 +3,7 @@
 
 use netsplit_analysis::experiment::TrialId;
 use netsplit_analysis::experiment::seeds::{Design, RunResults};
-use netsplit_model::scenario::Document;
+use netsplit_scenario::internal::parse_marked;
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
@@ -106,7 +106,7 @@ impl Sampler {
 }
 
 fn plan_design(variant: &DesignVariant) -> Result<Design, String> {
-    let design = Document::parse(&variant.scenario);
+    let design = parse_marked(&variant.scenario);
     let design = design.and_then(|document| Design::with(&document, &variant.set));
     design.map_err(|issues| issues.to_string())
 }

@@ -1,12 +1,11 @@
 //! An objective or verdict under diagnosis, and how far a run is from passing it.
 
+use super::Failure;
+use crate::guidance::simulator::{Sample, check_results};
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_scenario::internal::cause::Family;
-
-use super::Failure;
-use crate::guidance::simulator::{Sample, check_results};
+use netsplit_scenario::internal::{Declaration, value_text};
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;
@@ -71,10 +70,7 @@ impl Check {
 
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
-        match &self.goal {
-            Slo::Metric { id, .. } => Family::of(id).is_about_data(),
-            Slo::Verdict(id) => Family::of(id) != Family::Resilience,
-        }
+        Declaration::of(self.id()).is_some_and(Declaration::checks_correctness)
     }
 
     /// The threshold in seconds, if the check limits a duration.
@@ -135,7 +131,7 @@ impl Check {
 
     /// The check's result in a run, as a clause such as `p99 is 48.0 ms`.
     pub(super) fn result_clause(&self, run: &Summary) -> String {
-        let value = run.metric(self.id()).and_then(|metric| Some(metric.unit.print(metric.value?)));
+        let value = run.metric(self.id()).and_then(value_text);
         match (value, self.outcome(run)) {
             (Some(value), _) => format!("{} is {value}", self.id()),
             (None, Some(CheckOutcome::Yes)) => format!("{} passes", self.name),

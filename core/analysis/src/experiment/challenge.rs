@@ -4,7 +4,7 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
 use netsplit_model::presets;
-use netsplit_scenario::internal::{Caveats, pooled_warnings};
+use netsplit_scenario::internal::{Caveats, pooled_warnings, value_text};
 use netsplit_scenario::scenario::Document;
 use serde::Serialize;
 
@@ -79,7 +79,7 @@ fn slo_requirement(
     let formatted_value = |run: &RunResults| {
         let id = bounded_metric(goal)?;
         let metric = run.metrics.iter().find(|metric| metric.id == id)?;
-        Some(metric.unit.print(metric.value?))
+        value_text(metric)
     };
     Requirement {
         name: name.to_owned(),

@@ -21,6 +21,7 @@ mod improvement;
 mod inconclusive;
 mod leftovers;
 mod lint;
+pub(crate) mod lower_bounds;
 pub mod optimize;
 mod probability;
 mod request_goal;

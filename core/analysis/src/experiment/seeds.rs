@@ -10,7 +10,7 @@ use netsplit_engine::plan::{Plan, Slo};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_scenario::editing::change;
 use netsplit_scenario::evaluation;
-use netsplit_scenario::internal::Caveats;
+use netsplit_scenario::internal::{Caveats, inherit_lab};
 use netsplit_scenario::runner::{objective_of, record};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -56,9 +56,10 @@ impl Design {
     /// # Errors
     /// Every invalid setting, or every validation error in the scenario.
     pub fn with(document: &Document, settings: &[(String, String)]) -> Result<Self, Issues> {
-        let mut document = document.clone();
-        change(&mut document, settings)?;
-        Self::new(&document)
+        let mut changed = document.clone();
+        change(&mut changed, settings)?;
+        inherit_lab(document, &mut changed);
+        Self::new(&changed)
     }
 
     /// The compiled scenario that each run executes.

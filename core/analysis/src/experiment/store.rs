@@ -19,7 +19,7 @@ use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::replay::{Replay, narration};
-use netsplit_scenario::internal::{evaluate, is_incident_metric, skip_fault_free_run};
+use netsplit_scenario::internal::{evaluate, is_incident_metric, skip_fault_free_run, with_mark};
 use netsplit_scenario::scenario::{Document, POSITIONS};
 
 use super::seeds::{Design, RunResults};
@@ -47,7 +47,7 @@ impl RunKey {
     /// The key of the complete run of a design.
     pub fn of(document: &Document, seed: u32) -> Self {
         let scenario = without_positions(document).unwrap_or_else(|| document.text());
-        Self { seed, scenario: scenario.into(), stopped_after: None }
+        Self { seed, scenario: with_mark(document, scenario).into(), stopped_after: None }
     }
 }
 

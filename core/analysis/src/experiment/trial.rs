@@ -29,6 +29,7 @@ pub struct Trial {
 
 /// Serialises a document as a JSON string, which works with every serde format.
 pub(super) mod text {
+    use netsplit_scenario::internal::{marked_text, parse_marked};
     use netsplit_scenario::scenario::Document;
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -37,14 +38,14 @@ pub(super) mod text {
         document: &Document,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        document.text().serialize(serializer)
+        marked_text(document).serialize(serializer)
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Document, D::Error> {
         let text = String::deserialize(deserializer)?;
-        Document::parse(&text).map_err(D::Error::custom)
+        parse_marked(&text).map_err(D::Error::custom)
     }
 }
 

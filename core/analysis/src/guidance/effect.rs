@@ -13,6 +13,7 @@ use netsplit_scenario::internal::cause::{Family, Harm};
 
 use super::simulator::Sample;
 use crate::distinct::distinct;
+use crate::experiment::lower_bounds::LowerBounds;
 use crate::experiment::seeds::{Estimate, RunResults};
 
 /// How a regression of a metric is treated.
@@ -309,6 +310,7 @@ struct MetricChange {
     is_significant: bool,
     /// True if, on some seed, the metric has a value before the change but not after it.
     is_lost: bool,
+    bounds: LowerBounds,
 }
 
 impl MetricChange {
@@ -345,6 +347,7 @@ impl MetricChange {
             is_significant: Estimate::of(&differences)
                 .is_some_and(|estimate| estimate.runs == 1 || estimate.is_clear()),
             is_lost,
+            bounds: LowerBounds::of(id, [before, after]),
         })
     }
 
@@ -376,13 +379,13 @@ impl MetricChange {
     }
 
     fn sentence(&self, name: &str) -> String {
-        let [before, after] = [self.before, self.after].map(|value| self.unit.print(value));
+        let [before, after] = self.bounds.print(self.unit, [self.before, self.after]);
         let verb = if self.after > self.before { "raises" } else { "lowers" };
         format!("It {verb} {name} from {before} to {after}.")
     }
 
     fn describe(&self, name: &str) -> String {
-        let [before, after] = [self.before, self.after].map(|value| self.unit.print(value));
+        let [before, after] = self.bounds.print(self.unit, [self.before, self.after]);
         if before == after {
             let direction = if self.after > self.before { "above" } else { "below" };
             format!("{name} slightly {direction} {before}")

@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::internal::{measurement_note, value_text};
 
 use super::notable_events;
 
@@ -77,11 +78,11 @@ fn write_report(
     }
     text += "\n| Metric | Value |\n|---|---|\n";
     for metric in &summary.metrics {
-        let value = metric.value.map(|value| metric.unit.print(value));
+        let value = value_text(metric);
         let value = value.unwrap_or_else(|| "no data".to_owned());
         let _ = writeln!(text, "| {} | {value} |", markdown_text(&metric.name));
     }
-    if let Some(note) = summary.metric("incident_cost").and_then(|metric| metric.note.as_ref()) {
+    if let Some(note) = summary.metric("incident_cost").and_then(measurement_note) {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
     for (index, (seconds, description)) in notable_events(summary).into_iter().enumerate() {

@@ -5,6 +5,7 @@ use netsplit_scenario::internal::Origin;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
+use super::packed::pack_scenario;
 use super::{DEFAULT_SEED, Link, pack, preset_document, query_parameter};
 
 /// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
@@ -47,7 +48,7 @@ impl Link {
         let mut query = form_urlencoded::Serializer::new(String::new());
         match baseline.override_pairs() {
             Some(settings) => query.extend_pairs(prefix).extend_pairs(settings),
-            None => query.append_pair("s1", &pack(document.value())),
+            None => query.append_pair("s1", &pack_scenario(document)),
         };
         if seed != DEFAULT_SEED {
             query.append_pair("seed", &seed.to_string());

@@ -5,7 +5,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_scenario::scenario::read_json;
+use netsplit_scenario::internal::{marked_text, parse_marked};
+use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::Value;
 
 /// The maximum decompressed size of a scenario, in bytes.
@@ -16,7 +17,16 @@ const DAMAGED_LINK: &str =
 
 /// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
-    BASE64.encode(miniz_oxide::deflate::compress_to_vec(value.to_string().as_bytes(), 9))
+    pack_text(&value.to_string())
+}
+
+/// Like [`pack`], but a lab stays a lab.
+pub(super) fn pack_scenario(document: &Document) -> String {
+    pack_text(&marked_text(document))
+}
+
+fn pack_text(text: &str) -> String {
+    BASE64.encode(miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 9))
 }
 
 /// Decodes the output of [`pack`].
@@ -24,9 +34,19 @@ pub fn pack(value: &Value) -> String {
 /// # Errors
 /// If the text is truncated or corrupt, or decompresses beyond the size limit.
 pub fn unpack(packed: &str) -> Result<Value, Issues> {
+    read_json(&unpack_bytes(packed)?)
+}
+
+/// Decodes the output of [`pack_scenario`].
+pub(super) fn unpack_scenario(packed: &str) -> Result<Document, Issues> {
+    let text = String::from_utf8(unpack_bytes(packed)?).map_err(|_| Issue::whole(DAMAGED_LINK))?;
+    parse_marked(&text)
+}
+
+fn unpack_bytes(packed: &str) -> Result<Vec<u8>, Issue> {
     let bytes =
         BASE64.decode(packed.trim_end_matches('=')).map_err(|_| Issue::whole(DAMAGED_LINK))?;
-    read_json(&inflate_bounded(&bytes).map_err(Issue::whole)?)
+    inflate_bounded(&bytes).map_err(Issue::whole)
 }
 
 /// Decompresses the data, rejecting truncated input and trailing bytes.

@@ -4,7 +4,8 @@ use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
 use serde::{Deserialize, Serialize};
 
-use super::{DEFAULT_SEED, Link, pack};
+use super::packed::pack_scenario;
+use super::{DEFAULT_SEED, Link};
 
 /// A link prefix: the encoded scenario, without the seed and playback position.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -31,7 +32,7 @@ impl Link {
                 settings.insert(0, ("lab".to_owned(), lab));
                 (settings, String::new())
             }
-            None => (Vec::new(), format!("#s1={}", pack(self.document.value()))),
+            None => (Vec::new(), format!("#s1={}", pack_scenario(&self.document))),
         };
         LinkPrefix { settings, view: self.view.clone(), fragment, revision }
     }

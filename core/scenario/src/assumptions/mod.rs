@@ -14,6 +14,8 @@ use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::plan::{Plan, Slo};
 
 use crate::node_kinds;
+use crate::results::Declaration;
+use crate::scenario::built_in::is_lab;
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario};
 
@@ -61,7 +63,7 @@ pub(crate) fn mark_placeholder_costs(plan: &Plan, metrics: &mut [Metric]) {
 
 /// True if the metric with this id is computed from the prices of nodes.
 pub fn is_cost(id: &str) -> bool {
-    matches!(id, "cost" | "cost_per_million")
+    Declaration::of(id).is_some_and(|result| result.is_priced)
 }
 
 /// Returns the document that `plan` was built from. Returns `None` for a lab, whose defaults are deliberate, and for a plan built in code.
@@ -87,8 +89,7 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
         options.assume(assumptions, slos);
-        // A user's design may have an `id` too, but only a lab has the steps of a lesson.
-        options.is_lab = scenario.id.is_some() && !scenario.story.tries.0.is_empty();
+        options.is_lab = is_lab(document);
         options.shown_metrics.clone_from(&scenario.story.tiles);
         for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {
             if let crate::scenario::StepTarget::Metric(id) = shown {

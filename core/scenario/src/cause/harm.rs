@@ -1,6 +1,6 @@
 //! The harms, such as lost writes or failed requests, that can be attributed to measured causes.
 
-use crate::violations;
+use crate::results::{Declaration, ResultKind, counted_verdict};
 
 /// An undesirable outcome whose metric can be broken down by cause. Data integrity harms are listed before [`Self::Failures`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -84,109 +84,78 @@ pub enum Harm {
 }
 
 impl Harm {
-    /// Every harm, with the id of its metric.
-    pub const ALL: [(Self, Option<&'static str>); 38] = [
-        (Self::SplitMajorities, Some("two_majorities")),
-        (Self::StaleHolders, None),
-        (Self::LostWrites, Some("writes_lost")),
-        (Self::BrokenAgreement, None),
-        (Self::TornSagas, None),
-        (Self::StaleReads, Some("stale_reads")),
-        (Self::StaleResponses, Some("stale_answers")),
-        (Self::Duplicates, Some("duplicates")),
-        (Self::Anomalies, Some("anomalies")),
-        (Self::LostEvents, Some("events_lost")),
-        (Self::ReadInversions, None),
-        (Self::PartialRequests, None),
-        (Self::MixedOutcomes, None),
-        (Self::AbandonedSagas, None),
-        (Self::UnpublishedRows, Some("rows_untold")),
-        (Self::PhantomEvents, Some("events_phantom")),
-        (Self::InconsistentOrders, Some("orders_torn")),
-        (Self::LeakedReservations, Some("phantoms")),
-        (Self::RepeatedEvents, Some("events_twice")),
-        (Self::LostUpdates, Some("updates_lost")),
-        (Self::ResurrectedItems, Some("items_back")),
-        (Self::WrongStates, Some("wrong_states")),
-        (Self::Failures, Some("availability")),
-        (Self::Fallbacks, Some("fallbacks")),
-        (Self::Leaderless, Some("leaderless")),
-        (Self::Compensations, Some("sagas_compensated")),
-        (Self::CommitAborts, Some("transactions_aborted")),
-        (Self::Aborts, Some("aborts")),
-        (Self::Backlog, Some("backlog")),
-        (Self::InDoubt, Some("in_doubt")),
-        (Self::SagaDuration, Some("saga_p99")),
-        (Self::StaleCost, Some("stale_cost")),
-        (Self::Conflicts, Some("conflicts")),
-        (Self::Elections, Some("terms")),
-        (Self::LockWait, Some("lock_wait")),
-        (Self::ExpiredLeases, Some("expired_leases")),
-        (Self::WrongReads, Some("wrong_answers")),
-        (Self::ReleasedReservations, Some("phantoms_passing")),
+    /// Every harm, in order.
+    pub const ALL: [Self; 38] = [
+        Self::SplitMajorities,
+        Self::StaleHolders,
+        Self::LostWrites,
+        Self::BrokenAgreement,
+        Self::TornSagas,
+        Self::StaleReads,
+        Self::StaleResponses,
+        Self::Duplicates,
+        Self::Anomalies,
+        Self::LostEvents,
+        Self::ReadInversions,
+        Self::PartialRequests,
+        Self::MixedOutcomes,
+        Self::AbandonedSagas,
+        Self::UnpublishedRows,
+        Self::PhantomEvents,
+        Self::InconsistentOrders,
+        Self::LeakedReservations,
+        Self::RepeatedEvents,
+        Self::LostUpdates,
+        Self::ResurrectedItems,
+        Self::WrongStates,
+        Self::Failures,
+        Self::Fallbacks,
+        Self::Leaderless,
+        Self::Compensations,
+        Self::CommitAborts,
+        Self::Aborts,
+        Self::Backlog,
+        Self::InDoubt,
+        Self::SagaDuration,
+        Self::StaleCost,
+        Self::Conflicts,
+        Self::Elections,
+        Self::LockWait,
+        Self::ExpiredLeases,
+        Self::WrongReads,
+        Self::ReleasedReservations,
     ];
 
     /// The harm that a metric measures.
     pub fn of(metric: &str) -> Option<Self> {
-        let entry = Self::ALL.iter().find(|(_, id)| *id == Some(metric));
-        entry.map(|(harm, _)| *harm)
+        Declaration::with_id(metric)?.harm
     }
 
     /// The harms that explain a metric without parts of its own, the most direct first.
     pub fn behind(metric: &str) -> &'static [Self] {
-        match metric {
-            "event_p99" | "event_mean" | "drained" | "partition_lag" | "chain_p99"
-            | "chain_mean" => &[Self::Backlog],
-            "goodput" | "recovery" => &[Self::Failures, Self::Fallbacks],
-            "worst_second" | "error_budget" | "burn_rate" => &[Self::Failures],
-            "outdated" => &[Self::StaleResponses, Self::StaleReads],
-            _ => violations::verdict_of(metric).map_or(&[], Self::violating),
+        if let Some(verdict) = counted_verdict(metric) {
+            return Self::violating(verdict);
         }
+        Declaration::with_id(metric)
+            .filter(|result| result.kind != ResultKind::Verdict)
+            .map_or(&[], |result| result.explaining_harms)
     }
 
     /// The id of the metric that measures this harm.
     pub fn metric(self) -> Option<&'static str> {
-        Self::ALL.iter().find(|(harm, _)| *harm == self)?.1
+        Some(Declaration::all().find(|result| result.harm == Some(self))?.id)
     }
 
     /// The harms that can make the check `verdict` fail.
     pub fn violating(verdict: &str) -> &'static [Self] {
-        match verdict {
-            "one-majority" | "election-safety" | "leader-completeness" | "state-machine-safety" => {
-                &[Self::SplitMajorities, Self::BrokenAgreement]
-            }
-            "log-matching" | "one-value" => &[Self::BrokenAgreement],
-            "linearizable" => &[Self::StaleReads, Self::ReadInversions],
-            "bounded-staleness" => &[Self::StaleReads],
-            "read-your-writes" => &[Self::StaleResponses],
-            "nothing-lost" => &[Self::LostWrites],
-            "serializable" => &[Self::Anomalies],
-            "adds-up" => &[Self::PartialRequests],
-            "all-or-compensated" => &[Self::AbandonedSagas, Self::TornSagas],
-            "orders-whole" => &[Self::InconsistentOrders],
-            "rows-and-events" => &[Self::UnpublishedRows, Self::PhantomEvents],
-            "no-event-lost" => &[Self::LostEvents],
-            "no-event-twice" => &[Self::RepeatedEvents],
-            "updates-kept" => &[Self::LostUpdates, Self::ResurrectedItems],
-            "replay-equals-state" => &[Self::WrongStates],
-            _ => &[],
-        }
+        Declaration::with_id(verdict)
+            .filter(|result| result.kind == ResultKind::Verdict)
+            .map_or(&[], |result| result.explaining_harms)
     }
 
     /// The id of the metric that counts the violations of a verdict, if there is one.
     pub fn metric_of_verdict(verdict: &str) -> Option<&'static str> {
-        match verdict {
-            "nobody-in-doubt" => Some("left_in_doubt"),
-            "complete" => Some("lacking"),
-            "no-forgery" => Some("forgeries_accepted"),
-            // Raft's safety properties can fail for other reasons than disjoint majorities.
-            _ => violations::metric_of(verdict).or_else(|| {
-                Self::violating(verdict)
-                    .first()
-                    .filter(|harm| **harm != Self::SplitMajorities)?
-                    .metric()
-            }),
-        }
+        Declaration::with_id(verdict)?.size_metric()
     }
 
     /// True if this harm affects users only through another harm.

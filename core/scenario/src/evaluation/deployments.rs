@@ -14,6 +14,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
 
 use super::replica_counts::{ReplicaCounts, StepSeries};
+use crate::censoring::censoring_time;
 
 /// Services whose replicas change during the run.
 pub(super) const DEPLOYMENTS: Observer = Observer {
@@ -219,7 +220,7 @@ fn longest_rollout(facts: &EvaluationContext<'_>, deployment: &DeploymentPlan) -
             _ => {}
         }
     }
-    longest.max(started.map(|start| facts.recording.end - start))
+    longest.max(started.map(|start| censoring_time(facts) - start))
 }
 
 /// A chart line that samples `value` at each point of the time axis.

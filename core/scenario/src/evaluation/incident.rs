@@ -154,13 +154,10 @@ pub fn may_cost_more(facts: &EvaluationContext<'_>) -> bool {
         || loads.any(|workload| matches!(workload.load, Load::Closed { .. }))
 }
 
-/// Marks the metrics of an incident that may cost more. The mark is in the name, which every table and tile shows.
-pub(super) fn mark_bounds(facts: &EvaluationContext<'_>, metrics: &mut [Metric]) {
-    for (definition, mark) in INCIDENT.metrics.iter().zip([" (at least)", " (at most)"]) {
-        let metric = metrics.iter_mut().find(|metric| metric.id == definition.id);
-        if let Some(metric) = metric.filter(|metric| metric.value.is_some() && may_cost_more(facts))
-        {
-            metric.name += mark;
-        }
+/// Marks the number of incidents a year if each may cost more. The mark is in the name, which every table and tile shows.
+pub(super) fn mark_upper_bound(facts: &EvaluationContext<'_>, metrics: &mut [Metric]) {
+    let metric = metrics.iter_mut().find(|metric| metric.id == "incidents_per_year");
+    if let Some(metric) = metric.filter(|metric| metric.value.is_some() && may_cost_more(facts)) {
+        metric.name += " (at most)";
     }
 }

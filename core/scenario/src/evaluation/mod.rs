@@ -17,6 +17,7 @@ pub(crate) mod harms;
 mod health;
 pub(crate) mod incident;
 mod losses;
+mod lower_bounds;
 mod missed_faults;
 mod processes;
 mod proportion;
@@ -46,6 +47,7 @@ use netsplit_engine::recording::Recording;
 use crate::assumptions;
 use crate::node_kinds;
 use crate::policies;
+use crate::results::counted_verdict;
 use crate::violations;
 
 /// Observers that need only client requests and totals.
@@ -140,10 +142,11 @@ pub fn measure_only(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<
     }
     let (mut metrics, others): (Vec<_>, Vec<_>) = measured.into_iter().partition(|metric| {
         facts.plan.wants(&metric.id)
-            || violations::verdict_of(&metric.id).is_some_and(|id| facts.plan.wants(id))
+            || counted_verdict(&metric.id).is_some_and(|id| facts.plan.wants(id))
     });
     metrics.extend(others);
-    incident::mark_bounds(facts, &mut metrics);
+    lower_bounds::mark(facts, &mut metrics);
+    incident::mark_upper_bound(facts, &mut metrics);
     assumptions::mark_placeholder_costs(facts.plan, &mut metrics);
     metrics
 }

@@ -13,12 +13,10 @@ use super::proportion::{SloSample, format_rounded_up};
 use super::requests::{MeasuredRequests, Totals, UsualLatency};
 use super::{backlog, stores, unexercised};
 use crate::assumptions::is_cost;
+use crate::results::Declaration;
 
 /// The fraction of time that closed-loop users must be blocked for coordinated omission to matter.
 const MIN_BLOCKED_RATIO: f64 = 0.01;
-
-/// The metrics that coordinated omission makes look better, besides those that limit a [`SloSample`].
-const BIASED_METRICS: [&str; 4] = ["mean", "mean_success", "worst_second", "burn_rate"];
 
 /// The reasons to doubt one SLO in one run.
 #[derive(Clone, Debug, Default)]
@@ -93,7 +91,8 @@ impl RunCaveats {
         }
         let sample = SloSample::of(facts, goal);
         let allowed = sample.map(|sample| sample.allowed_miss_ratio);
-        let allowed = allowed.or(BIASED_METRICS.contains(&id.as_str()).then_some(0.0));
+        let is_biased = Declaration::of(id).is_some_and(|result| result.is_biased_by_closed_loops);
+        let allowed = allowed.or(is_biased.then_some(0.0));
         let is_blocked =
             allowed.is_some_and(|ratio| self.blocked_ratio > ratio.max(MIN_BLOCKED_RATIO));
         let window = facts.seconds();

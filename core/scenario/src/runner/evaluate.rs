@@ -7,13 +7,14 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::ENGINE;
 use netsplit_engine::internal::Assumptions;
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
 use super::caveats;
 use crate::assumptions;
-use crate::censoring::in_worst_case;
+use crate::censoring::{in_worst_case, is_lower_bound, measurement_note, value_text};
+use crate::evaluation::incident::is_incident_metric;
 use crate::evaluation::{self, InFlightEffect, requests::Latencies};
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
@@ -179,7 +180,7 @@ fn require_evidence(
                 return result;
             }
             // This metric's note gives the reason, which is not unfinished work.
-            InFlightEffect::Irrelevant if id == "visible_after" => {
+            InFlightEffect::Irrelevant if id == "visible_after" || is_incident_metric(id) => {
                 return ObjectiveResult { holds: CheckOutcome::Undecided, ..result };
             }
             InFlightEffect::Irrelevant if id == "writes_lost" => format!(
@@ -199,6 +200,9 @@ fn fails_in_worst_case(facts: &EvaluationContext<'_>, goal: &Slo, metric: Option
     else {
         return false;
     };
+    if is_lower_bound(metric) {
+        return matches!(goal, Slo::Metric { comparison: Comparison::AtMost, .. });
+    }
     let measure = || evaluation::measure_only(facts, Some(&[&metric.id]));
     objective("", goal, &in_worst_case(facts, measure), &[]).holds == CheckOutcome::No
 }
@@ -220,10 +224,10 @@ pub fn objective(
         },
         Slo::Metric { id, comparison, bound } => {
             let metric = metrics.iter().find(|metric| metric.id == *id);
-            match metric.and_then(|metric| Some((metric, metric.value?))) {
-                Some((metric, value)) => {
-                    let value_says = format!("{} is {}.", metric.name, metric.unit.print(value));
-                    let note = metric.note.as_deref().map(|note| format!(" {note}"));
+            match metric.and_then(|metric| Some((metric, metric.value?, value_text(metric)?))) {
+                Some((metric, value, text)) => {
+                    let value_says = format!("{} is {text}.", metric.name);
+                    let note = measurement_note(metric).map(|note| format!(" {note}"));
                     let message = value_says + &note.unwrap_or_default();
                     (comparison.holds(value, *bound), message)
                 }

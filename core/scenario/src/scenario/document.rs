@@ -34,6 +34,8 @@ pub struct Origin {
     pub revision: Option<u32>,
     /// True if the link has applied the settings of its `step` to this document.
     pub applies_step: bool,
+    /// True for a built-in lab; see [`super::built_in`].
+    pub(super) is_lab: bool,
 }
 
 impl Origin {

@@ -7,6 +7,7 @@
 
 mod accepts;
 pub(crate) mod aliases;
+pub(crate) mod built_in;
 mod call;
 pub(crate) mod challenge;
 mod control;

@@ -29,7 +29,7 @@ use netsplit_model::internal::{ACTED, IN_STEP, read_acted};
 use netsplit_model::link::Link;
 use netsplit_replay::internal::Focus;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::Lesson;
+use netsplit_scenario::internal::{Lesson, is_lab};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -233,8 +233,10 @@ impl FindingJob {
         let search = FindingSearch::new(inputs, replay, profiles, study.focus.first());
         let finding = search.build_finding(change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
-        let is_lab = inputs.document.get("family").is_some();
-        if inputs.brief.is_answered && is_lab && finding.cause != study.taught_cause {
+        if inputs.brief.is_answered
+            && is_lab(&inputs.document)
+            && finding.cause != study.taught_cause
+        {
             inputs.brief.is_answered = false;
             return None;
         }

@@ -9,7 +9,7 @@ use netsplit_replay::internal::Focus;
 use netsplit_replay::internal::drawing::Style;
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
-use netsplit_scenario::internal::{DIAGRAM, Lesson, symptom_ids};
+use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab, symptom_ids};
 
 use super::action::{Action, ActionScene, missing_message_notice};
 use super::clip::{Clip, ClipTiming};
@@ -160,7 +160,7 @@ impl<'a> FindingSearch<'a> {
     }
 
     fn has_symptoms(&self) -> bool {
-        let profile = self.shown_profile.filter(|_| self.inputs.design.outline.tries.is_empty());
+        let profile = self.shown_profile.filter(|_| self.is_unscripted());
         profile.is_some_and(|profile| {
             let facts = EvaluationContext::new(profile.plan(), self.replay.recording());
             !symptom_ids(&facts, profile.summary()).is_empty()
@@ -188,7 +188,7 @@ impl<'a> FindingSearch<'a> {
 
     /// True unless the design is a lab, whose story chooses what to show.
     fn is_unscripted(&self) -> bool {
-        self.inputs.design.outline.tries.is_empty() || self.inputs.document.get("family").is_none()
+        !is_lab(&self.inputs.document)
     }
 
     /// The main cause of a subject. In a custom design, a subject without a cause takes that of an underlying metric.

@@ -6,6 +6,7 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::parse_marked;
 use netsplit_scenario::scenario::Document;
 
 /// The cache size: the original, baseline A, and the scenario before and after a change.
@@ -32,11 +33,9 @@ impl Documents {
         let mut entries = self.0.borrow_mut();
         let newest_entry = match entries.iter().position(|entry| entry.text == text) {
             Some(index) => entries.remove(index),
-            None => Entry {
-                text: text.to_owned(),
-                document: Arc::new(Document::parse(text)?),
-                plan: None,
-            },
+            None => {
+                Entry { text: text.to_owned(), document: Arc::new(parse_marked(text)?), plan: None }
+            }
         };
         entries.insert(0, newest_entry);
         entries.truncate(CAPACITY);

@@ -9,6 +9,7 @@ use netsplit_base::time::Span;
 use netsplit_model::internal::linked_step;
 use netsplit_model::link::Link;
 use netsplit_scenario::editing::{change, changed};
+use netsplit_scenario::internal::{inherit_lab, is_lab, marked_text};
 use netsplit_scenario::scenario::{Document, POSITIONS, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -78,12 +79,15 @@ impl EditCommand {
     ) -> Result<EditResult, Issues> {
         let read_current = || documents.read(scenario);
         let read_original = || documents.read(original);
-        let design_with_plan = |document: Document, plan| {
-            let text = document.text();
+        let design_with_plan = |mut document: Document, plan: Option<_>| {
+            let original = read_original()?;
+            let was_lab = is_lab(&document);
+            inherit_lab(&original, &mut document);
+            let plan = plan.filter(|_| is_lab(&document) == was_lab);
+            let text = marked_text(&document);
             let document = documents.cache_edited(&text, document, plan)?;
             // A value can be valid alone and still conflict with other settings.
             document.scenario()?;
-            let original = read_original()?;
             original.check_solution(&document)?;
             Design::of(&document, text, &original)
         };

@@ -9,7 +9,7 @@
 
 pub(crate) mod checks;
 pub(crate) mod curves;
-mod design;
+pub(crate) mod design;
 mod documents;
 mod edit_command;
 pub(crate) mod explainer;

@@ -17,6 +17,7 @@ use netsplit_base::params::Issue;
 use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_model::link::{Link, pack};
 use netsplit_model::scenario::{Document, Widget};
+use netsplit_scenario::internal::parse_marked;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
 use serde_json::json;
@@ -51,7 +52,7 @@ impl SyncWorker for Rc<State> {
 }
 
 fn document_of(design: &Design) -> Document {
-    Document::parse(design.text()).unwrap()
+    parse_marked(design.text()).unwrap()
 }
 
 fn open(link: &Link) -> State {

@@ -216,7 +216,7 @@ fn a_lab_is_the_users_design_while_it_has_a_change_that_it_does_not_offer() {
     };
     let lab = start_lab().after(set("rate", "200/s"));
     assert!(lab.settings.is_changed() && !lab.settings.is_own_design());
-    let edited = lab.after(set("nodes.app.price", "7"));
+    let edited = lab.after(set("nodes.app.price", "$7"));
     assert!(edited.settings.is_own_design());
     assert!(!edited.after(Action::Undo).settings.is_own_design());
 }

@@ -12,7 +12,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Plan, Shape};
 use netsplit_engine::recording::Recording;
-use netsplit_scenario::internal::cause;
+use netsplit_scenario::internal::{bound_prefix, cause};
 use serde::{Deserialize, Serialize};
 
 use super::call_tree::{Attempt, Call, CallTree};
@@ -216,6 +216,9 @@ impl EventDelays {
         };
         let [slow, usual, part] =
             [self.slow, self.usual, largest.slow].map(|seconds| Unit::Seconds.print(seconds));
+        let pending_ratio = f64::from(self.pending) / f64::from(self.pending + self.handled);
+        let [slow, usual] = [(slow, 0.01), (usual, 0.5)]
+            .map(|(time, tail)| bound_prefix(pending_ratio > tail).to_owned() + &time);
         format!(
             "From publication to processing, the slowest 1 % of events take {slow} and typical events take {usual}. The slowest events spend the most time in this stage: {} ({part}). {counts}",
             largest.says

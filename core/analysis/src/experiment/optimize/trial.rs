@@ -5,6 +5,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_scenario::internal::backlog::Backlog;
+use netsplit_scenario::internal::value_text;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -156,5 +157,5 @@ fn value_and_distance(goal: &Slo, answers: &RunResults) -> Option<(String, f64)>
     };
     // With a bound of 0 or 100 %, the gap equals `scale`, so every distance would be 1. The epsilon makes a larger gap give a larger distance.
     let distance = ((value - bound).abs() / (scale + 1e-6)).min(1.0);
-    Some((metric.unit.print(value), distance))
+    Some((value_text(metric)?, distance))
 }

@@ -18,13 +18,14 @@ pub use space::MAX_FAULTS;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_model::link::Link;
+use netsplit_scenario::internal::Precondition;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::trial::{Experiment, Trial, TrialId, TrialResult};
 use super::violated::checks_to_evaluate;
 use super::{InconclusiveRuns, Probability, plan};
-use liveness::Precondition;
+use liveness::precondition_of;
 use reorder::ReorderBuffer;
 use shrink::{Case, SHRINK_STRATEGIES, ShrinkConstraints};
 use space::FaultSpace;
@@ -211,10 +212,8 @@ impl Search {
 
     /// Describes the faults that this search can inject.
     pub fn coverage(&self) -> Coverage {
-        let conditional_checks = self
-            .checks
-            .iter()
-            .filter(|want| Precondition::for_check(want) != Precondition::Nothing);
+        let conditional_checks =
+            self.checks.iter().filter(|want| precondition_of(want) != Precondition::Nothing);
         Coverage {
             faults: self.bounds.faults,
             after_recovery: conditional_checks.cloned().collect(),
@@ -225,7 +224,8 @@ impl Search {
     /// The objectives and verdicts that can be checked in a case.
     fn applicable_checks(&self, case: &Case) -> Vec<String> {
         let applies = |want: &&String| {
-            Precondition::for_check(want).is_met(
+            liveness::is_met(
+                precondition_of(want),
                 &case.faults,
                 &self.original_faults,
                 self.fault_space.run_duration,

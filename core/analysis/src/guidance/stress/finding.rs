@@ -16,6 +16,7 @@ use super::experiments::Experiment;
 use super::harm::{ComparisonMode, Degradation};
 use crate::diagnosis::answer::Diagnosis;
 use crate::diagnosis::{Incident, find_incident_fix};
+use crate::experiment::lower_bounds::LowerBounds;
 use crate::guidance::Assessment;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::simulator::{Run, Sample, Simulator};
@@ -157,9 +158,14 @@ impl Finding {
             experiment.weakness == Weakness::Zone && caveats::has_one_zone(baseline);
         if !harm.violated_slos.is_empty() && !is_total_outage {
             let [availability, p99] =
-                [(Unit::Share, availability), (Unit::Seconds, p99)].map(|(unit, [old, new])| {
-                    format!("{} (baseline: {})", unit.print(new), unit.print(old))
-                });
+                [("availability", Unit::Share, availability), ("p99", Unit::Seconds, p99)].map(
+                    |(id, unit, values)| {
+                        let bounds =
+                            [before, after].map(|run| internal::has_lower_bound(&run.metrics, id));
+                        let [old, new] = LowerBounds(bounds).print(unit, values);
+                        format!("{new} (baseline: {old})")
+                    },
+                );
             evidence.push(format!(
                 "Over the whole run, availability is {availability} and p99 latency is {p99}."
             ));

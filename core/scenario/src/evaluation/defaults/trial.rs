@@ -12,6 +12,7 @@ use netsplit_engine::simulation::Simulation;
 use super::symptom::Symptom;
 use super::{Context, Finding};
 use crate::cause::Family;
+use crate::censoring::is_lower_bound;
 use crate::evaluation::{check_only, measure_only};
 
 /// A run with more events than this is not repeated, and so gets no advice on call policies.
@@ -44,10 +45,13 @@ pub(super) fn improvement(
     ids.extend(symptoms.iter().map(|symptom| symptom.id.as_str()));
     let metrics = measure_only(&facts, Some(&ids));
     let compare = |id: &str| {
-        Some((summary.metric(id)?, metrics.iter().find(|metric| metric.id == id)?.value?))
+        Some((
+            summary.metric(id)?,
+            metrics.iter().find(|metric| metric.id == id && metric.value.is_some())?,
+        ))
     };
     let adds_failures =
-        compare("availability").is_some_and(|(before, after)| Some(after) < before.value);
+        compare("availability").is_some_and(|(before, after)| after.value < before.value);
     symptoms
         .iter()
         .filter(|symptom| {
@@ -65,7 +69,9 @@ fn fixed_verdict(trial: &EvaluationContext<'_>, id: &str) -> Option<String> {
     (verdict.holds == CheckOutcome::Yes).then(|| format!("`{id}` passes"))
 }
 
-fn improved_metric(metric: &Metric, after: f64) -> Option<String> {
+fn improved_metric(metric: &Metric, trial: &Metric) -> Option<String> {
+    // A lower bound shows no improvement.
+    let after = trial.value.filter(|_| !is_lower_bound(trial))?;
     let id = &metric.id;
     let before = metric.value?;
     let (gain, harm) = match (metric.better, metric.unit) {

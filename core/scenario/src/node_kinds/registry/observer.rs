@@ -15,6 +15,7 @@ use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 use netsplit_machines::detection::MemberStatus;
 
 use super::plan::Settings;
+use crate::censoring::{censoring_time, overrun};
 
 /// The observer of service registries.
 pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
@@ -60,7 +61,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: None,
         text: "The mean time for which callers kept sending requests to an instance after it crashed. Callers cache the instance list, so they keep calling a crashed instance even after the registry removes it.",
         applies: has_registries,
-        measure: |facts| mean_time_after_crash(facts, |crash| Some(crash.last_call)),
+        measure: stale_routing_time,
         note: no_note,
     },
     MetricDefinition {
@@ -201,7 +202,7 @@ impl RegistrationHistory {
 
 fn mean_time_after_crash(
     facts: &EvaluationContext<'_>,
-    end_time: fn(&Crash) -> Option<Instant>,
+    end_time: impl Fn(&Crash) -> Option<Instant>,
 ) -> Option<f64> {
     let (from, to) = facts.window();
     let history = facts.get::<RegistrationHistory>();
@@ -209,7 +210,7 @@ fn mean_time_after_crash(
     let measured_crashes = crashes.filter(|crash| (from..to).contains(&crash.at));
     let times = measured_crashes.filter_map(|crash| match (end_time(crash), crash.restarted_at) {
         (Some(at), _) => Some(at - crash.at),
-        (None, None) => Some(facts.recording.end - crash.at),
+        (None, None) => Some(censoring_time(facts) - crash.at),
         (None, Some(_)) => None,
     });
     let times: Vec<_> = times.map(netsplit_base::time::Span::as_secs).collect();
@@ -282,4 +283,12 @@ fn log_line(facts: &EvaluationContext<'_>, observation: &Observation) -> Option<
     };
     let name = facts.plan.process_label(callee);
     Some((format!("calls {name}, which is down but still in its endpoint list"), true))
+}
+
+/// Callers may keep calling a dead instance for as long as it is registered.
+fn stale_routing_time(facts: &EvaluationContext<'_>) -> Option<f64> {
+    mean_time_after_crash(facts, |crash| {
+        let is_registered = crash.deregistered_at.or(crash.restarted_at).is_none();
+        Some(crash.last_call + overrun(facts, is_registered))
+    })
 }

@@ -3,6 +3,7 @@
 #[doc(hidden)]
 pub(crate) mod cross_shard;
 mod guarantees;
+mod residency;
 mod table;
 
 use netsplit_base::internal::SortedSet;
@@ -20,6 +21,7 @@ use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Verb};
 
 use super::settings::RouterSettings;
+use crate::censoring::censoring_time;
 use crate::stores::counted;
 
 /// The observer of shard routers.
@@ -221,7 +223,7 @@ fn rebalancing_time(facts: &EvaluationContext<'_>) -> Span {
                 _ => {}
             }
         }
-        sum + started_at.map_or(Span::ZERO, |start: Instant| facts.recording.end - start)
+        sum + started_at.map_or(Span::ZERO, |start: Instant| censoring_time(facts) - start)
     };
     let durations = routers(facts.plan).map(router_duration);
     durations.max().unwrap_or(Span::ZERO)

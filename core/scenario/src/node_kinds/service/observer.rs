@@ -11,6 +11,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CrashCause, HealthChange, Observed, StartupChange};
 
+use crate::censoring::censoring_time;
+
 /// The observer of process startups.
 pub(in crate::node_kinds) const STARTUPS: Observer = Observer {
     metrics: &METRICS,
@@ -192,8 +194,8 @@ fn startup_changes<'a>(
 fn longest_startup(facts: &EvaluationContext<'_>) -> Option<f64> {
     let starts = facts.get::<Starts>();
     let uninterrupted_starts = starts.all.iter().filter(|start| !start.is_broken_off);
-    let durations =
-        uninterrupted_starts.map(|start| start.ready.unwrap_or(facts.recording.end) - start.begun);
+    let durations = uninterrupted_starts
+        .map(|start| start.ready.unwrap_or(censoring_time(facts)) - start.begun);
     durations.max().map(Span::as_secs)
 }
 
@@ -230,9 +232,13 @@ fn check_crash_loops(facts: &EvaluationContext<'_>) -> CheckResult {
     let completed_starts = starts.all.iter().filter(|start| start.ready.is_some());
     let unfinished_starts =
         starts.all.iter().filter(|start| start.ready.is_none() && !start.is_broken_off);
+    let unfinished_restarts = facts.recording.observations.iter().filter(|seen| {
+        kill_cause(seen).is_some() && facts.recording.unfinished.is_unready(seen.process)
+    });
     // If replicas can be killed, the check is conclusive even when no replica started during the run.
     let cases = completed_starts.count() + usize::from(is_killable);
     CheckResult::checked(cases, "completed replica startups", summary, evidence)
+        .unless_unfinished(unfinished_restarts.count(), "restarts")
         .unless_unfinished(unfinished_starts.count(), "startups")
 }
 

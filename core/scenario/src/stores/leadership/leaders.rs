@@ -11,6 +11,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{GroupMembers, Observed, ReplicaRole};
 
 use super::log_lines::epoch_name;
+use crate::censoring::overrun;
 
 /// The latest observed state of a replica.
 #[derive(Clone, Copy)]
@@ -30,16 +31,21 @@ pub(super) struct LeaderlessPeriods {
 
 impl LeaderlessPeriods {
     /// The total time without a leader.
-    pub(super) fn total_duration(&self) -> Span {
-        let lengths = self.time_ranges.iter().map(|(from, to)| *to - *from);
-        lengths.fold(Span::ZERO, |sum, length| sum + length)
+    pub(super) fn total_duration(&self, facts: &EvaluationContext<'_>) -> Span {
+        let lengths = self.time_ranges.iter().map(|range| length(facts, *range));
+        lengths.fold(Span::ZERO, |sum, period| sum + period)
     }
 
     /// Time from the beginning of the window to the first leader that could act.
-    pub(super) fn time_to_first_leader(&self) -> Span {
+    pub(super) fn time_to_first_leader(&self, facts: &EvaluationContext<'_>) -> Span {
         let initial_gap = self.time_ranges.first().filter(|(from, _)| *from == self.window_start);
-        initial_gap.map_or(Span::ZERO, |(from, to)| *to - *from)
+        initial_gap.map_or(Span::ZERO, |range| length(facts, *range))
     }
+}
+
+/// The length of a leaderless period, which the end of the window may have cut off.
+fn length(facts: &EvaluationContext<'_>, (from, to): (Instant, Instant)) -> Span {
+    to - from + overrun(facts, to >= facts.window().1)
 }
 
 /// Periods in which each store was without a leader that could act.
@@ -58,10 +64,10 @@ impl Derived for LeaderlessByStore {
 /// The maximum of `time` over all stores, in seconds; `None` without a store.
 pub(super) fn max_leaderless_secs(
     facts: &EvaluationContext<'_>,
-    time: fn(&LeaderlessPeriods) -> Span,
+    time: fn(&LeaderlessPeriods, &EvaluationContext<'_>) -> Span,
 ) -> Option<f64> {
     let groups = facts.get::<LeaderlessByStore>();
-    groups.0.iter().map(time).max().map(Span::as_secs)
+    groups.0.iter().map(|periods| time(periods, facts)).max().map(Span::as_secs)
 }
 
 /// The number of terms that the stores began.

@@ -19,6 +19,7 @@ use netsplit_machines::consensus::raft::Parameters;
 
 use super::raft_groups;
 use crate::cause::{Mechanism, Part};
+use crate::censoring::overrun;
 
 /// The Raft groups in which, at some point, not every replica is a member.
 pub(super) fn reconfigured_groups(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
@@ -124,7 +125,10 @@ fn find_splits(facts: &EvaluationContext<'_>, group: &NodeShape) -> Vec<QuorumSp
 /// The total time during which two majorities could commit independently, in seconds.
 pub(super) fn split_time(facts: &EvaluationContext<'_>) -> Option<f64> {
     let splits = facts.get::<QuorumSplits>();
-    let lengths = splits.0.iter().map(|split| split.to - split.from);
+    let lengths = splits
+        .0
+        .iter()
+        .map(|split| split.to - split.from + overrun(facts, split.to == facts.recording.end));
     let time = lengths.fold(Span::ZERO, |sum, length| sum + length);
     has_changing_membership(facts.plan).then(|| time.as_secs())
 }

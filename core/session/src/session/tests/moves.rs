@@ -2,6 +2,7 @@
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
+use netsplit_scenario::internal::marked_text;
 use netsplit_scenario::scenario::Document;
 
 use super::*;
@@ -23,11 +24,11 @@ fn move_slider(session: &mut Session, from: &str, to: &str) {
     session.make_move(&Move {
         edit: ScenarioRequest::Amend {
             intention: set_rate(to),
-            scenario: lab_with_rate(from).text(),
-            original: lab_with_rate(from).text(),
+            scenario: marked_text(&lab_with_rate(from)),
+            original: marked_text(&lab_with_rate(from)),
             seed: 1,
         },
-        current: lab_with_rate(from).text(),
+        current: marked_text(&lab_with_rate(from)),
         run: 2,
         at: 10.0,
         takes_any_picture: false,
@@ -85,7 +86,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
     // The second round comes from the cache.
     for run in [1, 2] {
         let hint = Hint {
-            scenario: lab_with_rate("20/s").text(),
+            scenario: marked_text(&lab_with_rate("20/s")),
             seed: 7,
             changes: [set_rate(rates[0])].into(),
             ..Hint::default()
@@ -164,7 +165,7 @@ fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
 #[test]
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
-    let run = (lab_with_rate("20/s").text(), 1);
+    let run = (marked_text(&lab_with_rate("20/s")), 1);
     session.ask(crate::session::Request::Run { run: 2, scenario: run.0.clone(), seed: 1, at: 0.0 });
     let key =
         FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };

@@ -8,6 +8,7 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::words::Extent;
 use netsplit_scenario::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
+use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
 
 use super::super::conditions::outage_delay;
 use super::super::critical_path::TracedRun;
@@ -153,7 +154,9 @@ impl Profile {
         let (base, kind) = split_metric_id(id);
         let shape = &self.plan.shape;
         let Cause { mechanism, place } = main.part.cause;
-        let time = Unit::Seconds.print(main.part.high_amount);
+        let metric = main.harm.and_then(Harm::metric).unwrap_or(id);
+        let prefix = bound_prefix(has_lower_bound(&self.summary.metrics, metric));
+        let time = prefix.to_owned() + &Unit::Seconds.print(main.part.high_amount);
         let duration = match (main.harm, LatencyBand::of(base, kind).zip(mechanism.delay())) {
             (Some(harm), _) => words::duration(harm, mechanism, &time, None),
             (None, latency) => latency.map(|(band, delay)| {

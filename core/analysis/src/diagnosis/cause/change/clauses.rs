@@ -20,7 +20,7 @@ pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
             format!("\u{201c}{name}\u{201d} {state}")
         }
         Subject::Metric(metric) => {
-            let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
+            let [before, after] = effect.bounds.print(metric.unit, effect.displayed_means);
             format!(
                 "\u{201c}{}\u{201d} {} from {before} to {after}",
                 metric.name,
@@ -120,7 +120,7 @@ pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String 
         return String::new();
     };
     let (base, kind) = split_metric_id(&metric.id);
-    let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
+    let [before, after] = effect.bounds.print(metric.unit, effect.displayed_means);
     let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
         "mean" => "Mean response time",
         percentile => percentile,

@@ -6,8 +6,10 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::Declaration;
 use netsplit_scenario::internal::cause::{Family, Harm};
 
+use crate::experiment::lower_bounds::{LowerBounds, is_mean_lower_bound};
 use crate::experiment::seeds::{Domain, Estimate, RunResults};
 
 /// The number of paired seeds after which an unconfirmed difference counts as chance.
@@ -31,10 +33,6 @@ pub(super) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
 /// The factor by which a displayed metric outweighs others.
 const SEEN_WEIGHT: f64 = 3.0;
 
-/// Metrics without a causal breakdown that are reported even when they are not displayed.
-const GENERAL_METRICS: [&str; 6] =
-    ["mean", "mean_success", "p50_success", "p99_success", "amplification", "cost"];
-
 /// The metric or verdict that is being compared.
 #[derive(Clone, Copy)]
 pub(super) enum Subject<'a> {
@@ -51,6 +49,7 @@ pub(super) struct Effect<'a> {
     pub(super) subject: Subject<'a>,
     /// The means before and after, over the displayed seeds.
     pub(super) displayed_means: [f64; 2],
+    pub(super) bounds: LowerBounds,
     /// Before and after on each seed, with the index of that seed.
     pub(super) samples: Vec<(usize, [f64; 2])>,
     /// A weighted logarithm of its factor, which is comparable between metrics.
@@ -140,7 +139,8 @@ impl<'a> Subject<'a> {
     /// True for a metric that is reported only when it is displayed.
     pub(super) fn is_minor(self) -> bool {
         !self.is_verdict()
-            && !GENERAL_METRICS.contains(&self.id())
+            && !Declaration::of(self.id())
+                .is_some_and(|result| result.is_general && result.id == self.id())
             && !self.counts_violations()
             && Harm::of(self.id()).is_none_or(Harm::is_indirect)
     }
@@ -304,8 +304,18 @@ pub(super) fn noticeable_effects<'a>(
             * (subject.harm_ratio(displayed_means).sqrt().sqrt().sqrt().sqrt() - 1.0);
         let decides_slo = pairs.iter().all(|runs| flips_slo(subject.id(), slos, *runs));
         let size = if decides_slo { size.max(MIN_TRADE_OFF_SIZE) } else { size };
-        let mut effect =
-            Effect { subject, displayed_means, samples, size, is_confirmed: false, is_seen };
+        let bounds = LowerBounds([0, 1].map(|side| {
+            is_mean_lower_bound(subject.id(), pairs.iter().take(shown).map(|runs| runs[side]))
+        }));
+        let mut effect = Effect {
+            subject,
+            displayed_means,
+            bounds,
+            samples,
+            size,
+            is_confirmed: false,
+            is_seen,
+        };
         effect.is_confirmed = effect.passes_confirmation(pairs.len() >= MAX_SEEDS);
         Some(effect)
     };

@@ -130,8 +130,8 @@ impl Profiler {
         let mut harms = Vec::new();
         followed.extend(stalled_request(recording));
         let has_violation = summary.verdicts.iter().any(|verdict| verdict.evidence.is_some());
-        for (harm, id) in Harm::ALL {
-            if !id.map_or(has_violation, |id| summary.metric(id).is_some()) {
+        for harm in Harm::ALL {
+            if !harm.metric().map_or(has_violation, |id| summary.metric(id).is_some()) {
                 continue;
             }
             let parts = harm.parts(&facts);

@@ -1,6 +1,7 @@
 //! Selects the effects to report.
 
 use netsplit_base::internal::split_metric_id;
+use netsplit_scenario::internal::Declaration;
 use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs};
@@ -166,12 +167,8 @@ fn companion<'a>(
 fn is_same_symptom(lead: &Effect<'_>, effect: &Effect<'_>) -> bool {
     let [lead_symptom, symptom] =
         [lead, effect].map(|effect| match split_metric_id(effect.subject.id()).0 {
-            "stale_answers" | "stale_cost" | "outdated" => "stale_reads",
-            "events_twice" => "duplicates",
-            "goodput" | "error_budget" => "availability",
-            "saga_p99" => "p50",
             id if is_latency(id) => "p50",
-            id => id,
+            id => Declaration::of(id).and_then(|result| result.restated_metric).unwrap_or(id),
         });
     lead_symptom == symptom
         || lead.subject.is_verdict()

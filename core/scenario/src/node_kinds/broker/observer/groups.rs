@@ -17,6 +17,7 @@ use netsplit_machines::events::GroupChange;
 
 use super::histories::{DeliveryHistories, DeliveryHistory};
 use super::{backlog_series, longest_backlog};
+use crate::censoring::overrun;
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 
 /// The maximum number of partitions of one subscriber that are drawn.
@@ -46,7 +47,8 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         applies: has_groups,
         measure: |facts| {
             let owners = facts.get::<PartitionOwners>();
-            let gaps = owners.partitions.values().map(OwnershipHistory::longest_unowned_time);
+            let gaps =
+                owners.partitions.values().map(|history| history.longest_unowned_time(facts));
             Some(gaps.max().unwrap_or(Span::ZERO).as_secs())
         },
         note: no_note,
@@ -165,7 +167,7 @@ struct OwnershipPeriod {
 
 impl OwnershipHistory {
     /// The longest continuous time without a running owner.
-    fn longest_unowned_time(&self) -> Span {
+    fn longest_unowned_time(&self, facts: &EvaluationContext<'_>) -> Span {
         let mut gap_start = None;
         let mut longest = Span::ZERO;
         for span in &self.periods {
@@ -176,7 +178,7 @@ impl OwnershipHistory {
                 longest = longest.max(span.to - from);
             }
         }
-        longest
+        longest + overrun(facts, gap_start.is_some())
     }
 
     /// Records that the broker revoked the partition. An owner that restarted within the last session timeout never resumed consuming, so the outage

@@ -16,6 +16,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReportName};
 
 use super::plan::Settings;
+use crate::censoring::censoring_time;
 use fold::{Crash, DetectionHistories, MemberState};
 
 /// The observer of clusters.
@@ -124,7 +125,7 @@ fn mean_detection_time(
     let crashes = crashes(facts);
     let delay = |crash: &Crash| match (detected_at(crash), crash.restarted_at) {
         (Some(at), _) => Some(at - crash.at),
-        (None, None) => Some(facts.recording.end - crash.at),
+        (None, None) => Some(censoring_time(facts) - crash.at),
         (None, Some(_)) => None,
     };
     let delays: Vec<_> = crashes.iter().filter_map(delay).collect();

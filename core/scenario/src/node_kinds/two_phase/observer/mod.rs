@@ -28,6 +28,7 @@ use netsplit_machines::transactions::two_phase::{BranchState, CommitProtocol, De
 
 use super::settings::{CoordinatorSettings, coordinator_settings};
 use crate::cause::{Mechanism, Part, divide_by_total};
+use crate::censoring::overrun;
 
 /// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
@@ -67,7 +68,9 @@ const METRICS: [MetricDefinition; 7] = [
         line: Some(("in_doubt", "in doubt")),
         text: "In-doubt time: the longest time that a participant held a lock between voting yes and learning the commit or abort decision. If a participant never learns the decision, its in-doubt time is measured until the run ends.",
         applies: has_transactions,
-        measure: |facts| longest_in_doubt(facts).map(|part| part.amount),
+        measure: |facts| {
+            longest_in_doubt(facts).map(|part| part.amount + time_still_in_doubt(facts))
+        },
         note: no_note,
     },
     MetricDefinition {
@@ -93,7 +96,9 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_transactions,
         measure: |facts| {
             let transactions = facts.get::<AllTransactions>();
-            Some(transactions.in_doubt_periods().map(|doubt| doubt.duration(facts).as_secs()).sum())
+            let times =
+                transactions.in_doubt_periods().map(|doubt| doubt.duration(facts).as_secs());
+            Some(times.sum::<f64>() + time_still_in_doubt(facts))
         },
         note: no_note,
     },
@@ -166,6 +171,32 @@ impl InDoubtPeriod {
     }
 }
 
+/// The final state of a transaction's last attempt, which is the only attempt that can commit.
+pub(in crate::node_kinds) fn last_attempt(
+    facts: &EvaluationContext<'_>,
+    id: u64,
+) -> Option<Transaction> {
+    let transactions = facts.get::<AllTransactions>();
+    let end = transactions.0.partition_point(|attempt| attempt.number <= id);
+    transactions.0[..end].last().filter(|attempt| attempt.number == id).cloned()
+}
+
+/// The transaction id of each committed branch, by client request and node.
+pub(in crate::node_kinds) fn committed_branches(
+    facts: &EvaluationContext<'_>,
+) -> SortedMap<(u32, u16), Vec<u64>> {
+    let mut branches: SortedMap<_, Vec<_>> = SortedMap::new();
+    let transactions = facts.get::<AllTransactions>();
+    for attempt in transactions.0.iter().filter(|known| known.decision == Some(Decision::Committed))
+    {
+        for part in &attempt.parts {
+            let node = facts.plan.shape.processes[part.participant as usize].node;
+            branches.entry((attempt.request(), node)).or_default().push(attempt.number);
+        }
+    }
+    branches
+}
+
 /// The time and process of each loss of a committed transaction's branch, by client request and node.
 pub(crate) fn lost_branches(
     facts: &EvaluationContext<'_>,
@@ -197,6 +228,23 @@ fn blocked_count(facts: &EvaluationContext<'_>) -> usize {
         doubts.any(|doubt| Some(doubt.duration(facts)) > timeout)
     };
     transactions.0.iter().filter(is_blocked).count()
+}
+
+/// The [`overrun`] of the periods in doubt, in seconds. A healthy run also ends with some open, so one counts only if it has outlasted its
+/// coordinator's timeout or every finished period.
+fn time_still_in_doubt(facts: &EvaluationContext<'_>) -> f64 {
+    let transactions = facts.get::<AllTransactions>();
+    let is_open = |doubt: &InDoubtPeriod| doubt.until > facts.recording.end;
+    let finished = transactions.in_doubt_periods().filter(|doubt| !is_open(doubt));
+    let longest = finished.map(|doubt| doubt.duration(facts)).max();
+    let is_overdue = |transaction: &Transaction| {
+        transaction.doubts().filter(is_open).any(|doubt| {
+            let settings = coordinator_settings(facts.plan, transaction.process);
+            Some(doubt.duration(facts))
+                > longest.min(settings.map(|settings| settings.timeouts.timeout))
+        })
+    };
+    overrun(facts, transactions.0.iter().any(is_overdue)).as_secs()
 }
 
 fn abort_rate(facts: &EvaluationContext<'_>) -> Option<f64> {

@@ -18,6 +18,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::consensus::paxos::Parameters;
 
 use decrees::Decree;
+
+use crate::censoring::censoring_time;
 pub(crate) use decrees::Decrees;
 
 /// The first process of each store that has violated agreement, and the time of its first violation.
@@ -85,7 +87,7 @@ const METRICS: [MetricDefinition; 3] = [
         applies: has_paxos_store,
         measure: |facts| {
             let decrees = facts.get::<AllDecrees>().in_measured_window(facts);
-            let times = decrees.iter().map(|decree| decree.time_to_decide(facts.recording.end));
+            let times = decrees.iter().map(|decree| decree.time_to_decide(censoring_time(facts)));
             times.max().map(Span::as_secs)
         },
         note: no_note,

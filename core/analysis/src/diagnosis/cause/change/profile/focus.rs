@@ -64,10 +64,10 @@ impl Profiler {
         let facts = EvaluationContext::new(&run.plan, &run.recording);
         let mut harms = Vec::new();
         let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
-        for (harm, metric) in Harm::ALL {
+        for harm in Harm::ALL {
             let may_violate = has_verdict
                 && (harm < Harm::Failures || harm == Harm::InDoubt)
-                && metric.is_none_or(|id| run.summary.metric(id).is_some());
+                && harm.metric().is_none_or(|id| run.summary.metric(id).is_some());
             if may_violate || ids.iter().any(|id| harms_of(id).contains(&harm)) {
                 let parts = harm.parts(&facts);
                 let sample = sample_parts(&parts, MAX_WITNESSES);
