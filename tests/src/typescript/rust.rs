@@ -62,8 +62,9 @@ fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
     };
     let struct_name = item.ident.to_string();
     let mut used_types = Vec::new();
+    let type_name = typescript_name(&struct_name);
     let mut text =
-        format!("\n{}export interface {struct_name} {{\n", doc_comment(&doc_text(&item.attrs), 0));
+        format!("\n{}export interface {type_name} {{\n", doc_comment(&doc_text(&item.attrs), 0));
     for field in &fields.named {
         let name = field.ident.as_ref().map(ToString::to_string).unwrap_or_default();
         let restored_field = RESTORED_FIELDS
@@ -89,8 +90,9 @@ fn enum_to_union(item: &ItemEnum) -> String {
         "{} is written otherwise than is known here",
         item.ident
     );
+    let type_name = typescript_name(&item.ident.to_string());
     let mut text =
-        format!("\n{}export type {} =\n", doc_comment(&doc_text(&item.attrs), 0), item.ident);
+        format!("\n{}export type {type_name} =\n", doc_comment(&doc_text(&item.attrs), 0));
     let last_index = item.variants.len() - 1;
     for (index, variant) in item.variants.iter().enumerate() {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
@@ -99,6 +101,17 @@ fn enum_to_union(item: &ItemEnum) -> String {
         let _ = writeln!(text, "  | \"{}\"{terminator}", snake_case(&variant.ident.to_string()));
     }
     text
+}
+
+/// The name under which a Rust type is released in TypeScript.
+fn typescript_name(rust_name: &str) -> String {
+    let name = match rust_name {
+        "CheckOutcome" => "Holds",
+        "Polarity" => "Better",
+        "Prediction" => "Expected",
+        other => other,
+    };
+    name.to_owned()
 }
 
 fn snake_case(name: &str) -> String {
@@ -149,7 +162,7 @@ fn named_type(name: &str, inner: Option<String>, used_types: &mut Vec<String>) -
         ("Box", Some(inner)) => inner,
         (name, None) => {
             used_types.push(name.to_owned());
-            name.to_owned()
+            typescript_name(name)
         }
         (name, Some(inner)) => panic!("{name}<{inner}> is not known here"),
     }
