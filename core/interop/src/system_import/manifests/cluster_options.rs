@@ -10,10 +10,11 @@ use super::system::printable;
 const CREDENTIALS: [&str; 5] = ["pass", "secret", "token", "auth", "key"];
 
 /// The last words of options that name, address or locate something, and so do not affect a run.
-const WIRING: [&str; 24] = [
+const WIRING: [&str; 26] = [
     "address",
     "cluster",
     "connect",
+    "create",
     "dbpath",
     "dir",
     "dirs",
@@ -33,6 +34,7 @@ const WIRING: [&str; 24] = [
     "seeds",
     "server",
     "servers",
+    "topic",
     "urls",
     "voters",
 ];
@@ -185,6 +187,16 @@ mod tests {
             &unusable,
             "ignored: KAFKA_MIN_INSYNC_REPLICAS, KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR",
         );
+    }
+
+    #[test]
+    fn a_command_that_creates_a_topic_sets_the_replication_factor() {
+        let members = three_members("{image: apache/kafka}");
+        let command = "kafka-topics --bootstrap-server m1:9092 --create --replication-factor 2";
+        let file = format!("{members}\n  setup: {{image: apache/kafka, command: '{command}'}}");
+        let model = import(&[&file]).unwrap();
+        assert_note(&model, "with 3 members");
+        assert_eq!(node(&model, "m")["replicated"]["replicas"], 2);
     }
 
     #[test]

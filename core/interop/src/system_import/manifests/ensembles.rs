@@ -227,7 +227,12 @@ impl DeclaredSystem {
             }
         }
         let mut by_stem = BTreeMap::new();
-        for group in clusters.groups() {
+        for mut group in clusters.groups() {
+            // A tool that addresses one member is not its peer.
+            let is_member = |id: &WorkloadId| self.workloads[*id].is_voter(product) != Some(false);
+            if group.iter().any(is_member) {
+                group.retain(is_member);
+            }
             let workload = &self.workloads[group[0]];
             if group.len() == 1 && workload.initial_replicas() == 1 {
                 let cluster_name = workload.cluster_name();
