@@ -6,6 +6,7 @@ use super::{Change, Plan};
 
 /// The history of a node's per-process concurrency limit, as `(start time, limit)` pairs.
 #[doc(hidden)]
+#[derive(Clone, Debug)]
 pub struct Capacity(Vec<(Instant, u32)>);
 
 impl Capacity {

@@ -15,7 +15,7 @@ pub(crate) mod message_names;
 mod message_times;
 mod notice;
 pub(crate) mod options;
-mod program;
+pub(crate) mod program;
 mod route;
 mod run_limits;
 mod settings;

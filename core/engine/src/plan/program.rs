@@ -286,6 +286,11 @@ pub struct Alternative {
     pub is_partial: bool,
 }
 
+/// True if a failure of the instruction at `index` may end in the degraded response of a `try` step.
+pub fn is_in_degrading_try(program: &Program, index: u16) -> bool {
+    program.degrading_try_blocks.iter().any(|block| block.contains(&index))
+}
+
 impl Program {
     /// Creates a program without fallback paths.
     pub fn of(ops: Vec<Op>) -> Self {

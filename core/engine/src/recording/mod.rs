@@ -9,6 +9,7 @@ mod cpu;
 mod digest;
 pub(crate) mod disk_stalls;
 mod entry;
+pub(crate) mod exhaustion;
 pub(crate) mod failures;
 pub(crate) mod latency_set;
 mod memory;

@@ -19,6 +19,8 @@ pub struct Unfinished {
     pub(crate) failures: Vec<super::failures::TracedFailure>,
     /// See [`longest_disk_stall`](super::disk_stalls::longest_disk_stall).
     pub(crate) disk_stalls: Vec<Span>,
+    /// See [`exhausted_periods`](super::exhaustion::exhausted_periods).
+    pub(crate) exhausted_periods: Vec<Vec<std::ops::Range<Instant>>>,
     /// See [`Recording::seed`](super::Recording::seed).
     pub(crate) seed: Option<Seed>,
     /// A `(request id, node index)` pair for each node that still has work for a client request.

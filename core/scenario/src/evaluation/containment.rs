@@ -1,43 +1,46 @@
-//! Fault containment: no fault makes another node exhaust its thread pool.
+//! Fault containment: no fault makes a replica of another node exhaust its thread pool.
 //!
 //! Each exhaustion is compared with a rerun that has only the node's own faults. The result depends only on the time before it, so a later fault
 //! cannot erase it.
 
+use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::internal::exhausted_periods;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
-use netsplit_engine::plan::{Capacity, PlannedFault};
+use netsplit_engine::plan::PlannedFault;
 
 use super::fault_free::{FaultFreeRun, Rerun};
-use super::replica_counts;
 use crate::assumptions::document_of;
 use crate::scenario::FaultKind;
 
-/// The utilisation at which a thread pool counts as exhausted.
-const EXHAUSTED_UTILISATION: f64 = 0.99;
+/// A replica is exhausted once all its threads have been busy for this long.
+const EXHAUSTION_WINDOW: Span = Span::from_millis(300);
 
-/// A node that its own faults have exhausted within this time may still be working off their backlog.
+/// A replica that the faults of its own node have exhausted within this time may still be working off their backlog.
 const OWN_FAULT_WINDOW: Span = Span::from_millis(1_000);
 
 /// A node that is exhausted within this time without any fault may be so again by chance.
 const FAULT_FREE_WINDOW: Span = Span::from_millis(5_000);
 
-/// The ends of the bins in which a node's threads are exhausted.
-fn exhausted_times(facts: &EvaluationContext<'_>, node: usize) -> Vec<Instant> {
-    let recording = facts.recording;
-    let shape = &facts.plan.shape.topology.nodes[node];
-    let Some(capacity) = Capacity::of(facts.plan, node) else {
-        return Vec::new();
-    };
-    let processes = &recording.processes[shape.first as usize..][..shape.endpoints().len()];
-    let times = (0..recording.end.0 / recording.bin.0.max(1)).filter_map(|bin| {
-        let busy: u64 = processes.iter().map(|process| process.bins[bin as usize].slot_area).sum();
-        let [from, to] = [bin, bin + 1].map(|bin| Instant(bin * recording.bin.0));
-        let utilisation =
-            replica_counts::utilisation(facts, (node, &capacity), busy as f64, (from, to))?;
-        (utilisation >= EXHAUSTED_UTILISATION).then_some(to)
+/// The ends of the windows in which a process is exhausted.
+fn exhausted_times(facts: &EvaluationContext<'_>, process: u32) -> Vec<Instant> {
+    let periods = exhausted_periods(facts.recording, process).unwrap_or_default();
+    let ends = periods.iter().flat_map(|period| {
+        let windows = (period.end - period.start).0 / EXHAUSTION_WINDOW.0;
+        (1..=windows).map(|window| period.start + EXHAUSTION_WINDOW * window)
     });
-    times.collect()
+    ends.collect()
+}
+
+/// The exhausted times of all replicas of a node, each with its process, in order.
+fn exhaustions(facts: &EvaluationContext<'_>, node: usize) -> Vec<(Instant, u32)> {
+    let mut all = Vec::new();
+    for process in facts.plan.shape.topology.nodes[node].processes() {
+        all.extend(exhausted_times(facts, process).into_iter().map(|at| (at, process)));
+    }
+    sort::ascending(&mut all);
+    all
 }
 
 /// True if one of the sorted `times` is at most `window` before `at`.
@@ -77,7 +80,10 @@ enum Finding {
     Contained,
     /// The node is exhausted without faults too.
     Unknown,
-    Exhausted(Instant),
+    /// A run that the comparison needs is missing.
+    Unmeasured,
+    /// The time and the process.
+    Exhausted(Instant, u32),
 }
 
 fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
@@ -89,29 +95,41 @@ fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
     let Some(start) = elsewhere.map(|(fault, _)| fault.from).min() else {
         return Finding::Unexposed;
     };
-    let all_times = exhausted_times(facts, node);
-    let (earlier, later) = all_times.split_at(all_times.partition_point(|at| *at <= start));
-    let mut times = later.to_vec();
-    let first_own = faults.iter().filter_map(|(_, part)| Some(part.as_ref()?.from)).min();
-    if let Some(first_own) = first_own.filter(|from| times.last() > Some(from)) {
-        let rerun = Rerun::with(facts, |fault| own_part(facts, node, fault));
-        let own_times = rerun.map(|rerun| exhausted_times(&rerun.facts(), node));
-        let own_times = own_times.as_deref().unwrap_or(later);
-        times.retain(|at| *at <= first_own || !is_recent(own_times, *at, OWN_FAULT_WINDOW));
+    let shape = &facts.plan.shape.topology.nodes[node];
+    if exhausted_periods(facts.recording, shape.first).is_none() {
+        return Finding::Unmeasured;
     }
-    if later.is_empty() {
+    let all = exhaustions(facts, node);
+    let (earlier, later) = all.split_at(all.partition_point(|(at, _)| *at <= start));
+    let Some((last, _)) = later.last() else {
         return Finding::Contained;
+    };
+    let mut suspects = later.to_vec();
+    let mut is_measured = true;
+    let first_own = faults.iter().filter_map(|(_, part)| Some(part.as_ref()?.from)).min();
+    if let Some(first_own) = first_own.filter(|from| from < last) {
+        let rerun = Rerun::with(facts, |fault| own_part(facts, node, fault));
+        let own_times: Option<Vec<_>> = rerun.map(|rerun| {
+            shape.processes().map(|process| exhausted_times(&rerun.facts(), process)).collect()
+        });
+        is_measured = own_times.is_some();
+        suspects.retain(|(at, process)| {
+            let own = own_times.as_ref().map(|times| &times[(process - shape.first) as usize]);
+            *at <= first_own || own.is_some_and(|own| !is_recent(own, *at, OWN_FAULT_WINDOW))
+        });
     }
     let baseline = facts.get::<FaultFreeRun>();
-    let usual = baseline.0.as_ref().map(|rerun| exhausted_times(&rerun.facts(), node));
-    let is_usual = |at: &Instant| match &usual {
+    let usual = baseline.0.as_ref().map(|rerun| exhaustions(&rerun.facts(), node));
+    let usual: Option<Vec<_>> = usual.map(|usual| usual.iter().map(|(at, _)| *at).collect());
+    let is_usual = |(at, _): &(Instant, u32)| match &usual {
         Some(usual) => is_recent(usual, *at, FAULT_FREE_WINDOW),
         None => !earlier.is_empty(),
     };
-    match times.into_iter().find(|at| !is_usual(at)) {
-        Some(at) => Finding::Exhausted(at),
+    match suspects.into_iter().find(|exhaustion| !is_usual(exhaustion)) {
+        Some((at, process)) => Finding::Exhausted(at, process),
         None if later.iter().any(is_usual) => Finding::Unknown,
-        None => Finding::Contained,
+        None if is_measured => Finding::Contained,
+        None => Finding::Unmeasured,
     }
 }
 
@@ -127,17 +145,17 @@ pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let callers = (0..shape.traits.len()).filter(is_caller);
     let findings: Vec<_> =
         callers.map(|node| (&shape.topology.nodes[node], examine(facts, node))).collect();
-    let exhausted = findings.iter().filter_map(|(node, finding)| match finding {
-        Finding::Exhausted(at) => Some((*at, node)),
+    let exhausted = findings.iter().filter_map(|(_, finding)| match finding {
+        Finding::Exhausted(at, process) => Some((*at, *process)),
         _ => None,
     });
-    if let Some((at, node)) = exhausted.min_by_key(|(at, _)| *at) {
+    if let Some((at, process)) = exhausted.min() {
         let at = at.as_secs();
         let says = format!(
             "Cascading failure at {at:.3} s: all threads of {} are blocked because of a fault elsewhere.",
-            node.label
+            facts.plan.process_label(process)
         );
-        let processes = node.endpoints().map(|replica| node.first + replica).collect();
+        let processes = vec![process];
         let evidence = Evidence { at, requests: Vec::new(), processes, says: says.clone() };
         return CheckResult::failed(says, evidence);
     }
@@ -148,6 +166,10 @@ pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
             "Fault containment cannot be checked, because {} exhausts its thread pool without faults too.",
             node.label
         ));
+    }
+    if findings.iter().any(|(_, finding)| matches!(finding, Finding::Unmeasured)) {
+        let says = "Fault containment cannot be checked, because the run cannot be compared with one that has fewer faults.";
+        return CheckResult::inconclusive(says.to_owned());
     }
     let exposed = findings.iter().filter(|(_, finding)| matches!(finding, Finding::Contained));
     let says =

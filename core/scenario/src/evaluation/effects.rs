@@ -23,7 +23,7 @@ pub(super) const FAULT_EFFECTS: Observer = Observer {
             better: Polarity::Lower,
             shown: DisplayPriority::Later,
             line: Some(("availability", "availability")),
-            text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once the ratio of complete responses to each request type stays at or above 95 % of its baseline, allowing for sampling error. A fallback is not a complete response. The baseline is the same run without faults if an SLO names `recovery` or `recovers`, and otherwise the time before the first fault. The resolution is 1 s or 20 requests, whichever is longer. Recovery time is not reported if the system never recovers.",
+            text: "Time from the end of the last fault until availability recovers. For a permanent fault, recovery time is measured from the start of the fault. The system counts as recovered once the ratio of complete responses to each request type stays at or above 95 % of its baseline, allowing for sampling error. In a closed loop, so must their number. A fallback is not a complete response. The baseline is the same run without faults if an SLO names `recovery` or `recovers`, and otherwise the time before the first fault. The resolution is 1 s or 20 requests, whichever is longer. Recovery time is not reported if the system never recovers.",
             applies: |plan| recovery::is_observable(plan) || plan.wants("recovery"),
             measure: recovery::recovery_seconds,
             note: no_note,

@@ -60,6 +60,9 @@ impl Recorder {
         if load.since == now || load.busy + load.queued == 0 {
             return;
         }
+        if let Some(tracker) = self.exhaustion_trackers.get_mut(process as usize) {
+            tracker.add_load(load.since, now, load.busy_threads);
+        }
         let index = self.bin_cursor.seek(now);
         if self.bin_cursor.fits_current_bin(load.since) {
             let series = &mut self.recording.processes[process as usize];

@@ -5,6 +5,7 @@ mod load;
 use netsplit_base::time::{Instant, Span};
 
 use super::entry::{Entry, TraceEvent};
+use super::exhaustion::ExhaustionTracker;
 use super::memory::{ENTRY_BYTES, OPERATION_BYTES};
 use super::series::{BinCursor, NodeTotals, NodeWindow, ProcessSeries, RouteSeries};
 use super::unsampled::SampledRequests;
@@ -40,6 +41,7 @@ pub struct Recorder {
     queues: Vec<NodeQueue>,
     /// The current load of each process.
     loads: Vec<ProcessLoad>,
+    exhaustion_trackers: Vec<ExhaustionTracker>,
     /// The time that probes have spent in each process, in nanoseconds.
     probe_time: Vec<u128>,
     /// The node index of each process.
@@ -110,6 +112,7 @@ impl Recorder {
             window: plan.window,
             queues: vec![NodeQueue::default(); shape.traits.len()],
             loads: vec![ProcessLoad::default(); shape.processes.len()],
+            exhaustion_trackers: ExhaustionTracker::for_plan(plan),
             node_by_process: shape.processes.iter().map(|process| process.node).collect(),
             bin_cursor: BinCursor::new(plan.bin, bin_count, plan.window),
             load_gap: plan.tracing.load_gap,
@@ -432,6 +435,8 @@ impl Recorder {
             }
         }
         let mut recording = Recording { end, truncated, events, in_flight, ..self.recording };
+        recording.unfinished.exhausted_periods =
+            self.exhaustion_trackers.into_iter().map(|tracker| tracker.periods).collect();
         recording.unfinished.totals =
             self.sampled_requests.map(|sampled| sampled.finish(&recording));
         recording

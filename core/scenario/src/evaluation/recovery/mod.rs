@@ -1,5 +1,7 @@
 //! Recovery: whether, and how soon, each request type gets as many complete responses as without the faults.
 
+mod closed_loop;
+
 use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
@@ -94,18 +96,28 @@ fn requests_between(
     groups
 }
 
-/// The requests to compare with: those of the fault-free run in the same time if an SLO asks for it, or else those before the first fault.
-fn baseline_requests(
-    facts: &EvaluationContext<'_>,
-    faults: &Disruption,
-) -> SortedMap<Option<Traffic>, Vec<ClientRequest>> {
-    if (facts.plan.wants("recovers") || facts.plan.wants("recovery"))
-        && let Some(rerun) = &facts.get::<FaultFreeRun>().0
-    {
-        return requests_between(&rerun.facts(), faults.last_change..Instant::NEVER);
+/// The requests to compare with.
+struct Baseline {
+    requests: SortedMap<Option<Traffic>, Vec<ClientRequest>>,
+    /// The time in which they arrived, unless they come from the fault-free run.
+    time_before_faults: Option<Span>,
+}
+
+impl Baseline {
+    /// Takes the fault-free run in the same time if an SLO asks for it, or else the time before the first fault.
+    fn of(facts: &EvaluationContext<'_>, faults: &Disruption) -> Self {
+        if (facts.plan.wants("recovers") || facts.plan.wants("recovery"))
+            && let Some(rerun) = &facts.get::<FaultFreeRun>().0
+        {
+            let requests = requests_between(&rerun.facts(), faults.last_change..Instant::NEVER);
+            return Self { requests, time_before_faults: None };
+        }
+        let from = first_election_end(facts).unwrap_or(Instant::ZERO).max(facts.window().0);
+        Self {
+            requests: requests_between(facts, from..faults.start),
+            time_before_faults: Some(faults.start.since(from)),
+        }
     }
-    let elected_at = first_election_end(facts).unwrap_or(Instant::ZERO);
-    requests_between(facts, elected_at..faults.start)
 }
 
 impl Derived for Recovery {
@@ -118,7 +130,8 @@ impl Derived for Recovery {
                 "The measurement window ends less than 2 s after the last fault, too soon to check recovery. Raise `duration`.",
             );
         }
-        let baselines = baseline_requests(facts, &faults);
+        let baseline = Baseline::of(facts, &faults);
+        let baselines = &baseline.requests;
         let requests = requests_between(facts, faults.last_change..Instant::NEVER);
         if !baselines[&None].is_empty() && !baselines[&None].iter().any(is_complete) {
             return Self::Unknown(
@@ -133,15 +146,16 @@ impl Derived for Recovery {
                 "No request was measured after the last fault, so recovery cannot be checked. Raise `duration`.",
             );
         }
-        match last_recovery(facts, &faults, requests, &baselines) {
+        let by_ratio = last_recovery(facts, &faults, requests, baselines).map_err(Self::Never);
+        match by_ratio.and_then(|at| closed_loop::last_recovery(facts, &baseline, at)) {
             Ok(at) if at + MIN_OBSERVATION_TIME > facts.window().1 => Self::Unknown(
                 "Availability recovered less than 2 s before the measurement window ends, too late to confirm that the recovery lasts. Raise `duration`.",
             ),
             Ok(at) => Self::After(at - faults.last_change),
-            Err(_) if faults.outlasts_run => Self::Unknown(
+            Err(Self::Never(_)) if faults.outlasts_run => Self::Unknown(
                 "The system is down at the end of the run, and a fault is still active. Raise `duration`.",
             ),
-            Err(symptom) => Self::Never(symptom),
+            Err(result) => result,
         }
     }
 }
@@ -150,20 +164,9 @@ impl Derived for Recovery {
 fn last_recovery(
     facts: &EvaluationContext<'_>,
     faults: &Disruption,
-    mut requests: SortedMap<Option<Traffic>, Vec<ClientRequest>>,
+    requests: SortedMap<Option<Traffic>, Vec<ClientRequest>>,
     baselines: &SortedMap<Option<Traffic>, Vec<ClientRequest>>,
 ) -> Result<Instant, String> {
-    let hanging = facts
-        .measured()
-        .iter()
-        .filter(|request| request.outcome.is_none() && request.arrived < faults.last_change);
-    for request in hanging {
-        let mut traffic =
-            baselines.keys().flatten().filter(|(client, ..)| *client == request.client);
-        if !requests.keys().flatten().any(|(client, ..)| *client == request.client) {
-            requests.extend(traffic.next().map(|traffic| (Some(*traffic), Vec::new())));
-        }
-    }
     let mut latest = faults.last_change;
     for (traffic, mut requests) in requests {
         let baseline = baselines.get(&traffic).map_or(&[][..], Vec::as_slice);
@@ -171,14 +174,13 @@ fn last_recovery(
             continue;
         }
         let max_age = max_age(baseline, &requests);
-        let was_sent = !requests.is_empty();
         requests.retain(|request| {
             let is_known =
                 request.outcome.is_some() || request.arrived + max_age < facts.recording.end;
             // All requests together come first, and each traffic can only delay their recovery.
             is_known && request.arrived >= latest
         });
-        if traffic.is_some() && was_sent && requests.is_empty() {
+        if traffic.is_some() && requests.is_empty() {
             continue;
         }
         let at = recovered_at(&requests, latest, baseline, traffic.is_some());
