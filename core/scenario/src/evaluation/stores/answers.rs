@@ -90,9 +90,19 @@ fn connected_nodes(shape: &Shape, node: u16) -> Vec<u16> {
     nodes
 }
 
-/// The number of successful reads of clients in the measurement window.
+/// The number of successful reads of clients in the measurement window. A degraded response counts if it has read data.
 fn response_count(facts: &EvaluationContext<'_>) -> usize {
-    facts.measured().iter().filter(|request| request.is_full() && !request.kind.mutates()).count()
+    let (from, to) = facts.window();
+    let view = facts.get::<ClientView>();
+    let degraded = view.operations.iter().filter(|call| {
+        is_successful_read(call)
+            && (from..to).contains(&call.invoked)
+            && !facts.recording.operations[call.request as usize].is_full()
+    });
+    let mut degraded: Vec<_> = degraded.map(|read| read.request).collect();
+    degraded.dedup();
+    let complete = facts.measured().iter().filter(|request| request.is_full());
+    complete.filter(|request| !request.kind.mutates()).count() + degraded.len()
 }
 
 impl ClientReads {

@@ -10,7 +10,7 @@ use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::recording::{ClientRequest, StoreCall, with_second_keys};
 use netsplit_engine::vocabulary::{DROP, Outcome, RequestKind, Verb, written_by};
 
-use super::key_spaces::{KeySpaces, RequestSource};
+use super::key_spaces::{KeySpaces, RequestSource, Written};
 use super::staleness::{has_registers, is_successful_read};
 use crate::stores::is_acknowledged_write;
 
@@ -23,8 +23,10 @@ pub(in crate::evaluation) struct ClientView {
     /// The writes of successful requests that no node has acknowledged.
     pub(super) undelivered: Vec<StoreCall>,
     pub(super) spaces: KeySpaces,
-    /// True if a response came from a fallback that replaces several stores at once.
+    /// True if a response came from a store that replaces several stores at once.
     pub(super) has_ambiguous_reads: bool,
+    /// True if a response came from a store of counters or sets, whose operations are left out.
+    pub(super) has_omitted_reads: bool,
 }
 
 impl Derived for ClientView {
@@ -48,8 +50,17 @@ impl Derived for ClientView {
         let stores = &facts.plan.shape.traits;
         let is_register = |store: usize| !stores[store].is_store || has_registers(facts, store);
         let is_register: Vec<_> = (0..stores.len()).map(is_register).collect();
+        let has_omitted_reads = operations
+            .iter()
+            .any(|call| is_successful_read(call) && !is_register[usize::from(call.store)]);
         operations.retain(|operation| is_register[usize::from(operation.store)]);
-        Self { operations, undelivered, spaces: builder.spaces, has_ambiguous_reads }
+        Self {
+            operations,
+            undelivered,
+            spaces: builder.spaces,
+            has_ambiguous_reads,
+            has_omitted_reads,
+        }
     }
 }
 
@@ -59,6 +70,11 @@ pub(super) fn kind_of(facts: &EvaluationContext<'_>, request: u32) -> RequestKin
 
 fn source_of(facts: &EvaluationContext<'_>, request: u32, record: &ClientRequest) -> RequestSource {
     (record.client, kind_of(facts, request), record.kind.mutates())
+}
+
+/// True if the client got a complete or a degraded response.
+fn is_served(record: &ClientRequest) -> bool {
+    matches!(record.outcome, Some(Outcome::Success | Outcome::Fallback))
 }
 
 /// A client's request as a write to one key space.
@@ -158,7 +174,7 @@ impl<'a> Builder<'a> {
         for call in self.outermost(request, |call| call.kind.mutates() && call.value != DROP) {
             let write = as_write(request, record, self.spaces.space_of(call.store));
             let write = StoreCall { key: call.key, ..write };
-            if record.is_full()
+            if is_served(record)
                 && matches!(call.outcome, Some(Outcome::Conflict | Outcome::Declined))
             {
                 refused.push(write.store);
@@ -167,21 +183,37 @@ impl<'a> Builder<'a> {
             }
             last_writes.extend((ordinal_of(call.value) > 0).then_some(*call));
         }
-        if !record.is_full() {
+        if !is_served(record) {
             return;
         }
-        for node in &self.spaces.written[&source_of(self.facts, request, record)] {
+        let mut promised = Vec::new();
+        let mut optional = Vec::new();
+        let threshold = if record.is_full() { Written::BySomePools } else { Written::Always };
+        let declared = &self.spaces.written[&source_of(self.facts, request, record)];
+        for (node, written) in declared.iter().filter(|(_, written)| **written >= threshold) {
             let space = self.spaces.space_of(*node);
+            promised.extend((!record.is_full()).then_some(space));
             if !refused.contains(&space) && writes[first..].iter().all(|write| write.store != space)
             {
                 writes.push(as_write(request, record, space));
+                optional.extend((*written == Written::BySomePools).then_some(space));
             }
         }
-        undelivered.extend(writes[first..].iter().filter(|write| {
-            !self.calls_of(request).iter().any(|call| {
+        for write in &mut writes[first..] {
+            let acknowledgements = self.calls_of(request).iter().filter(|call| {
                 is_acknowledged_write(call) && self.spaces.space_of(call.store) == write.store
-            })
-        }));
+            });
+            let acknowledged_at = acknowledgements.map(|call| call.completed).min();
+            // A degraded response confirms the writes that its fallback cannot have replaced.
+            if record.is_full()
+                || promised.contains(&write.store)
+                || acknowledged_at.is_some_and(|at| at <= record.completed)
+            {
+                write.outcome = Some(Outcome::Success);
+                let is_missing = acknowledged_at.is_none() && !optional.contains(&write.store);
+                undelivered.extend(is_missing.then_some(*write));
+            }
+        }
         last_writes
             .retain(|call| is_acknowledged_write(call) && call.completed <= record.completed);
         for last in last_writes {
@@ -210,8 +242,9 @@ impl<'a> Builder<'a> {
             value,
             ..as_write(request, record, store)
         };
-        if record.is_full() {
-            reads.extend(self.values_read(request, MAX_CACHE_DEPTH).into_iter().map(as_read));
+        if is_served(record) {
+            let values = self.values_read(request, MAX_CACHE_DEPTH).into_iter().map(as_read);
+            reads.extend(values.map(|read| StoreCall { outcome: Some(Outcome::Success), ..read }));
         } else if let Some(call) = self.outermost(request, |call| !call.kind.mutates()).next() {
             reads.push(as_read((self.spaces.space_of(call.store), call.key, 0)));
         }
@@ -293,7 +326,9 @@ impl<'a> Builder<'a> {
                 // A superseded write comes just before its request's final write.
                 let earlier = StoreCall { value: read.value, completed: write.invoked, ..write };
                 further_writes.insert((writer, read.store, read.key, read.value), earlier);
-            } else if record.kind.mutates() && !of_writer.any(|known| *known == write) {
+            } else if record.kind.mutates()
+                && !of_writer.any(|known| (known.store, known.key) == (write.store, write.key))
+            {
                 // The value has reached this key space by a route that has no access.
                 further_writes.insert((writer, read.store, read.key, read.value), write);
             }

@@ -1,13 +1,14 @@
 //! The relations between data nodes that a design declares. Accesses cannot show them, because a copy that never arrives leaves none.
 //!
 //! Nodes that hold the same data form one *key space*: a router and its shards, an inline cache and its store, a projection and its event
-//! store, and a store and the one that replaces it in the complete fallback of a read.
+//! store, a store and the one that replaces it in the complete fallback of a read, and the stores among which a balancer, a `branch` or a
+//! `set` fault chooses for the same requests.
 
 use std::ops::Range;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
-use netsplit_engine::internal::transaction_writes;
-use netsplit_engine::plan::{Op, Plan, Program};
+use netsplit_engine::internal::{is_in_degrading_try, transaction_writes};
+use netsplit_engine::plan::{Op, Plan, Program, Settings};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use crate::node_kinds::subscriber_routes;
@@ -18,16 +19,33 @@ pub(super) type RequestSource = (u16, RequestKind, bool);
 /// Key spaces, each named by the node that holds its data.
 pub(super) type Spaces = SortedSet<u16>;
 
+/// When a response implies a write to a node, sooner or later. Later variants imply more.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Written {
+    /// Only in some arms of a `branch`.
+    Sometimes,
+    /// In some pools of a balancer. Clients cannot tell the pools apart, so they expect the write from each.
+    BySomePools,
+    /// Unless the response is degraded.
+    IfComplete,
+    Always,
+}
+
+type Writes = SortedMap<u16, Written>;
+
+/// The nodes that each arm reads or writes, and true if the arms are interchangeable by design, as the pools of a balancer are.
+type Choice = (Vec<Spaces>, bool);
+
 #[derive(Default)]
 pub(super) struct KeySpaces {
     /// For each node, the node that holds its data, and the number of nodes in between.
     backends: Vec<(u16, u8)>,
-    /// The key space that each fallback store replaces.
+    /// The key space that each fallback or alternative store replaces.
     replaced: SortedMap<u16, u16>,
-    /// The fallback stores that replace several key spaces at once.
+    /// The stores that replace several key spaces at once.
     pub(super) ambiguous: Spaces,
-    /// The nodes that every successful request of a source writes, sooner or later.
-    pub(super) written: SortedMap<RequestSource, Spaces>,
+    /// The nodes that the requests of a source write.
+    pub(super) written: SortedMap<RequestSource, Writes>,
     /// The nodes from which a request type loads the entries of a cache-aside cache.
     pub(super) loads: SortedMap<(u16, RequestKind), Spaces>,
 }
@@ -37,19 +55,27 @@ impl KeySpaces {
         let backends = (0..plan.shape.traits.len() as u16).map(|node| backend_of(plan, node));
         let mut spaces = Self { backends: backends.collect(), ..Self::default() };
         let mut fallbacks = Vec::new();
+        let mut choices = Vec::new();
         for &source @ (client, kind, writes) in sources {
             let Some(route) = plan.shape.client_routes[usize::from(client)] else {
                 continue;
             };
-            let mut walk = Walk {
-                plan,
-                kind,
-                spaces: &mut spaces,
-                fallbacks: &mut fallbacks,
-                seen: SortedMap::new(),
-            };
-            let reach = walk.call(route, 0, if writes { Verb::Write } else { Verb::Read }, kind);
-            spaces.written.insert(source, reach.writes);
+            let verb = if writes { Verb::Write } else { Verb::Read };
+            let reaches = plan.settings.iter().map(|settings| {
+                let mut walk = Walk {
+                    plan,
+                    settings,
+                    kind,
+                    spaces: &mut spaces,
+                    fallbacks: &mut fallbacks,
+                    choices: &mut choices,
+                    seen: SortedMap::new(),
+                };
+                let reach = walk.call(route, 0, verb, kind);
+                reach.optional_if(settings.routes[usize::from(route)].fallback)
+            });
+            let reaches: Vec<_> = reaches.collect();
+            spaces.written.insert(source, Reach::one_of(&reaches, true, &mut choices).writes);
         }
         for (tried, substitutes) in fallbacks {
             for substitute in substitutes {
@@ -59,7 +85,52 @@ impl KeySpaces {
                 }
             }
         }
+        for choice in &choices {
+            spaces.merge_alternatives(choice);
+        }
+        spaces.ambiguous = spaces.ambiguous.iter().map(|node| spaces.space_of(*node)).collect();
         spaces
+    }
+
+    /// Merges the stores that stand in for each other in the arms of a choice.
+    fn merge_alternatives(&mut self, (arms, are_interchangeable): &Choice) {
+        for (index, arm) in arms.iter().enumerate() {
+            for other in &arms[..index] {
+                let [left, right] = [(other, arm), (arm, other)].map(|(nodes, except)| {
+                    let mut spaces: Spaces =
+                        nodes.iter().map(|node| self.space_of(*node)).collect();
+                    spaces.retain(|space| except.iter().all(|node| self.space_of(*node) != *space));
+                    spaces
+                });
+                let (Some(first), Some(second)) = (left.first(), right.first()) else {
+                    continue;
+                };
+                let is_written =
+                    |spaces| self.written.values().any(|writes| self.touches(writes, spaces));
+                let are_distinct = !are_interchangeable
+                    && self.has_own_writer(&left, &right)
+                    && self.has_own_writer(&right, &left);
+                if are_distinct || !is_written(&left) && !is_written(&right) {
+                    continue;
+                }
+                if left.len() == 1 && right.len() == 1 {
+                    self.merge(*first, *second);
+                } else {
+                    self.ambiguous.extend(left.into_iter().chain(right));
+                }
+            }
+        }
+    }
+
+    /// True if some source writes to `spaces` and never to `others`, which suggests that they hold different data.
+    fn has_own_writer(&self, spaces: &Spaces, others: &Spaces) -> bool {
+        self.written
+            .values()
+            .any(|writes| self.touches(writes, spaces) && !self.touches(writes, others))
+    }
+
+    fn touches(&self, writes: &Writes, spaces: &Spaces) -> bool {
+        writes.keys().any(|node| spaces.contains(&self.space_of(*node)))
     }
 
     fn merge(&mut self, tried: u16, substitute: u16) {
@@ -122,27 +193,68 @@ fn first_peer_router(plan: &Plan, router: u16) -> u16 {
 struct Reach {
     /// The nodes that they may read for their response.
     reads: Spaces,
-    /// The nodes that they write whenever they succeed.
-    writes: Spaces,
+    writes: Writes,
 }
 
 impl Reach {
     fn add(&mut self, other: Self) {
         self.reads.extend(other.reads);
-        self.writes.extend(other.writes);
+        self.add_writes(other.writes);
+    }
+
+    fn add_writes(&mut self, writes: Writes) {
+        for (node, written) in writes {
+            let known = self.writes.entry(node).or_insert(written);
+            *known = written.max(*known);
+        }
+    }
+
+    /// If the steps are optional, a degraded response implies none of their writes.
+    fn optional_if(mut self, is_optional: bool) -> Self {
+        for written in self.writes.values_mut().filter(|_| is_optional) {
+            *written = Written::IfComplete.min(*written);
+        }
+        self
+    }
+
+    /// The data of a choice among `arms`, which is added to `choices`.
+    fn one_of(arms: &[Self], are_pools: bool, choices: &mut Vec<Choice>) -> Self {
+        let mut all = Self::default();
+        let mut alternatives = [Vec::new(), Vec::new()];
+        for arm in arms {
+            all.add(arm.clone());
+            let used = [arm.reads.clone(), arm.writes.keys().copied().collect()];
+            for (known, nodes) in alternatives.iter_mut().zip(used) {
+                if !known.contains(&nodes) {
+                    known.push(nodes);
+                }
+            }
+        }
+        choices.extend(alternatives.map(|nodes| (nodes, are_pools)));
+        let floor = if are_pools { Written::BySomePools } else { Written::Sometimes };
+        for (node, written) in &mut all.writes {
+            let weakest = arms.iter().map(|arm| arm.writes.get(node).copied()).min().flatten();
+            *written = weakest.unwrap_or(floor).max(floor).min(*written);
+        }
+        all
     }
 }
 
 /// A handler, as the node, endpoint, operation and request type that select it.
 type Handler = (u16, u16, u8, RequestKind);
 
+/// What plain calls forward: the endpoint, in a balancer only, and the operation.
+type Context = (Option<u16>, Verb);
+
 /// A walk through the handlers that one request type runs.
 struct Walk<'a> {
     plan: &'a Plan,
+    settings: &'a Settings,
     kind: RequestKind,
     spaces: &'a mut KeySpaces,
     /// The nodes that a read tries, with those that it reads instead.
     fallbacks: &'a mut Vec<(Spaces, Spaces)>,
+    choices: &'a mut Vec<Choice>,
     seen: SortedMap<Handler, Reach>,
 }
 
@@ -157,9 +269,9 @@ impl<'a> Walk<'a> {
         // Events can form a cycle.
         self.seen.insert(handler, Reach::default());
         let traits = plan.shape.traits[usize::from(node)];
-        let handlers = &plan.settings[0].nodes[usize::from(node)].handlers;
+        let handlers = &self.settings.nodes[usize::from(node)].handlers;
         let program = handlers.at(endpoint, verb, kind);
-        let context = (if traits.forwards { endpoint } else { 0 }, verb);
+        let context = (traits.forwards.then_some(endpoint), verb);
         let mut reach = self.steps(program, 0..program.ops().len(), context);
         if traits.is_store || traits.returns_values || traits.is_cache && !traits.is_aside {
             reach.add(self.access(node, verb));
@@ -183,11 +295,10 @@ impl<'a> Walk<'a> {
         let mut reach = Reach::default();
         let backend = self.spaces.backends[usize::from(node)].0;
         if verb.mutates() {
-            let plan: &'a Plan = self.plan;
-            for program in &plan.settings[0].nodes[usize::from(node)].handlers.background {
-                reach.add(self.steps(program, 0..program.ops().len(), (0, Verb::Write)));
+            for program in &self.settings.nodes[usize::from(node)].handlers.background {
+                reach.add(self.steps(program, 0..program.ops().len(), (None, Verb::Write)));
             }
-            reach.writes.insert(backend);
+            reach.writes.insert(backend, Written::Always);
         } else {
             reach.reads.insert(backend);
         }
@@ -200,8 +311,7 @@ impl<'a> Walk<'a> {
         self.access(node, if writes { Verb::Write } else { Verb::Read })
     }
 
-    /// `context` is the endpoint and the operation that plain calls forward.
-    fn steps(&mut self, program: &Program, range: Range<usize>, context: (u16, Verb)) -> Reach {
+    fn steps(&mut self, program: &Program, range: Range<usize>, context: Context) -> Reach {
         let mut reach = Reach::default();
         let mut index = range.start;
         while index < range.end {
@@ -220,8 +330,10 @@ impl<'a> Walk<'a> {
                 }
                 Op::Fork(fork) if fork.count == 0 => fork.next.into(),
                 op => {
-                    let step = self.step(op, context);
-                    reach.writes.extend(step.writes);
+                    let is_optional = matches!(op, Op::Gather { .. })
+                        || is_in_degrading_try(program, index as u16);
+                    let step = self.step(op, context).optional_if(is_optional);
+                    reach.add_writes(step.writes);
                     if !program.usage(index).is_async && !matches!(op, Op::Async(_)) {
                         reach.reads.extend(step.reads);
                     }
@@ -232,12 +344,12 @@ impl<'a> Walk<'a> {
         reach
     }
 
-    /// The reads of any arm and the writes of all arms, with the index after the branch.
+    /// The data of the arms that have a weight, with the index after the branch.
     fn branch(
         &mut self,
         program: &Program,
         arms: &[(f64, u16)],
-        context: (u16, Verb),
+        context: Context,
     ) -> (Reach, usize) {
         let starts: Vec<_> = arms.iter().map(|(_, start)| usize::from(*start)).collect();
         let end = match program.ops()[starts[1] - 1] {
@@ -245,27 +357,32 @@ impl<'a> Walk<'a> {
             _ => program.ops().len(),
         };
         let ranges = starts.iter().zip(starts[1..].iter().chain([&end]));
-        let arms = ranges.map(|(start, end)| self.steps(program, *start..*end, context));
-        let reach = arms.reduce(|mut all, arm| {
-            all.reads.extend(arm.reads);
-            all.writes.retain(|node| arm.writes.contains(node));
-            all
-        });
-        (reach.unwrap_or_default(), end)
+        let mut reaches = Vec::new();
+        let mut previous_weight = 0.0;
+        for ((start, end), (cumulative_weight, _)) in ranges.zip(arms) {
+            if *cumulative_weight > previous_weight {
+                reaches.push(self.steps(program, *start..*end, context));
+            }
+            previous_weight = *cumulative_weight;
+        }
+        (Reach::one_of(&reaches, context.0.is_some(), self.choices), end)
     }
 
-    fn step(&mut self, op: &Op, (endpoint, verb): (u16, Verb)) -> Reach {
+    fn step(&mut self, op: &Op, (endpoint, verb): Context) -> Reach {
         let forwarded = if verb == Verb::Event { Verb::Write } else { verb };
         let mut reach = Reach::default();
         for &route in op.routes() {
-            reach.add(match *op {
+            let called = match *op {
                 Op::Transaction { number, .. } => self.transaction(route, number),
                 Op::Publish { topic, .. } => self.publish(route, topic),
                 Op::Read(_) => self.call(route, 0, Verb::Read, self.kind),
                 Op::CompareAndSet(_) => self.call(route, 0, Verb::CompareAndSet, self.kind),
                 Op::Lock(_) | Op::Unlock(_) | Op::Put { .. } | Op::HandOn(_) => Reach::default(),
-                _ => self.call(route, op.endpoint().unwrap_or(endpoint), forwarded, self.kind),
-            });
+                _ => {
+                    self.call(route, op.endpoint().or(endpoint).unwrap_or(0), forwarded, self.kind)
+                }
+            };
+            reach.add(called.optional_if(self.settings.routes[usize::from(route)].fallback));
         }
         reach
     }
@@ -275,19 +392,13 @@ impl<'a> Walk<'a> {
         let broker = &plan.settings[0].nodes[usize::from(plan.shape.routes[usize::from(route)].to)];
         let mut reach = Reach::default();
         for route in subscriber_routes(broker, topic) {
-            reach.writes.extend(self.call(route, 0, Verb::Event, topic).writes);
+            reach.add_writes(self.call(route, 0, Verb::Event, topic).writes);
         }
         reach
     }
 
     /// Records that the steps after `jump` are the fallback of earlier steps: the load after a cache miss, or the complete `else` of a `try`.
-    fn relate(
-        &mut self,
-        program: &Program,
-        jump: usize,
-        substitutes: &Spaces,
-        context: (u16, Verb),
-    ) {
+    fn relate(&mut self, program: &Program, jump: usize, substitutes: &Spaces, context: Context) {
         let mut tried = Spaces::new();
         let mut is_complete = false;
         for (op, index) in program.ops()[..jump].iter().zip(0..) {

@@ -25,7 +25,10 @@ pub(in crate::evaluation) fn covering(
     judgement
 }
 
-fn labels(facts: &EvaluationContext<'_>, nodes: impl IntoIterator<Item = u16>) -> String {
+pub(super) fn labels(
+    facts: &EvaluationContext<'_>,
+    nodes: impl IntoIterator<Item = u16>,
+) -> String {
     let mut distinct = SortedSet::new();
     for node in nodes {
         distinct.insert(usize::from(node));

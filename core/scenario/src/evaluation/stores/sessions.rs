@@ -166,7 +166,9 @@ fn run_checks(facts: &EvaluationContext<'_>, checks: &[&GuaranteeCheck]) -> Vec<
     match guarantees::decide(&history::for_checker(&calls, users), &requested) {
         Ok(decisions) => {
             let results = checks.iter().zip(&decisions);
-            let is_complete = !view.has_ambiguous_reads && calls.len() == view.operations.len();
+            let is_complete = !view.has_ambiguous_reads
+                && !view.has_omitted_reads
+                && calls.len() == view.operations.len();
             let stores = scope::read_stores(facts, &calls);
             let judgements =
                 results.map(|(check, decision)| check.judgement(facts, decision, &calls));
@@ -174,7 +176,7 @@ fn run_checks(facts: &EvaluationContext<'_>, checks: &[&GuaranteeCheck]) -> Vec<
                 match judgement.holds {
                 CheckOutcome::No => judgement,
                 _ if !is_complete => CheckResult::inconclusive(
-                    "Some reads cannot be followed to a store: they come from a cache of a service, or from a fallback for several stores.".to_owned(),
+                    "Some reads cannot be followed to a write: they come from a cache of a service, from a counter or set, or from a substitute for several stores.".to_owned(),
                 ),
                 _ => scope::covering(judgement, facts, stores.iter().copied()),
             }
@@ -226,7 +228,7 @@ impl GuaranteeCheck {
         let (others, read) = calls.split_at(calls.len() - 1);
         let StoreCall { store, key, request, value, invoked, .. } = read[0];
         let key = key % KEY_SPACE_SIZE;
-        let store = &facts.plan.shape.topology.nodes[usize::from(store)].label;
+        let store = scope::labels(facts, facts.get::<ClientView>().spaces.members(store));
         let value = writer_of(value).map_or_else(
             || "the initial value".to_owned(),
             |writer| match ordinal_of(value) {
