@@ -56,7 +56,7 @@ fn accepted_count(facts: &EvaluationContext<'_>) -> usize {
     requests.collect::<SortedSet<_>>().len()
 }
 
-/// A pass needs a forged request that was rejected as unauthorised: one that merely failed proves nothing.
+/// A pass needs a rejection as unauthorised for each client and forged type: a request that merely failed proves nothing.
 fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let types = forged_types(facts.plan);
     let request_kinds = facts.recording.kinds.iter();
@@ -64,8 +64,18 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     let forged = requests.filter(|(kind, _)| types.contains(kind));
     let sent = forged.clone().count();
     let Some((execution, request)) = forged_executions(facts).next() else {
-        let rejected = forged.filter(|(_, request)| request.outcome == Some(Outcome::Unauthorized));
+        let rejected =
+            forged.clone().filter(|(_, request)| request.outcome == Some(Outcome::Unauthorized));
+        let guarded: SortedSet<_> =
+            rejected.clone().map(|(kind, request)| (*kind, request.client)).collect();
+        let unproven =
+            forged.filter(|(kind, request)| !guarded.contains(&(**kind, request.client))).count();
         let rejected = rejected.count();
+        if rejected > 0 && unproven > 0 {
+            return CheckResult::inconclusive(format!(
+                "No forged request was executed, but {unproven} of {sent} took a route on which none was rejected with HTTP 401."
+            ));
+        }
         let message = format!(
             "No forged request was executed ({sent} sent, {rejected} rejected with HTTP 401)."
         );

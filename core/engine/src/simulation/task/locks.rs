@@ -5,7 +5,7 @@ use crate::plan::Op;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::Caller;
 use crate::simulation::state::task::Task;
-use crate::vocabulary::Observed;
+use crate::vocabulary::{Observed, Verb};
 
 impl Simulation {
     /// Registers a task as a lock holder, and records an overlap with an earlier holder.
@@ -64,7 +64,6 @@ impl Simulation {
         let lock_index = ops_so_far.rposition(|op| matches!(op, Op::Lock(_)));
         let body = ops.iter().skip(lock_index.map_or(0, |lock| lock + 1));
         let callee = |route: &u16| self.shape.routes[*route as usize].to;
-        let persists_writes = |route: &u16| self.shape.traits[callee(route) as usize].keeps_writes;
         let mut is_fenced = false;
         for op in body.take_while(|op| !matches!(op, Op::Unlock(_))) {
             if let Op::Transaction { route, verb, .. } = op {
@@ -74,10 +73,38 @@ impl Simulation {
                     return false;
                 }
                 is_fenced |= checks_tokens;
-            } else if !matches!(op, Op::Read(_)) && op.routes().iter().any(persists_writes) {
+            } else if self.may_write(task, op) {
                 return false;
             }
         }
         is_fenced
+    }
+
+    /// True if a step of a task may write to a store, directly or through other nodes.
+    fn may_write(&self, task: &Task, step: &Op) -> bool {
+        let kind = self.recorder.kind_of(task.request.request);
+        let mut visited = Vec::new();
+        let mut pending = vec![(step, 0)];
+        while let Some((op, forwarded_endpoint)) = pending.pop() {
+            if matches!(op, Op::Read(_) | Op::Transaction { verb: Verb::Read, .. }) {
+                continue;
+            }
+            let endpoint = op.endpoint().unwrap_or(forwarded_endpoint);
+            for route in op.routes() {
+                let node = usize::from(self.shape.routes[usize::from(*route)].to);
+                let traits = self.shape.traits[node];
+                if traits.keeps_writes {
+                    return true;
+                }
+                if !visited.contains(&(node, endpoint)) {
+                    visited.push((node, endpoint));
+                    let handler =
+                        self.settings.nodes[node].handlers.at(endpoint, task.request.verb, kind);
+                    let forwarded = if traits.forwards { endpoint } else { 0 };
+                    pending.extend(handler.ops().iter().map(|op| (op, forwarded)));
+                }
+            }
+        }
+        false
     }
 }

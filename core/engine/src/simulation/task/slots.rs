@@ -175,13 +175,16 @@ impl Simulation {
         }
         if outcome.is_success() {
             self.record_handled_event(&task);
+            if !self.shape.topics.is_empty() {
+                self.record_applied_write(&task);
+            }
         }
         let outcome = if self.saga_steps.is_empty() {
             outcome
         } else {
             self.finish_saga_step(id, &task, outcome)
         };
-        if outcome == Outcome::Success {
+        if matches!(outcome, Outcome::Success | Outcome::Fallback) {
             self.record_forged_request(&task);
         }
         self.send(task.response(outcome, value));
