@@ -1,9 +1,7 @@
 //! Every safety verdict fails when its guarantee is broken.
 //!
-//! Most verdicts are broken by a design mistake in some lab's claim, which the `claims` suite checks. No setting can break the rest, such as Raft's
+//! Most verdicts are broken by a design mistake in the `failing_designs` suite. No setting can break the rest, such as Raft's
 //! election safety, so this suite plants a bug in the recording of a passing run.
-
-use std::collections::BTreeSet;
 
 use netsplit_core::observer::EvaluationContext;
 use netsplit_core::recording::Recording;
@@ -17,7 +15,7 @@ use serde_json::json;
 /// A verdict ID, a lab, an optional value for the lab's `model` control, and a function that corrupts the recording.
 type PlantedBug = (&'static str, &'static str, Option<&'static str>, fn(&mut Recording));
 
-const BUGS: [PlantedBug; 9] = [
+pub(crate) const BUGS: [PlantedBug; 9] = [
     ("election-safety", "raft-election", None, reuse_terms),
     ("log-matching", "raft-election", None, corrupt_entries),
     ("one-value", "paxos", None, reuse_slots),
@@ -30,14 +28,6 @@ const BUGS: [PlantedBug; 9] = [
     }),
     ("littles-law", "start", None, |run| run.nodes[0].area += 1),
 ];
-
-/// Pairs of a verdict and a lab whose design fails that verdict, although no claim says so.
-const UNCLAIMED_FAILURES: [(&str, &str); 2] =
-    [("no-event-twice", "out-of-order-events"), ("events-in-order", "out-of-order-events")];
-
-/// Verdicts that need no planted bug. The `pairs` suite breaks `both-or-neither`, and the others are liveness properties.
-const EXEMPT_VERDICTS: [&str; 4] =
-    ["both-or-neither", "complete", "converges", "projections-whole"];
 
 fn reuse_terms(run: &mut Recording) {
     for observation in &mut run.observations {
@@ -122,27 +112,4 @@ fn a_planted_bug_fails_its_verdict() {
         );
     }
     assert!(undetected_bugs.is_empty(), "{undetected_bugs:?}");
-    for (verdict, lab) in UNCLAIMED_FAILURES {
-        let document = lab_with_slo(lab, verdict);
-        let recording = labs::record(&document, 1);
-        assert_eq!(check_verdict(&document, &recording, verdict), CheckOutcome::No, "{verdict}");
-    }
-}
-
-#[test]
-fn every_verdict_has_a_bug_that_fails_it() {
-    let mut untested: BTreeSet<_> = evaluation::verdicts().map(|verdict| verdict.id).collect();
-    let planted_verdicts = BUGS.iter().map(|bug| bug.0);
-    for verdict in planted_verdicts
-        .chain(UNCLAIMED_FAILURES.map(|(verdict, _)| verdict))
-        .chain(EXEMPT_VERDICTS)
-    {
-        assert!(untested.remove(verdict), "{verdict} is no verdict");
-    }
-    for lab in presets::all() {
-        for claim in &lab.document().scenario().expect("a lab").claims {
-            untested.remove(claim.violates.as_deref().unwrap_or_default());
-        }
-    }
-    assert!(untested.is_empty(), "{untested:?}");
 }
