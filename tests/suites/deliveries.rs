@@ -64,7 +64,8 @@ const GUARANTEES: [&str; 5] = [NO_LOSS, PAID_ONCE, LOGGED_ONCE, SHIPPED_ONCE, IN
 /// Guarantees by kind of fault (row) and delivery mode (column).
 ///
 /// An at-most-once consumer may still be handling a timed-out event when the next arrives. A broker that crashes before a delivery is
-/// durable repeats it. Only transactions make a consumer's output atomic with its acknowledgement.
+/// durable repeats it. Only transactions make a consumer's output atomic with its acknowledgement. Without idempotent publishers,
+/// a retried publish is stored twice, and both copies are processed.
 #[rustfmt::skip]
 const GUARANTEE_TABLE: [(FaultCategory, &str, [GuaranteeStatus; MODES.len()]); 40] = [
     //                                at most   at least  idempotent  transactional
@@ -89,14 +90,14 @@ const GUARANTEE_TABLE: [(FaultCategory, &str, [GuaranteeStatus; MODES.len()]); 4
     (FaultCategory::Broker,       SHIPPED_ONCE,  [Broken,  Broken,   Broken,     Kept]),
     (FaultCategory::Broker,       IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
     (FaultCategory::Acknowledged, NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
-    (FaultCategory::Acknowledged, PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),
+    (FaultCategory::Acknowledged, PAID_ONCE,       [Broken,  Broken,   Broken,     Broken]),
     (FaultCategory::Acknowledged, LOGGED_ONCE, [Kept,    Kept,     Kept,       Kept]),
     (FaultCategory::Acknowledged, SHIPPED_ONCE,  [Unspecified,  Broken,   Broken,     Kept]),
     (FaultCategory::Acknowledged, IN_ORDER,   [Unspecified,  Kept,     Kept,       Kept]),
     (FaultCategory::Confirmed,    NO_LOSS,      [Kept,    Kept,     Kept,       Kept]),
-    (FaultCategory::Confirmed,    PAID_ONCE,       [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    PAID_ONCE,       [Broken,  Broken,   Kept,       Kept]),
     (FaultCategory::Confirmed,    LOGGED_ONCE, [Broken,  Broken,   Kept,       Kept]),
-    (FaultCategory::Confirmed,    SHIPPED_ONCE,  [Kept,    Kept,     Kept,       Kept]),
+    (FaultCategory::Confirmed,    SHIPPED_ONCE,  [Broken,  Broken,   Kept,       Kept]),
     (FaultCategory::Confirmed,    IN_ORDER,   [Kept,    Kept,     Kept,       Kept]),
     (FaultCategory::Slow,         NO_LOSS,      [Unspecified,  Kept,     Kept,       Kept]),
     (FaultCategory::Slow,         PAID_ONCE,       [Kept,    Broken,   Broken,     Broken]),

@@ -32,6 +32,17 @@ pub struct StepWrite {
     pub committed: Option<Instant>,
 }
 
+/// A plain write that a store has applied, even if its caller had given up.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct AppliedWrite {
+    /// The time of the store's response.
+    pub at: Instant,
+    /// The client request that caused the write.
+    pub request: u32,
+    /// Index of the store's node.
+    pub store: u16,
+}
+
 /// A change of a database branch of a two-phase commit, as its coordinator sees it.
 #[derive(Clone, Copy, Debug)]
 pub enum BranchAccess {
@@ -70,6 +81,7 @@ pub(crate) struct AccessLog {
     others: Vec<StoreCall>,
     /// Few accesses have details.
     details: SortedMap<AccessId, Details>,
+    applied: Vec<AppliedWrite>,
 }
 
 impl Recorder {
@@ -132,9 +144,21 @@ impl Recorder {
         self.close_access(now, AccessId(call_index), (outcome, value), attempts);
     }
 
+    /// Records an applied write, unless the run is sampled.
+    pub(crate) fn record_applied(&mut self, write: AppliedWrite) {
+        if self.keeps_all() {
+            self.recording.unfinished.accesses.applied.push(write);
+        }
+    }
+
     pub(crate) fn access_details(&mut self, id: AccessId) -> &mut Details {
         self.recording.unfinished.accesses.details.entry(id).or_default()
     }
+}
+
+/// The applied writes of a run, in order. Only a scenario with topics records them, to compare them with its events.
+pub fn applied_writes(recording: &Recording) -> &[AppliedWrite] {
+    &recording.unfinished.accesses.applied
 }
 
 /// Every access of a run: first those to key-value stores, then the others, each in the order in which they began.

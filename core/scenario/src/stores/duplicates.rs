@@ -6,7 +6,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::first_value;
-use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{DecreeChange, Observed, written_by};
 
 use crate::node_kinds::broker::transactional::is_transactional_consumer;
@@ -24,17 +24,28 @@ pub(crate) fn counts_by_request(facts: &EvaluationContext<'_>) -> SortedMap<(u16
             *duplicates.entry((node, request)).or_default() += 1;
         }
     }
-    let mut versions_by_store = SortedMap::new();
     for write in facts.recording.unfinished.retried_writes() {
-        let node = &shape.topology.nodes[usize::from(write.store)];
-        let versions =
-            versions_by_store.entry(write.store).or_insert_with(|| Versions::of(facts, node));
+        let all_versions = facts.get::<VersionsByNode>();
+        let versions = &all_versions.0[usize::from(write.store)];
         let applied = versions.count(written_by(write.request)).min(write.submitted);
         let count = duplicates.entry((write.store, write.request)).or_default();
         let lower_bound = if versions.is_complete { 0 } else { *count };
         *count = applied.saturating_sub(write.intended).max(lower_bound);
     }
     duplicates
+}
+
+/// True if a replicated store has created a version for a request, whether or not it has acknowledged the write.
+pub(crate) fn has_version(facts: &EvaluationContext<'_>, store: u16, request: u32) -> bool {
+    facts.get::<VersionsByNode>().0[usize::from(store)].count(written_by(request)) > 0
+}
+
+struct VersionsByNode(Vec<Versions>);
+
+impl Derived for VersionsByNode {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        Self(facts.plan.shape.topology.nodes.iter().map(|node| Versions::of(facts, node)).collect())
+    }
 }
 
 /// The versions that a replicated store has created.

@@ -1,6 +1,6 @@
 //! The acknowledged writes that stores and databases have lost, in any replication mode.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::internal::accesses;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss};
@@ -81,4 +81,17 @@ fn node_unsynced_losses(
     }
     losses.retain(|loss| is_acknowledged.get(&(loss.value, loss.key)) != Some(&false));
     losses
+}
+
+/// The writes that stores have lost, as node and client request.
+pub(crate) struct LostWrites(pub(crate) SortedSet<(u16, u32)>);
+
+impl Derived for LostWrites {
+    fn of(facts: &EvaluationContext<'_>) -> Self {
+        let node = |process: u32| facts.plan.shape.processes[process as usize].node;
+        let losses = facts.get::<StoreLosses>();
+        let lost_writes =
+            losses.0.iter().filter_map(|loss| Some((node(loss.process), loss.request()?)));
+        Self(lost_writes.collect())
+    }
 }

@@ -35,7 +35,7 @@ pub(crate) use single::keys::Deduplicator;
 pub(crate) use single::params::{Durability, Idempotency};
 
 use netsplit_engine::observer::{EvaluationContext, Observer};
-use netsplit_engine::plan::NodeSettings;
+use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::replication::leader_follower::{LeaderFollowerSettings, Reads};
@@ -130,4 +130,10 @@ fn even_replica_warning(replicas: u32) -> Option<String> {
         )),
         _ => None,
     }
+}
+
+/// True for a node that keeps plain writes: a store, a database, a table, or a router in front of them.
+pub(crate) fn holds_data(plan: &Plan, node: u16) -> bool {
+    let traits = &plan.shape.traits[usize::from(node)];
+    traits.is_store || traits.keeps_writes && traits.returns_values
 }

@@ -12,8 +12,8 @@ use crate::vocabulary::{RequestKind, Verb};
 pub struct Footprint {
     /// The write transactions that the call can run.
     pub procedures: BTreeSet<Procedure>,
-    /// The stores that the call writes to without a transaction.
-    pub stores: Vec<u16>,
+    /// The nodes that the call writes to without a transaction, including the services on the way.
+    pub nodes: BTreeSet<u16>,
     /// The brokers and topics that the call publishes to.
     pub topics: Vec<(u16, RequestKind)>,
 }
@@ -24,7 +24,7 @@ impl Footprint {
         let node = plan.shape.routes[target.route as usize].to;
         let mut footprint = Self::walk_call_graph(plan, (node, target.endpoint), Verb::Write, kind);
         if let Some(index) = target.transaction {
-            footprint.stores.clear();
+            footprint.nodes.clear();
             footprint.add_if_writing(plan, Procedure { node, index });
         }
         footprint
@@ -50,7 +50,7 @@ impl Footprint {
                 continue;
             }
             let traits = &plan.shape.traits[node as usize];
-            footprint.stores.extend(traits.is_store.then_some(node));
+            footprint.nodes.insert(node);
             let verb = if (node, endpoint) == start { first_verb } else { Verb::Write };
             let node_versions = plan.settings.iter().map(|settings| &settings.nodes[node as usize]);
             for op in node_versions.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
@@ -59,7 +59,7 @@ impl Footprint {
                         .add_if_writing(plan, Procedure { node: callee(route), index: number });
                 } else if let Op::Publish { route, topic, .. } = *op {
                     footprint.topics.push((callee(route), topic));
-                } else if !matches!(op, Op::Read(_)) {
+                } else if !matches!(op, Op::Read(_) | Op::Lock(_) | Op::Unlock(_)) {
                     let endpoint =
                         op.endpoint().unwrap_or(if traits.forwards { endpoint } else { 0 });
                     pending_endpoints

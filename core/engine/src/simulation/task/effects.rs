@@ -4,6 +4,8 @@ use netsplit_base::time::Span;
 use netsplit_machines::events::EventChange;
 
 use crate::driver::TaskId;
+use crate::payload::Payload;
+use crate::recording::accesses::AppliedWrite;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::{Placement, Task};
 use crate::vocabulary::{NO_REQUEST, Observed, RequestKind, Verb};
@@ -15,6 +17,19 @@ impl Simulation {
             let change = EventChange::Handled;
             let observation = Observed::Event { event, change };
             self.recorder.observe(self.now, task.process, observation);
+        }
+    }
+
+    /// Records a successful task, if it is a plain write at a store.
+    pub(super) fn record_applied_write(&mut self, task: &Task) {
+        let store = self.processes[task.process].node;
+        if self.shape.traits[usize::from(store)].is_store
+            && task.request.verb.mutates()
+            && !matches!(task.request.payload(), Payload::Transaction(_))
+            && self.takes_effect_at(store.into(), task)
+        {
+            let request = task.request.request;
+            self.recorder.record_applied(AppliedWrite { at: self.now, request, store });
         }
     }
 

@@ -19,10 +19,10 @@ pub mod params;
 mod plan;
 mod settings;
 
-use netsplit_engine::plan::NodeSettings;
+use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_machines::transactions::database::Isolation;
 
-pub(super) use observer::{DATABASES, surviving_commits};
+pub(super) use observer::{DATABASES, surviving_commits, surviving_writes};
 pub(super) use settings::{nodes_with_rows, outboxes};
 
 /// True for a database with serializable snapshot isolation, which real databases implement with predicate locks.
@@ -54,4 +54,11 @@ pub(super) fn transactions_commute(node: &NodeSettings, first: u32, second: u32)
 pub(crate) fn has_cdc(node: &NodeSettings) -> bool {
     let outbox = node.machine_as::<settings::Settings>().and_then(|database| database.outbox);
     outbox.is_some_and(|outbox| outbox.events_per_checkpoint.is_some())
+}
+
+/// True for a node that keeps rows, whether plain writes or transactions change them. A router keeps none itself.
+pub(super) fn is_database(plan: &Plan, node: u16) -> bool {
+    let index = usize::from(node);
+    crate::stores::holds_data(plan, node) && !plan.shape.traits[index].is_router
+        || locks_rows(&plan.settings[0].nodes[index])
 }

@@ -7,4 +7,4 @@ pub mod params;
 pub(crate) mod plan;
 mod states;
 
-pub(super) use observer::{ORDERS, has_ledgers, money_conserved};
+pub(super) use observer::{ORDERS, checks_money, money_conserved};

@@ -88,8 +88,13 @@ fn ledgers(plan: &Plan) -> impl Iterator<Item = &NodeShape> {
 }
 
 /// True if there are ledgers that may disagree.
-pub(in crate::node_kinds) fn has_ledgers(plan: &Plan) -> bool {
+fn has_ledgers(plan: &Plan) -> bool {
     ledgers(plan).nth(1).is_some()
+}
+
+/// True if the ledgers' funds are checked. A single ledger can charge an order twice, so an SLO may ask for it too.
+pub(in crate::node_kinds) fn checks_money(plan: &Plan) -> bool {
+    has_ledgers(plan) || ledgers(plan).next().is_some() && plan.wants("money-conserved")
 }
 
 /// The state of an order at one ledger.

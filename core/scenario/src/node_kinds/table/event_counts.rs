@@ -3,11 +3,10 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{Derived, EvaluationContext};
-use netsplit_engine::plan::{Op, Program};
 use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange};
 use netsplit_machines::events::EventChange;
 
-use crate::node_kinds::broker::observer::{expected_events, request_handlers};
+use crate::node_kinds::broker::observer::expected_events;
 use crate::node_kinds::database::outboxes;
 
 /// The requests whose number of events in some topic differs from their number of writes.
@@ -21,7 +20,6 @@ pub(super) struct EventCounts {
     pub(super) phantom_requests: SortedSet<u32>,
     /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
     pub(super) ambiguous_requests: SortedSet<u32>,
-    counts: SortedMap<(u32, RequestKind), TopicCounts>,
 }
 
 /// The write and event counts of one request in one topic.
@@ -73,46 +71,8 @@ impl Derived for EventCounts {
                 totals.unpublished_requests.insert(request);
             }
         }
-        Self { counts, ..totals }
+        totals
     }
-}
-
-impl EventCounts {
-    /// True if the request has no event in a topic to which every handler that calls `table` always publishes.
-    pub(super) fn lacks_topic(
-        &self,
-        facts: &EvaluationContext<'_>,
-        request: u32,
-        table: u16,
-    ) -> bool {
-        let shape = &facts.plan.shape;
-        if shape.topics.len() < 2 {
-            return false;
-        }
-        let calling_handlers = || {
-            request_handlers(facts, request).filter(|program| {
-                let mut routes = program.used_ops().flat_map(|(op, _)| op.routes());
-                routes.any(|route| shape.routes[*route as usize].to == table)
-            })
-        };
-        let is_lacking = |topic| {
-            let count = self.counts.get(&(request, topic));
-            count.is_none_or(|count| count.events == 0)
-                && calling_handlers().all(|program| {
-                    unconditional_topics(program).any(|candidate| candidate == topic)
-                })
-        };
-        calling_handlers().take(1).flat_map(unconditional_topics).any(is_lacking)
-    }
-}
-
-/// The topics to which a program publishes before any branch, fallback or cache lookup.
-fn unconditional_topics(program: &Program) -> impl Iterator<Item = RequestKind> {
-    let is_unconditional = |op: &&Op| !matches!(op, Op::Jump(_) | Op::Branch(_));
-    program.ops().iter().take_while(is_unconditional).filter_map(|op| match op {
-        Op::Publish { topic, .. } => Some(*topic),
-        _ => None,
-    })
 }
 
 /// If the observation changes a request's write count, returns the request and the change.

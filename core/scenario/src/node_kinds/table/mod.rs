@@ -2,11 +2,14 @@
 //!
 //! A table is shorthand for an unreplicated [`database`](super::database) without declared transactions.
 
+mod dual_writes;
 mod event_counts;
+mod flows;
 pub(crate) mod observer;
 mod outbox_delay;
 pub mod params;
 mod plan;
+mod rows;
 
 pub(super) use observer::DUAL_WRITES;
 pub(crate) use outbox_delay::outbox_backlog;

@@ -1,24 +1,19 @@
 //! Checks for dual-write anomalies: rows without an event, and events without a row.
 
-use netsplit_base::internal::SortedMap;
 use netsplit_base::summary::{Evidence, Polarity};
-use netsplit_base::time::Instant;
-use netsplit_base::topology::NodeShape;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{
-    CheckResult, Derived, DisplayPriority, EvaluationContext, MetricDefinition, Observer,
-    VerdictDefinition, no_note,
+    CheckResult, DisplayPriority, EvaluationContext, MetricDefinition, Observer, VerdictDefinition,
+    no_note,
 };
 use netsplit_engine::plan::Plan;
-use netsplit_engine::vocabulary::{Observed, TransactionChange};
-use netsplit_machines::events::EventChange;
 
+use super::dual_writes::{DualWrite, DualWrites, Match};
 use super::event_counts::EventCounts;
 use super::outbox_delay;
 use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
-use crate::node_kinds::database::nodes_with_rows;
+use crate::node_kinds::database::{is_database, nodes_with_rows};
 use crate::stores::leadership::inconclusive_during_failover;
 
 /// The observer that compares rows with their events.
@@ -79,126 +74,14 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
     ..Observer::NONE
 };
 
-/// True if the scenario has both observed rows and topics.
+/// True if the scenario has topics, and a table or an outbox. The rows of other databases need not have events, so an SLO must ask for them.
 fn has_rows_and_topics(plan: &Plan) -> bool {
-    nodes_with_rows(plan).next().is_some() && !plan.shape.topics.is_empty()
-}
-
-/// The row and the event of a request.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-struct DualWrite {
-    committed_at: Option<Instant>,
-    published_at: Option<Instant>,
-    /// The number of the request's commits that no failover has lost.
-    surviving_commits: u32,
-    /// True if the request has no event in a topic that one of its rows requires.
-    lacks_topic: bool,
-    /// True if one of the request's events was published more than once.
-    is_repeated: bool,
-    /// True if the request arrived during the warm-up. The verdict includes such requests, but metrics do not.
-    is_in_warm_up: bool,
-}
-
-impl DualWrite {
-    fn is_unpublished(&self) -> bool {
-        self.committed_at.is_some() && self.published_at.is_none()
-    }
-
-    fn is_phantom(&self) -> bool {
-        self.committed_at.is_none() && self.published_at.is_some()
-    }
-}
-
-/// The rows and events of the requests that arrived before the cool-down, keyed by request. The second field counts the requests that are omitted
-/// because their row or event is still pending.
-struct DualWrites(SortedMap<u32, DualWrite>, usize);
-
-impl DualWrites {
-    fn count_measured(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
-        self.0.values().filter(|write| !write.is_in_warm_up && predicate(write)).count()
-    }
-}
-
-impl Derived for DualWrites {
-    fn of(facts: &EvaluationContext<'_>) -> Self {
-        let (_, to) = facts.window();
-        let operations = &facts.recording.operations;
-        let is_checked = |request: u32| {
-            let operation = operations.get(request as usize);
-            operation.is_some_and(|operation| operation.arrived < to)
-        };
-        // An event of a read, such as a page view, needs no row.
-        let may_have_row = |request: u32, known_writes: &SortedMap<u32, DualWrite>| {
-            operations[request as usize].kind.mutates() || known_writes.contains_key(&request)
-        };
-        let tables: Vec<_> = nodes_with_rows(facts.plan).map(NodeShape::processes).collect();
-        let counts = facts.get::<EventCounts>();
-        let mut writes: SortedMap<_, DualWrite> = SortedMap::new();
-        for observation in &facts.recording.observations {
-            let is_at_table =
-                tables.iter().any(|processes| processes.contains(&observation.process));
-            match observation.what {
-                Observed::Stored { value, .. } if is_at_table => {
-                    let Some(request) = writer_of(value) else {
-                        continue;
-                    };
-                    if is_checked(request) {
-                        let table = facts.plan.shape.processes[observation.process as usize].node;
-                        let write = writes.entry(request).or_default();
-                        write.committed_at.get_or_insert(observation.at);
-                        write.surviving_commits += 1;
-                        write.lacks_topic |= counts.lacks_topic(facts, request, table);
-                    }
-                }
-                Observed::Transaction { request, change: TransactionChange::Lost { .. } }
-                    if is_at_table =>
-                {
-                    if let Some(write) = writes.get_mut(&request) {
-                        write.surviving_commits = write.surviving_commits.saturating_sub(1);
-                        write.committed_at =
-                            write.committed_at.filter(|_| write.surviving_commits > 0);
-                    }
-                }
-                Observed::Event { change: EventChange::Published { request }, .. }
-                    if is_checked(request) && may_have_row(request, &writes) =>
-                {
-                    let write = writes.entry(request).or_default();
-                    write.published_at.get_or_insert(observation.at);
-                    write.is_repeated = counts.duplicated_requests.contains(&request);
-                }
-                _ => {}
-            }
-        }
-        Self::without_pending(facts, writes)
-    }
-}
-
-impl DualWrites {
-    /// Drops the incomplete writes of unfinished requests, and counts them as pending.
-    fn without_pending(
-        facts: &EvaluationContext<'_>,
-        mut writes: SortedMap<u32, DualWrite>,
-    ) -> Self {
-        let (from, _) = facts.window();
-        let operations = &facts.recording.operations;
-        let counts = facts.get::<EventCounts>();
-        let unfinished = &facts.recording.unfinished;
-        let total = writes.len();
-        writes.retain(|request, write| {
-            write.is_in_warm_up = operations[*request as usize].arrived < from;
-            // A row in another database does not make up for a lost one.
-            write.committed_at =
-                write.committed_at.filter(|_| !counts.phantom_requests.contains(request));
-            // An event in another topic does not make up for a missing event.
-            write.published_at =
-                write.published_at.filter(|_| write.committed_at.is_none() || !write.lacks_topic);
-            let is_complete = write.committed_at.is_some() && write.published_at.is_some();
-            is_complete && !counts.unpublished_requests.contains(request)
-                || !unfinished.has(*request)
-        });
-        let pending = total - writes.len();
-        Self(writes, pending)
-    }
+    let metrics = DUAL_WRITES.metrics.iter().map(|metric| metric.id);
+    let mut ids = metrics.chain(DUAL_WRITES.verdicts.iter().map(|verdict| verdict.id));
+    let has_database = || (0..plan.shape.traits.len() as u16).any(|node| is_database(plan, node));
+    !plan.shape.topics.is_empty()
+        && (nodes_with_rows(plan).next().is_some()
+            || ids.any(|id| plan.wants(id)) && has_database())
 }
 
 pub(crate) fn unpublished_rows(facts: &EvaluationContext<'_>) -> Vec<Part> {
@@ -214,16 +97,12 @@ fn attribute_writes(
     is_affected: fn(&DualWrite) -> bool,
 ) -> Vec<Part> {
     let writes = facts.get::<DualWrites>();
-    let table = nodes_with_rows(facts.plan).next();
     let affected_writes =
         writes.0.iter().filter(|(_, write)| !write.is_in_warm_up && is_affected(write));
     affected_writes
-        .filter_map(|(request, write)| {
-            Some(
-                Mechanism::Unknown
-                    .at(table?.first)
-                    .hits(*request, write.committed_at.or(write.published_at)?),
-            )
+        .map(|(request, write)| {
+            let database = &facts.plan.shape.topology.nodes[usize::from(write.database)];
+            Mechanism::Unknown.at(database.first).hits(*request, write.at)
         })
         .collect()
 }
@@ -255,7 +134,7 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
         ),
     };
     let evidence = anomalies.first().map(|(request, write)| {
-        let at = write.committed_at.or(write.published_at).unwrap_or_default().as_secs();
+        let at = write.at.as_secs();
         let description = if write.is_unpublished() {
             format!("Request {request} committed its row at {at:.3} s, but no event was published for it.")
         } else {
@@ -273,6 +152,13 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     {
         return CheckResult::inconclusive(format!(
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
+        ));
+    }
+    let unmatched = writes.0.iter().find(|(_, write)| write.result == Match::Unknown);
+    if let (None, Some((request, write))) = (&evidence, unmatched) {
+        let database = &facts.plan.shape.topology.nodes[usize::from(write.database)].label;
+        return CheckResult::inconclusive(format!(
+            "Request {request} has a row at {database} or an event, but not both. Its handlers have branches or several writes, so the missing part may not be due."
         ));
     }
     CheckResult::checked(writes.0.len(), "rows or events", summary, evidence)

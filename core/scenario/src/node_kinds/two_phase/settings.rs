@@ -32,13 +32,13 @@ pub struct CoordinatorSettings {
     /// The branches of each transaction.
     pub parts: Vec<SagaStepPlan>,
     /// For each part at a database, the index of its named transaction.
-    pub(super) transactions: Vec<Option<u32>>,
+    pub(in crate::node_kinds) transactions: Vec<Option<u32>>,
     /// Participants among which accounts are divided.
     pub(super) shards: Vec<SagaStepPlan>,
     /// The shard routers that the transaction's steps name.
     pub(super) routers: Vec<ShardRouting>,
     /// The amount that each branch debits or credits.
-    pub(super) amount: u32,
+    pub(in crate::node_kinds) amount: u32,
     /// The number of replicas of the coordinator's log.
     pub(super) replicas: u32,
 }

@@ -144,7 +144,7 @@ fn topics_of(program: &Program) -> impl Iterator<Item = RequestKind> {
 }
 
 /// Every node's handler for a client request.
-pub(in crate::node_kinds) fn request_handlers<'a>(
+fn request_handlers<'a>(
     facts: &EvaluationContext<'a>,
     request: u32,
 ) -> impl Iterator<Item = &'a Program> + use<'a> {

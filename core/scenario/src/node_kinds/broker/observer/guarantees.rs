@@ -2,6 +2,7 @@
 //!
 //! Exactly-once means no loss and no duplicates. The checks use the events that subscribers finished processing, never the broker's own bookkeeping.
 
+use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::Instant;
@@ -12,6 +13,7 @@ use super::backlog;
 use super::groups::has_groups;
 use super::has_brokers;
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
+use super::repeats::inconclusive_if_repeated;
 use crate::violations;
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
@@ -26,7 +28,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "no-event-twice",
         name: "At-most-once processing",
         applies: |plan| plan.wants("no-event-twice"),
-        check: check_duplicates,
+        check: |facts| inconclusive_if_repeated(facts, check_duplicates(facts)),
     },
     VerdictDefinition {
         id: "events-in-order",
@@ -149,6 +151,22 @@ fn check_order(facts: &EvaluationContext<'_>) -> CheckResult {
     let pairs =
         handled_events.windows(2).filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
     CheckResult::checked(pairs.count(), "processed events with the same key", summary, evidence)
+        .unless_unfinished(overtaken_count(&histories), "events that a later event has overtaken")
+}
+
+/// The number of pending events that a later event with the same key has overtaken.
+fn overtaken_count(histories: &DeliveryHistories) -> usize {
+    let mut handled_keys = SortedSet::new();
+    let mut count = 0;
+    for history in histories.0.iter().rev() {
+        let key = (history.route, history.event.topic(), history.key);
+        match history.outcome() {
+            DeliveryOutcome::Handled => handled_keys.extend([key]),
+            DeliveryOutcome::Pending => count += usize::from(handled_keys.contains(&key)),
+            DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => {}
+        }
+    }
+    count
 }
 
 /// The event's display name: `order-created 17`.

@@ -7,6 +7,7 @@ pub(crate) mod figure;
 mod groups;
 mod guarantees;
 mod histories;
+mod repeats;
 mod replicas;
 mod transforms;
 mod waits;
@@ -26,7 +27,7 @@ use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::EventChange;
 
 use super::plan::Settings;
-pub(in crate::node_kinds) use chains::{expected_events, request_handlers};
+pub(in crate::node_kinds) use chains::expected_events;
 pub(crate) use histories::pending_predicate;
 use histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 pub(crate) use waits::longest_wait;

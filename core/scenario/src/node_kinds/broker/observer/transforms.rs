@@ -10,6 +10,7 @@ use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome, pending_predicate};
+use super::repeats::inconclusive_if_repeated;
 use super::{backlog, guarantees};
 use crate::node_kinds::broker::plan::{Settings, SubscriptionPlan};
 use crate::violations;
@@ -88,7 +89,8 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     } else {
         combine(check_transforms(facts, &histories, &transforms), check_sinks(facts, sinks))
     };
-    result.unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
+    inconclusive_if_repeated(facts, result)
+        .unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
 }
 
 /// Returns the worse of two results. If both are conclusive, their summaries are joined.

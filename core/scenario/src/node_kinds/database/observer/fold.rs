@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::stored_commits;
+use netsplit_engine::internal::{AppliedWrite, stored_commits};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
@@ -124,4 +124,16 @@ pub(in crate::node_kinds) fn surviving_commits(
     };
     let survivors = transactions.ended().filter(|transaction| !transaction.is_lost);
     survivors.filter_map(|transaction| Some((node(transaction), transaction.commit()?))).collect()
+}
+
+/// The request, node and time of every write transaction that is still in its database at the end of the run.
+pub(in crate::node_kinds) fn surviving_writes(facts: &EvaluationContext<'_>) -> Vec<AppliedWrite> {
+    let transactions = facts.get::<Transactions>();
+    let survivors = transactions.ended().filter(|ended| !ended.is_lost && ended.commit() > Some(0));
+    let writes = survivors.map(|ended| AppliedWrite {
+        at: ended.at,
+        request: ended.request,
+        store: facts.plan.shape.processes[ended.process as usize].node,
+    });
+    writes.collect()
 }

@@ -77,7 +77,9 @@ pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
         let summary = format!(
             "The committed transactions ({committed_count}) are equivalent to a serial execution."
         );
-        return CheckResult::checked(count, "committed transactions", summary, None);
+        return super::distributed::find_cycle(facts).unwrap_or_else(|| {
+            CheckResult::checked(count, "committed transactions", summary, None)
+        });
     };
     let in_cycles = Unit::Count.print(reports.in_cycles(&transactions).count() as f64);
     let summary = format!(

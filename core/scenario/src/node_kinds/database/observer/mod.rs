@@ -1,5 +1,6 @@
 //! Database metrics and verdicts: transaction outcomes, serializability and invariants.
 
+mod distributed;
 mod final_state;
 #[doc(hidden)]
 pub(crate) mod fold;
@@ -24,8 +25,8 @@ use netsplit_machines::transactions::database::Abort;
 
 use super::settings::{Settings, transactional_databases};
 use crate::cause::{Mechanism, Part, divide_by_total};
-pub(in crate::node_kinds) use fold::surviving_commits;
 use fold::{EndedTransaction, Transactions};
+pub(in crate::node_kinds) use fold::{surviving_commits, surviving_writes};
 use isolation::IsolationReports;
 
 /// The observer of databases.

@@ -10,7 +10,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Observation, StoreCall};
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb, written_by};
 
-use super::routers;
+use super::{routers, shards};
+use crate::stores::losses::LostWrites;
 use crate::violations;
 
 pub(super) const BOTH_OR_NEITHER: VerdictDefinition = VerdictDefinition {
@@ -148,10 +149,27 @@ fn commit_counts(facts: &EvaluationContext<'_>) -> [u32; 2] {
     })
 }
 
+/// A committed two-key transaction of which a shard has lost a write.
+fn lost_transaction(facts: &EvaluationContext<'_>) -> Option<u32> {
+    let shards = shards(facts.plan);
+    let lost = facts.get::<LostWrites>();
+    let at_shards = lost.0.iter().filter(|(node, _)| shards.contains(&usize::from(*node)));
+    let requests: SortedSet<u32> = at_shards.map(|(_, request)| *request).collect();
+    facts.recording.observations.iter().find_map(|observation| match observation.what {
+        Observed::Paired { request, .. } if requests.contains(&request) => Some(request),
+        _ => None,
+    })
+}
+
 fn check(facts: &EvaluationContext<'_>) -> CheckResult {
     if let Some(violation) = first_violation(facts) {
         let summary = "A two-key transaction was not atomic.".to_owned();
         return CheckResult::failed(summary, violation);
+    }
+    if let Some(request) = lost_transaction(facts) {
+        return CheckResult::inconclusive(format!(
+            "No read saw a partially applied transaction, but a shard lost a write of the committed transaction of request {request}."
+        ));
     }
     let counts = commit_counts(facts);
     let [total, cross_shard] = counts.map(|count| Unit::Count.print(f64::from(count)));

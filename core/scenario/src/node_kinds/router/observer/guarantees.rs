@@ -1,4 +1,4 @@
-//! Sharding guarantees: each key has one owner, and data residency rules are kept.
+//! Sharding guarantees, and the check that each key has one owner.
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
@@ -11,9 +11,8 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::{Observed, Outcome, Verb};
 
-use super::{client_calls, has_routers, routers, shard_node, shards};
-use crate::node_kinds::router::params::Division;
-use crate::node_kinds::router::settings::{RouterSettings, region};
+use super::{client_calls, has_routers, routers, shard_node};
+use crate::node_kinds::router::settings::RouterSettings;
 use crate::violations;
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
@@ -23,32 +22,9 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         applies: has_routers,
         check: check_single_owner,
     },
-    VerdictDefinition {
-        id: "data-at-home",
-        name: "Data residency",
-        applies: |plan| spans_regions(plan) && requires_residency(plan),
-        check: check_residency,
-    },
+    super::residency::DATA_AT_HOME,
     super::cross_shard::BOTH_OR_NEITHER,
 ];
-
-/// True if an SLO or geo-partitioning requires data to stay in its region.
-fn requires_residency(plan: &Plan) -> bool {
-    plan.wants("data-at-home") || routers(plan).any(|(_, router)| router.by == Division::Region)
-}
-
-/// True if the shards of a router are not all in one region.
-fn spans_regions(plan: &Plan) -> bool {
-    let mut regions = shards(plan).into_iter().map(|shard| region_of(plan, shard));
-    let first_region = regions.next();
-    regions.any(|region| Some(region) != first_region)
-}
-
-/// The region of a node's first process.
-fn region_of(plan: &Plan, node: usize) -> &str {
-    let first_process = plan.shape.topology.nodes[node].first;
-    region(&plan.shape.topology.processes[first_process as usize].zone)
-}
 
 /// An event of a key at one of the shards.
 #[derive(Clone, Copy)]
@@ -99,8 +75,14 @@ fn key_events<'a>(
     facts: &EvaluationContext<'a>,
     settings: &RouterSettings,
 ) -> Vec<(Instant, u32, usize, KeyEvent<'a>)> {
-    let node_of_shard = |index: usize| shard_node(facts.plan, settings, index as u16);
-    let nodes: SortedSet<usize> = (0..settings.routes.len()).map(node_of_shard).collect();
+    let shards_of = |router: &RouterSettings| -> SortedSet<usize> {
+        (0..router.routes.len()).map(|index| shard_node(facts.plan, router, index as u16)).collect()
+    };
+    // Routers that share a shard divide the same keys, even if their other shards differ.
+    let own_shards = shards_of(settings);
+    let shard_sets = routers(facts.plan).map(|(_, router)| shards_of(router));
+    let overlapping = shard_sets.filter(|set| set.iter().any(|shard| own_shards.contains(shard)));
+    let nodes: SortedSet<usize> = overlapping.flatten().collect();
     let mut key_events = Vec::new();
     for (node, router) in routers(facts.plan) {
         key_events.extend(
@@ -146,50 +128,4 @@ fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Chec
         says: description,
     };
     CheckResult::failed("Writes to one key went to two different shards.".to_owned(), evidence)
-}
-
-fn check_residency(facts: &EvaluationContext<'_>) -> CheckResult {
-    let plan = facts.plan;
-    let mut total = 0_u32;
-    let mut out_of_region = 0_u32;
-    let mut first_violation: Option<(&StoreCall, usize)> = None;
-    for shard in shards(plan) {
-        let shard_region = region_of(plan, shard);
-        for call in acknowledged_writes(facts, shard) {
-            let client = facts.recording.operations[call.request as usize].client;
-            total += 1;
-            if region_of(plan, client as usize) != shard_region {
-                out_of_region += 1;
-                first_violation = first_violation
-                    .filter(|(earliest_call, _)| earliest_call.invoked <= call.invoked)
-                    .or(Some((call, shard)));
-            }
-        }
-    }
-    violations::report(facts, out_of_region as usize);
-    let count = total as usize;
-    let [total, out_of_region] =
-        [total, out_of_region].map(|count| Unit::Count.print(f64::from(count)));
-    let summary =
-        format!("Writes stored outside their client's region: {out_of_region} of {total}.");
-    CheckResult::checked(
-        count,
-        "acknowledged writes",
-        summary,
-        first_violation.map(|(call, shard)| residency_evidence(plan, call, shard)),
-    )
-}
-
-fn residency_evidence(plan: &Plan, call: &StoreCall, shard: usize) -> Evidence {
-    let node = &plan.shape.topology.nodes[shard];
-    let shard_region = region_of(plan, shard);
-    Evidence {
-        at: call.invoked.as_secs(),
-        requests: vec![call.request],
-        processes: vec![node.first],
-        says: format!(
-            "Request {} wrote key {} to {}, in region {shard_region}.",
-            call.request, call.key, node.label
-        ),
-    }
 }

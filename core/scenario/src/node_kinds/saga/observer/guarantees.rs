@@ -12,7 +12,8 @@ use netsplit_engine::protocols::saga::{OrchestratorSettings, ParticipantSettings
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::effects::{Anomaly, StepEffects, UnknownReason};
+use super::balance::{Anomaly, UnknownReason};
+use super::effects::StepEffects;
 use super::{AllSagas, Saga, separated};
 use crate::node_kinds::{ledger, two_phase};
 use crate::stores::leadership::inconclusive_during_failover;
@@ -31,7 +32,7 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
         id: "money-conserved",
         name: "Conservation of money",
         applies: |plan| {
-            has_accounts(plan) || ledger::has_ledgers(plan) || two_phase::has_transfers(plan)
+            has_accounts(plan) || ledger::checks_money(plan) || two_phase::has_transfers(plan)
         },
         check: check_money_in_all_protocols,
     },
@@ -140,10 +141,16 @@ fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -
             "wrote to a store that lost the write. Use a transaction, so that this check can follow it"
         }
         Anomaly::Unknown(UnknownReason::Event) => {
-            "changes data through an event, which this check cannot follow. Check the data with `final_invariants`"
+            "changes data through an event or a write-behind cache, which this check cannot follow. Check the data with `final_invariants`"
         }
         Anomaly::Unknown(UnknownReason::Downstream) => {
-            "made a call that ran twice, or after its compensation. If that call changes data, use a transaction, so that this check can follow it"
+            "made a call that ran twice, ran after its compensation or was not undone. If that call changes data, use a transaction, so that this check can follow it"
+        }
+        Anomaly::Unknown(UnknownReason::Unacknowledged) => {
+            "made a write that its store may have applied without acknowledging it. Use a transaction, so that this check can follow it"
+        }
+        Anomaly::Unknown(UnknownReason::Nested) => {
+            "commits through another orchestrator, and its compensation is no exact inverse. Check the data with `final_invariants`"
         }
         Anomaly::Unknown(UnknownReason::InFlight) => {
             "was still running at the end. To let it finish, add time to both `cool_down` and `duration`"
@@ -169,7 +176,7 @@ fn check_money_in_all_protocols(facts: &EvaluationContext<'_>) -> CheckResult {
     let plan = facts.plan;
     let saga_result = has_accounts(plan)
         .then(|| inconclusive_if_stalled(facts, money_conserved(plan, &facts.get::<AllSagas>().0)));
-    let ledger_result = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
+    let ledger_result = ledger::checks_money(plan).then(|| ledger::money_conserved(facts));
     let two_phase_result =
         two_phase::has_transfers(plan).then(|| two_phase::check_money_conserved(facts));
     let results = saga_result.into_iter().chain(ledger_result).chain(two_phase_result);

@@ -1,13 +1,16 @@
 //! Saga metrics and verdicts: outcomes, guarantees and progress.
 
+mod balance;
+mod commits;
 mod effects;
 mod fold;
 #[doc(hidden)]
 pub(crate) mod guarantees;
 mod log_lines;
-mod plain_writes;
+mod nested;
 mod reachability;
 mod table;
+mod transactions;
 mod untracked;
 
 pub use fold::{Saga, SagaStep, sagas};

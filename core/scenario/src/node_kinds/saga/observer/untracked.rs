@@ -1,20 +1,27 @@
-//! The effects of a saga step that cannot be traced to a commit: changes caused by events, and plain writes to stores.
+//! The effects of a saga step that do not carry its idempotency key: those of events, write-behind caches and inner coordinators.
 
-use netsplit_base::internal::SortedSet;
 use netsplit_engine::internal::Footprint;
-use netsplit_engine::observer::{Derived, EvaluationContext};
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::protocols::saga::CallStep;
-use netsplit_engine::vocabulary::RequestKind;
+use netsplit_engine::vocabulary::{RequestKind, Verb};
 
 use crate::node_kinds::broker::subscriber_routes;
-use crate::stores::losses::StoreLosses;
+use crate::node_kinds::ledger;
+use crate::node_kinds::two_phase::CoordinatorSettings;
+use crate::stores::holds_data;
 
 /// The untracked effects that one step can have.
+#[expect(clippy::struct_excessive_bools, reason = "the properties are independent")]
 pub(super) struct UntrackedEffects {
     pub(super) acts_by_event: bool,
     pub(super) undoes_by_event: bool,
-    pub(super) stores: Vec<u16>,
+    /// True if the action can change data by any route other than an event.
+    pub(super) reaches_data: bool,
+    pub(super) action_coordinators: Vec<u16>,
+    /// The coordinators that only the compensation calls. A second call to a coordinator joins its first run, and undoes nothing.
+    pub(super) undo_coordinators: Vec<u16>,
+    /// True if a step of an inner saga calls a coordinator too.
+    pub(super) nests_deeper: bool,
 }
 
 impl UntrackedEffects {
@@ -22,12 +29,55 @@ impl UntrackedEffects {
         let footprint = |target| Footprint::of_call(plan, target, kind);
         let action = footprint(step.action);
         let undo = step.compensation.map(footprint).unwrap_or_default();
+        let action_coordinators = coordinators(plan, &action);
+        let mut undo_coordinators = coordinators(plan, &undo);
+        undo_coordinators.retain(|node| !action_coordinators.contains(node));
+        let nests_deeper = (action_coordinators.iter().chain(&undo_coordinators))
+            .filter_map(|node| {
+                plan.orchestrator(plan.shape.topology.nodes[usize::from(*node)].first)
+            })
+            .flat_map(|inner| inner.calls.iter().flatten())
+            .any(|call| !coordinators(plan, &footprint(call.action)).is_empty());
         Self {
-            acts_by_event: causes_writes(plan, action.topics),
-            undoes_by_event: causes_writes(plan, undo.topics),
-            stores: [action.stores, undo.stores].concat(),
+            reaches_data: changes_data(plan, &action),
+            acts_by_event: writes_behind(plan, &action) || causes_writes(plan, action.topics),
+            undoes_by_event: writes_behind(plan, &undo) || causes_writes(plan, undo.topics),
+            action_coordinators,
+            undo_coordinators,
+            nests_deeper,
         }
     }
+}
+
+/// The saga orchestrators and two-phase coordinators that a call reaches.
+fn coordinators(plan: &Plan, footprint: &Footprint) -> Vec<u16> {
+    let is_coordinator = |node: &u16| {
+        let node = usize::from(*node);
+        plan.orchestrator(plan.shape.topology.nodes[node].first).is_some()
+            || plan.settings[0].nodes[node].machine_as::<CoordinatorSettings>().is_some()
+    };
+    footprint.nodes.iter().copied().filter(is_coordinator).collect()
+}
+
+/// True if a call reaches a cache that writes to its store later.
+fn writes_behind(plan: &Plan, footprint: &Footprint) -> bool {
+    footprint.nodes.iter().map(|node| usize::from(*node)).any(|node| {
+        let handlers = &plan.settings[0].nodes[node].handlers;
+        let mut routes = plan.shape.routes_of[node].iter();
+        plan.shape.traits[node].is_cache
+            && handlers.of(Verb::Write, RequestKind::default()).is_leaf()
+            && routes.any(|route| holds_data(plan, plan.shape.routes[usize::from(*route)].to))
+    })
+}
+
+fn changes_data(plan: &Plan, footprint: &Footprint) -> bool {
+    let is_ledger = |node: u16| {
+        plan.settings[0].nodes[usize::from(node)].machine_as::<ledger::plan::Settings>().is_some()
+    };
+    !footprint.procedures.is_empty()
+        || footprint.nodes.iter().any(|node| holds_data(plan, *node) || is_ledger(*node))
+        || !coordinators(plan, footprint).is_empty()
+        || writes_behind(plan, footprint)
 }
 
 /// True if an event of these topics can change data, itself or through further events.
@@ -39,26 +89,18 @@ fn causes_writes(plan: &Plan, mut topics: Vec<(u16, RequestKind)>) -> bool {
         }
         visited.push((broker, topic));
         for route in subscriber_routes(&plan.settings[0].nodes[usize::from(broker)], topic) {
-            let handler =
-                Footprint::of_event(plan, plan.shape.routes[usize::from(route)].to, topic);
-            if !handler.procedures.is_empty() || !handler.stores.is_empty() {
+            let subscriber = plan.shape.routes[usize::from(route)].to;
+            let handler = Footprint::of_event(plan, subscriber, topic);
+            if changes_data(plan, &handler) {
                 return true;
             }
             topics.extend(handler.topics);
+            let handlers = &plan.settings[0].nodes[usize::from(subscriber)].handlers;
+            topics.extend(handlers.of(Verb::Event, topic).ops().iter().filter_map(|op| match op {
+                Op::Enclose(output) => Some((broker, *output)),
+                _ => None,
+            }));
         }
     }
     false
-}
-
-/// The writes that stores have lost, as node and client request.
-pub(super) struct LostWrites(pub(super) SortedSet<(u16, u32)>);
-
-impl Derived for LostWrites {
-    fn of(facts: &EvaluationContext<'_>) -> Self {
-        let node = |process: u32| facts.plan.shape.processes[process as usize].node;
-        let losses = facts.get::<StoreLosses>();
-        let lost_writes =
-            losses.0.iter().filter_map(|loss| Some((node(loss.process), loss.request()?)));
-        Self(lost_writes.collect())
-    }
 }

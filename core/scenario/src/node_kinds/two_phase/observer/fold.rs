@@ -86,7 +86,7 @@ impl Transaction {
     }
 
     /// The coordinator's decision, or the presumed abort after its crash.
-    pub(super) fn outcome(&self) -> Option<Decision> {
+    pub(in crate::node_kinds) fn outcome(&self) -> Option<Decision> {
         let presumed_abort = self.has(BranchState::Aborted).then_some(Decision::Aborted);
         self.decision.or(presumed_abort)
     }

@@ -8,6 +8,7 @@ use netsplit_machines::transactions::two_phase::{BranchState, Decision};
 use super::fold::{BranchSnapshot, Transaction};
 use super::guarantees::evidence;
 use super::{AllTransactions, CoordinatorSettings, coordinator_settings};
+use crate::stores::leadership::inconclusive_during_failover;
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {
     coordinator.parts.iter().any(|step| step.moves != BalanceChange::Nothing)
@@ -56,5 +57,6 @@ pub(in crate::node_kinds) fn check_money_conserved(facts: &EvaluationContext<'_>
         let description = format!("The transfer of request {request} changed the total balance.");
         evidence(transfer, transfer.begun, description)
     });
-    CheckResult::checked(decided_count, "decided transfers", summary, first_violation)
+    let result = CheckResult::checked(decided_count, "decided transfers", summary, first_violation);
+    inconclusive_during_failover(facts, result)
 }
