@@ -1,6 +1,7 @@
 //! The result of `optimize` as text.
 
 use netsplit_core::experiment::optimize::{DesignResult, Outcome, Status};
+use netsplit_core::internal::scenario::bound_prefix;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::unit::Unit;
 
@@ -85,7 +86,7 @@ fn cost_and_latency_text(outcome: &Outcome, design: &DesignResult) -> String {
         cost.0,
         format_value(cost.1, design.cost),
         latency.0,
-        format_value(latency.1, design.latency)
+        format_latency(latency.1, design)
     )
 }
 
@@ -94,6 +95,10 @@ fn rejection_text(design: &DesignResult) -> String {
     let runs_text = counted(design.runs as usize, "run");
     let reason = design.reason.as_deref().unwrap_or_default();
     format!("{} of {runs_text} passed: {reason}.", design.passed)
+}
+
+fn format_latency(unit: Unit, design: &DesignResult) -> String {
+    bound_prefix(design.is_latency_lower_bound).to_owned() + &format_value(unit, design.latency)
 }
 
 fn format_value(unit: Unit, value: Option<f64>) -> String {
@@ -147,7 +152,7 @@ fn format_frontier(outcome: &Outcome) -> String {
     for design in &designs {
         let result_cells = [
             format_value(cost.1, design.cost),
-            format_value(latency.1, design.latency),
+            format_latency(latency.1, design),
             format!("{} of {}", design.passed, design.runs),
         ];
         let values = design.settings.iter().map(|(_, value)| value);

@@ -4,6 +4,7 @@ use netsplit_analysis::experiment::optimize::{DesignResult, Outcome, Status};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
+use netsplit_scenario::internal::bound_prefix;
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch, DispatchExt};
@@ -160,7 +161,11 @@ fn cost_and_latency(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
     let print = |unit: Unit, value: Option<f64>| {
         value.map_or_else(|| "not measured".to_owned(), |value| unit.print(value))
     };
-    [print(outcome.cost_metric.1, design.cost), print(outcome.latency_metric.1, design.latency)]
+    let latency = print(outcome.latency_metric.1, design.latency);
+    [
+        print(outcome.cost_metric.1, design.cost),
+        bound_prefix(design.is_latency_lower_bound).to_owned() + &latency,
+    ]
 }
 
 fn apply_on_click(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {

@@ -49,6 +49,9 @@ pub struct DesignResult {
     pub cost: Option<f64>,
     /// Mean of the latency metric over the design's screening runs.
     pub latency: Option<f64>,
+    /// True if the end of a run cut off `latency`, so that the true value is at least this.
+    #[serde(default)]
+    pub is_latency_lower_bound: bool,
     /// Number of runs of this design, in screening and confirmation together.
     pub runs: u32,
     /// Number of runs that passed.
@@ -272,6 +275,10 @@ impl Optimizer {
             },
             cost: candidate.cost,
             latency: mean(candidate.screening.iter().filter_map(|run| run.latency)),
+            is_latency_lower_bound: candidate
+                .screening
+                .iter()
+                .any(|run| run.is_latency_lower_bound),
             runs: candidate.runs().count() as u32,
             passed: candidate.runs().filter(|run| run.holds == CheckOutcome::Yes).count() as u32,
             reason: candidate.error.clone().or(failure_reason),

@@ -5,7 +5,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_scenario::internal::backlog::Backlog;
-use netsplit_scenario::internal::value_text;
+use netsplit_scenario::internal::{has_lower_bound, value_text};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -38,6 +38,8 @@ pub(super) struct RunSample {
     /// True if the cost is the same on every seed.
     pub(super) is_cost_fixed: bool,
     pub(super) latency: Option<f64>,
+    #[serde(default)]
+    pub(super) is_latency_lower_bound: bool,
     pub(super) availability: Option<f64>,
     /// Why the run did not pass.
     pub(super) reasons: Vec<String>,
@@ -93,6 +95,7 @@ impl DesignTrial {
             cost,
             is_cost_fixed,
             latency: answers.value(&self.latency),
+            is_latency_lower_bound: has_lower_bound(&answers.metrics, &self.latency),
             availability: answers.value("availability"),
             shortfall: unmet_requirements.iter().map(|miss| miss.threshold_distance).sum(),
             reasons: unmet_requirements.into_iter().map(|miss| miss.reason).collect(),
