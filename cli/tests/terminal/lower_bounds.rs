@@ -27,6 +27,10 @@ fn every_format_marks_a_lower_bound() {
         ("run - --no-diagnosis", "Time to first leader is at least 4.00 s"),
         (compare, "at least 4.00 s +-"),
         (sweep, "at least 5.00 s"),
+        (
+            "optimize - --over nodes.db.replication.replicas=3,4 --latency first_leader",
+            "first_leader at least 4.00 s",
+        ),
         (&format!("{sweep} --output json"), r#""at_least":["first_leader"]"#),
         (&format!("{sweep} --output csv"), "true,first_leader\n"),
     ] {
@@ -71,5 +75,28 @@ fn transactions_in_flight_at_the_end_cut_nothing_off_unless_they_are_stuck() {
         });
         let report = run("run - --json --no-diagnosis", &design).json();
         assert_eq!(report["objectives"][0]["holds"], outcome);
+    }
+}
+
+#[test]
+fn a_wait_that_never_ends_passes_no_upper_bound() {
+    let service = |step| json!({ "kind": "service", "handlers": { "any": [step] } });
+    let ledger = json!({ "kind": "ledger", "reserve_on": "placed" });
+    let locks = json!({ "app": service(json!({ "locked": "locks", "do": [{ "call": "last" }] })), "locks": { "kind": "locks", "lease": "60s" }, "last": { "kind": "store" } });
+    let orders = json!({
+        "app": service(json!({ "publish": "placed", "to": "bus" })), "first": ledger, "last": ledger,
+        "bus": { "kind": "broker", "topics": { "placed": { "to": ["first", "last"] } } },
+    });
+    for (mut nodes, slo) in [(locks, "lock_wait <= 1s"), (orders, "order_p99 <= 1s")] {
+        nodes["users"] = json!({ "kind": "client" });
+        let pause = json!([{ "fault": "pause", "target": "last", "at": "3s" }]);
+        for (faults, outcome) in [(json!([]), "yes"), (pause, "undecided")] {
+            let design = json!({
+                "v": 1, "duration": "6s", "warm_up": "1s", "cool_down": "1s", "nodes": nodes, "faults": faults, "slos": [slo],
+                "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s", "mix": { "reads": "0%", "keys": 1 } } },
+            });
+            let report = run("run - --json --no-diagnosis", &design).json();
+            assert_eq!(report["objectives"][0]["holds"], outcome, "{slo}");
+        }
     }
 }

@@ -33,6 +33,21 @@ pub(crate) fn overrun(facts: &EvaluationContext<'_>, is_unfinished: bool) -> Spa
     FOREVER * u64::from(is_unfinished && is_worst_case(facts))
 }
 
+/// In the worst case, an endless wait for each request of the measurement window that `is_waiting`; otherwise nothing.
+pub(crate) fn endless_waits(
+    facts: &EvaluationContext<'_>,
+    is_waiting: &dyn Fn(u32) -> bool,
+) -> Vec<Span> {
+    if !is_worst_case(facts) {
+        return Vec::new();
+    }
+    let (from, to) = facts.window();
+    let requests = (0..).zip(&facts.recording.operations);
+    let waiting =
+        requests.filter(|(id, request)| (from..to).contains(&request.arrived) && is_waiting(*id));
+    vec![FOREVER; waiting.count()]
+}
+
 /// True while a metric must give the largest value that the run allows.
 pub(crate) fn is_worst_case(facts: &EvaluationContext<'_>) -> bool {
     facts.get::<WorstCase>().0.get()

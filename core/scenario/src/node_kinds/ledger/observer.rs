@@ -20,6 +20,7 @@ use netsplit_machines::events::Change;
 
 use super::plan::Settings;
 use crate::cause::{Mechanism, Part};
+use crate::censoring::endless_waits;
 use crate::node_kinds::broker::{misdeliveries, pending_predicate};
 
 /// The observer of orders at ledgers.
@@ -248,6 +249,9 @@ fn p99_settle_time(facts: &EvaluationContext<'_>) -> Option<f64> {
         Some(settled_at? - operations[*number as usize].arrived)
     };
     let mut durations: Vec<_> = consistent_orders.filter_map(settle_time).collect();
+    let is_pending = pending_predicate(facts);
+    durations
+        .extend(endless_waits(facts, &|order| is_pending(order) && !orders.0.contains_key(&order)));
     let [p99] = quantiles(&mut durations, [0.99]);
     p99.map(Span::as_secs)
 }

@@ -12,6 +12,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{LeaseChange, Observed};
 
 use super::plan::Settings;
+use crate::censoring::endless_waits;
 use crate::violations;
 
 /// The observer of lock services.
@@ -45,6 +46,7 @@ const METRICS: [MetricDefinition; 2] = [
                     LeaseChange::Returned | LeaseChange::Expired => None,
                 })
                 .collect();
+            waits.extend(endless_waits(facts, &|request| is_still_queued(facts, request)));
             let [p99] = quantiles(&mut waits, [0.99]);
             p99.map(Span::as_secs)
         },
@@ -88,6 +90,15 @@ fn measured_lease_changes<'a>(
         Observed::Lease { change, .. } => Some(change),
         _ => None,
     })
+}
+
+/// True if the request waits at a lock service at the end of the run.
+fn is_still_queued(facts: &EvaluationContext<'_>, request: u32) -> bool {
+    let unfinished = &facts.recording.unfinished;
+    unfinished.has(request)
+        && facts.plan.nodes_with::<Settings>().any(|(service, _)| {
+            unfinished.has_at(request, facts.plan.shape.processes[service.first as usize].node)
+        })
 }
 
 /// True if a service made the observation. An outdated lock means two concurrent holders at a service, and a stale write at a database.

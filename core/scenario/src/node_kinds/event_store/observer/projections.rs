@@ -11,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::events::SourceChange;
 
-use crate::censoring::censoring_time;
+use crate::censoring::{censoring_time, overrun};
 use crate::node_kinds::event_store::plan::{ProjectionSettings, Settings};
 
 /// The observer of projections.
@@ -71,7 +71,9 @@ pub(in crate::node_kinds) const PROJECTIONS: Observer = Observer {
                     Observed::Source(SourceChange::Rebuilt { took }) => Some(Span::from(took)),
                     _ => None,
                 });
-                durations.max().map(Span::as_secs)
+                let histories = facts.get::<ProjectionHistories>();
+                let is_unfinished = histories.replicas.iter().any(ProjectionReplica::is_rebuilding);
+                Some((durations.max()? + overrun(facts, is_unfinished)).as_secs())
             },
             note: no_note,
         },
@@ -168,6 +170,11 @@ impl ProjectionReplica {
         let last_progress = self.offset_history.last().map_or(Instant::ZERO, |(at, _)| *at);
         let pauses = self.offset_history.windows(2).map(|pair| pair[1].0 - pair[0].0);
         last_progress < cool_down && end - last_progress > pauses.max().unwrap_or(Span::ZERO) * 2
+    }
+
+    /// True if the projection ends the run below an offset that it had reached.
+    fn is_rebuilding(&self) -> bool {
+        (self.offset_at(Instant::NEVER) as usize) < self.visible_at.len()
     }
 
     /// The projection's offset at an instant.

@@ -14,7 +14,7 @@ pub(in crate::node_kinds) use money::{check_money_conserved, has_transfers};
 use fold::{InDoubtPeriod, Transaction, transactions};
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::summary::{Line, Polarity};
+use netsplit_base::summary::{CheckOutcome, Line, Polarity};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{
@@ -28,7 +28,7 @@ use netsplit_machines::transactions::two_phase::{BranchState, CommitProtocol, De
 
 use super::settings::{CoordinatorSettings, coordinator_settings};
 use crate::cause::{Mechanism, Part, divide_by_total};
-use crate::censoring::overrun;
+use crate::censoring::{is_worst_case, overrun};
 
 /// The observer of atomic commit.
 pub(in crate::node_kinds) const TRANSACTIONS: Observer = Observer {
@@ -230,21 +230,16 @@ fn blocked_count(facts: &EvaluationContext<'_>) -> usize {
     transactions.0.iter().filter(is_blocked).count()
 }
 
-/// The [`overrun`] of the periods in doubt, in seconds. A healthy run also ends with some open, so one counts only if it has outlasted its
-/// coordinator's timeout or every finished period.
+/// The [`overrun`] of the periods in doubt, in seconds. A healthy run also ends with some open, so one counts only if it has outlasted every
+/// finished period, or its participant is blocked.
 fn time_still_in_doubt(facts: &EvaluationContext<'_>) -> f64 {
+    if !is_worst_case(facts) {
+        return 0.0;
+    }
     let transactions = facts.get::<AllTransactions>();
-    let is_open = |doubt: &InDoubtPeriod| doubt.until > facts.recording.end;
-    let finished = transactions.in_doubt_periods().filter(|doubt| !is_open(doubt));
-    let longest = finished.map(|doubt| doubt.duration(facts)).max();
-    let is_overdue = |transaction: &Transaction| {
-        transaction.doubts().filter(is_open).any(|doubt| {
-            let settings = coordinator_settings(facts.plan, transaction.process);
-            Some(doubt.duration(facts))
-                > longest.min(settings.map(|settings| settings.timeouts.timeout))
-        })
-    };
-    overrun(facts, transactions.0.iter().any(is_overdue)).as_secs()
+    let longest = transactions.in_doubt_periods().max_by_key(|doubt| doubt.duration(facts));
+    let is_longest_open = longest.is_some_and(|doubt| doubt.until > facts.recording.end);
+    overrun(facts, is_longest_open || in_doubt::check(facts).holds == CheckOutcome::No).as_secs()
 }
 
 fn abort_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
