@@ -119,7 +119,7 @@ fn handle_report(
     };
     match response {
         Response::Amended(EditResult::Changed(design)) => {
-            worker.variant_design = Some(design.into())
+            worker.variant_design = Some(design.into());
         }
         Response::Amended(EditResult::Refused(issues)) | Response::Refused { issues, .. } => {
             return (worker.finish_job(Err(issues.to_string())), None);

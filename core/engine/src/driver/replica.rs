@@ -368,7 +368,7 @@ impl<P: Protocol> Replica<P> {
                 self.sent_count += 1;
                 let payload_handle = run.letters().post(message);
                 with_random_key(run, key, |run| {
-                    run.send(to, self.sent_count, kind, payload_handle)
+                    run.send(to, self.sent_count, kind, payload_handle);
                 });
             }
             Output::Reply { request, answer } => {

@@ -142,7 +142,7 @@ impl State {
                 (process.busy, process.queued) = (busy, queued);
             }
             TraceEvent::Status { process, status } => {
-                self.processes[process as usize].status = status
+                self.processes[process as usize].status = status;
             }
             TraceEvent::Report { process, name, value } => {
                 self.processes[process as usize].reports[name as usize] = Some(value);

@@ -114,8 +114,8 @@ fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
         });
         is_measured = own_times.is_some();
         suspects.retain(|(at, process)| {
-            let own = own_times.as_ref().map(|times| &times[(process - shape.first) as usize]);
-            *at <= first_own || own.is_some_and(|own| !is_recent(own, *at, OWN_FAULT_WINDOW))
+            let times = own_times.as_ref().map(|times| &times[(process - shape.first) as usize]);
+            *at <= first_own || times.is_some_and(|times| !is_recent(times, *at, OWN_FAULT_WINDOW))
         });
     }
     let baseline = facts.get::<FaultFreeRun>();

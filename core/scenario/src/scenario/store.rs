@@ -8,7 +8,7 @@ use crate::stores::multi_paxos::params::MultiPaxos;
 use crate::stores::paxos::params::Paxos;
 use crate::stores::quorum::params::Quorum;
 use crate::stores::raft::params::Raft;
-use crate::stores::single::params::Single;
+use crate::stores::single::params::{Durability, Single};
 
 tagged! {
     /// The replication mode of a store.
@@ -29,4 +29,10 @@ tagged! {
         /// Multi-Paxos consensus: a stable leader replicates a log, with configurable quorum sizes (Flexible Paxos).
         MultiPaxos(MultiPaxos) = "multi-paxos",
     }
+}
+
+impl Replication {
+    /// The default: one instance, which syncs each write before it responds.
+    pub(crate) const UNREPLICATED: Self =
+        Self::Single(Single { durability: Durability::Fsync, idempotency: None });
 }

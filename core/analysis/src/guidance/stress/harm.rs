@@ -93,7 +93,7 @@ impl Degradation {
         for ((_, old), (slo, new)) in before.slo_outcomes().zip(after.slo_outcomes()) {
             match (old, new) {
                 (CheckOutcome::Yes, CheckOutcome::No) => {
-                    degradation.violated_slos.push(slo.to_owned())
+                    degradation.violated_slos.push(slo.to_owned());
                 }
                 (CheckOutcome::Yes, CheckOutcome::Undecided) => {
                     degradation.inconclusive_slos.push(slo.to_owned());

@@ -299,7 +299,7 @@ impl<T: Clone> Replica<T> {
         }
     }
 
-    /// Falls back from semi-synchronous to asynchronous replication once an entry has waited for `timeout`, as MySQL does.
+    /// Falls back from semi-synchronous to asynchronous replication once an entry has waited for `timeout`, as `MySQL` does.
     /// All followers are then behind the commit index, so no write waits until one of them has caught up.
     pub(super) fn expire_semi_sync_wait(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         if self.settings.acknowledge == AckMode::SemiSync

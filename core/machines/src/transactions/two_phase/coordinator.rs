@@ -208,18 +208,18 @@ impl<C: Clone, T> Coordinator<C, T> {
             },
             Phase::PreCommitting => match answer {
                 ParticipantReply::Ready(_) => {
-                    transaction.count_pre_commit_ack(key, self.timeouts, out)
+                    transaction.count_pre_commit_ack(key, self.timeouts, out);
                 }
                 // The participants timed out and decided without the coordinator.
                 ParticipantReply::Done(_) => {
-                    transaction.commit(key.transaction, self.timeouts, out)
+                    transaction.commit(key.transaction, self.timeouts, out);
                 }
                 ParticipantReply::No(_) => transaction.abort(key.transaction, out),
                 ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {}
             },
             Phase::Asking => match answer {
                 ParticipantReply::Done(_) => {
-                    transaction.commit(key.transaction, self.timeouts, out)
+                    transaction.commit(key.transaction, self.timeouts, out);
                 }
                 ParticipantReply::No(_) => transaction.abort(key.transaction, out),
                 ParticipantReply::Ask(_) => transaction.count_in_doubt(key, out),
@@ -228,16 +228,16 @@ impl<C: Clone, T> Coordinator<C, T> {
             Phase::Committing => match answer {
                 // A partitioned 3PC participant may have aborted, and resending cannot change that.
                 ParticipantReply::Done(_) | ParticipantReply::No(_) => {
-                    transaction.count_commit_ack(key, out)
+                    transaction.count_commit_ack(key, out);
                 }
                 ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {
-                    transaction.repeat_commit(from, key, out)
+                    transaction.repeat_commit(from, key, out);
                 }
                 ParticipantReply::Ready(_) => {}
             },
             Phase::Ended(Decision::Committed) => match answer {
                 ParticipantReply::Ask(_) | ParticipantReply::Yes(_) => {
-                    transaction.repeat_commit(from, key, out)
+                    transaction.repeat_commit(from, key, out);
                 }
                 ParticipantReply::No(_)
                 | ParticipantReply::Done(_)

@@ -128,10 +128,10 @@ impl<C: Clone, T> Transaction<C, T> {
         }
         match self.protocol {
             CommitProtocol::Two | CommitProtocol::Cooperative => {
-                self.commit(key.transaction, timeouts, out)
+                self.commit(key.transaction, timeouts, out);
             }
             CommitProtocol::Three => {
-                self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out)
+                self.enter_phase(Phase::PreCommitting, key.transaction, timeouts, out);
             }
         }
     }

@@ -5,13 +5,12 @@ use netsplit_base::time::Span;
 
 use crate::node_kinds::shared::node;
 use crate::scenario::Replication;
-use crate::stores::single::params::{Durability, Single};
 
 node! {
     /// A key-value store, optionally replicated.
     pub struct Store {
         /// How the store is replicated, such as leader-follower, quorum or Raft replication.
-        replication: Replication = Replication::Single(Single { durability: Durability::Fsync, idempotency: None }), @fixed;
+        replication: Replication = Replication::UNREPLICATED, @fixed;
         /// Time that the store takes to process one read.
         read: Distribution = Distribution::Constant(Span::from_millis(1));
         /// Time that the store takes to process one write, excluding the disk flush (fsync).

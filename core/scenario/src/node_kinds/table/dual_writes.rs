@@ -80,13 +80,12 @@ impl Derived for DualWrites {
                 flows: flows.of_request(facts, request, &topics),
                 tables: &tables,
                 is_write: operation.kind.mutates(),
-                has_lost_row: counts.phantom_requests.contains(&request),
+                has_lost_row: counts.phantom.contains(&request),
             };
             let Some((result, at, database)) = matcher.worst_match() else {
                 continue;
             };
-            let is_complete =
-                result == Match::Found && !counts.unpublished_requests.contains(&request);
+            let is_complete = result == Match::Found && !counts.unpublished.contains(&request);
             // A subscriber that has done half of its work gets the event again.
             let may_be_redelivered = has_pending_events(request)
                 && matcher.flows[1..].iter().any(|flow| flow.can_produce(Output::Row(database)));
@@ -94,7 +93,7 @@ impl Derived for DualWrites {
                 writes.1 += 1;
                 continue;
             }
-            let is_repeated = counts.duplicated_requests.contains(&request);
+            let is_repeated = counts.duplicated.contains(&request);
             let is_in_warm_up = operation.arrived < from;
             writes
                 .0

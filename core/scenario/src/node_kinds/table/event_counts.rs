@@ -13,13 +13,13 @@ use crate::node_kinds::database::outboxes;
 #[derive(Default)]
 pub(super) struct EventCounts {
     /// Requests with an event that was published more than once.
-    pub(super) duplicated_requests: SortedSet<u32>,
+    pub(super) duplicated: SortedSet<u32>,
     /// Requests with an event that has not left its outbox.
-    pub(super) unpublished_requests: SortedSet<u32>,
+    pub(super) unpublished: SortedSet<u32>,
     /// Requests that published an event, although all their commits at the outbox were lost.
-    pub(super) phantom_requests: SortedSet<u32>,
+    pub(super) phantom: SortedSet<u32>,
     /// Requests that lost some commits and have surplus events, which may be phantoms or duplicates.
-    pub(super) ambiguous_requests: SortedSet<u32>,
+    pub(super) ambiguous: SortedSet<u32>,
 }
 
 /// The write and event counts of one request in one topic.
@@ -60,15 +60,15 @@ impl Derived for EventCounts {
             let TopicCounts { writes, events, .. } = *count;
             if count.has_lost && events > count.commits {
                 match count.commits {
-                    0 => totals.phantom_requests.insert(request),
-                    _ => totals.ambiguous_requests.insert(request),
+                    0 => totals.phantom.insert(request),
+                    _ => totals.ambiguous.insert(request),
                 };
             }
             let handler_events = || i64::from(expected_events(facts, request, topic) as u32);
             if events > writes.max(1) && events > writes + handler_events() {
-                totals.duplicated_requests.insert(request);
+                totals.duplicated.insert(request);
             } else if events < writes {
-                totals.unpublished_requests.insert(request);
+                totals.unpublished.insert(request);
             }
         }
         totals

@@ -147,9 +147,7 @@ fn check(facts: &EvaluationContext<'_>) -> CheckResult {
             says: description,
         }
     });
-    if let (None, Some(request)) =
-        (&evidence, facts.get::<EventCounts>().ambiguous_requests.first())
-    {
+    if let (None, Some(request)) = (&evidence, facts.get::<EventCounts>().ambiguous.first()) {
         return CheckResult::inconclusive(format!(
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
         ));

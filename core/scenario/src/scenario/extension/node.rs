@@ -7,7 +7,7 @@ use netsplit_engine::plan::LifecycleSettings;
 use super::group::groups;
 use crate::scenario::pattern::NODES;
 use crate::scenario::pattern::Segment::{Any, At, When};
-use crate::stores::Durability;
+use crate::stores::single::params::Durability;
 
 groups! {
     /// The keys of a node that the struct of its kind has no field for. The groups of other kinds have their defaults.

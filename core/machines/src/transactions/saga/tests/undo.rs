@@ -37,7 +37,7 @@ impl Case {
                 match output {
                     Output::Persist(record) => log.push(record),
                     Output::Send { to, message: SagaCommand::Act { .. } } => {
-                        started[to as usize] = true
+                        started[to as usize] = true;
                     }
                     Output::Send { to, .. } => compensated[to as usize] = true,
                     Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}

@@ -49,7 +49,7 @@ impl RouterDriver {
         });
         let log: Vec<_> = records.collect();
         self.step_transactions(run, |pairs, out| {
-            *pairs = CrossShardTransactions::recover(&log, out)
+            *pairs = CrossShardTransactions::recover(&log, out);
         });
     }
 
