@@ -53,9 +53,10 @@ impl LaunchOption {
         if !key.is_empty() {
             return vec![option(key, text)];
         }
-        let words = text.split(|letter: char| letter.is_whitespace() || "'\",;{}".contains(letter));
-        let mut words = words.filter(|word| !matches!(*word, "" | ":")).peekable();
-        let mut options = Vec::new();
+        let mut words = split_words(text).peekable();
+        let factors = datacentre_factors(text)
+            .map(|factor| option("replication_factor", &factor.to_string()));
+        let mut options: Vec<_> = factors.collect();
         while let Some(word) = words.next() {
             match word.split_once('=') {
                 Some((name, value)) if is_option_name(name) || is_property_name(name) => {
@@ -74,6 +75,18 @@ impl LaunchOption {
         }
         options
     }
+}
+
+fn split_words(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|letter: char| letter.is_whitespace() || "'\",;{}".contains(letter));
+    words.filter(|word| !matches!(*word, "" | ":"))
+}
+
+/// For each CQL keyspace that is replicated by data centre, the sum of its factors.
+fn datacentre_factors(text: &str) -> impl Iterator<Item = u64> {
+    let keyspaces = text.split(['{', '}']).filter(|map| map.contains("NetworkTopologyStrategy"));
+    let factor = |word: &str| word.trim_matches(':').parse::<u8>().ok().map(u64::from);
+    keyspaces.map(move |map| split_words(map).filter_map(factor).sum())
 }
 
 /// Whether the word is a long flag, or the replication factor of a CQL statement. Three flags only introduce a property.
@@ -218,6 +231,9 @@ mod tests {
         let model = import(&[file]).unwrap();
         let settings = &node(&model, "ring")["replication"];
         assert_eq!(["nodes", "replicas", "read"].map(|key| &settings[key]), [4, 1, 1]);
+        let by_site = file
+            .replace("'replication_factor'", "'class': 'NetworkTopologyStrategy', 'dc1': 1, 'dc2'");
+        assert_eq!(node(&import(&[&by_site]).unwrap(), "ring")["replication"]["replicas"], 2);
     }
 
     #[test]
