@@ -237,9 +237,28 @@ fn time_still_in_doubt(facts: &EvaluationContext<'_>) -> f64 {
         return 0.0;
     }
     let transactions = facts.get::<AllTransactions>();
-    let longest = transactions.in_doubt_periods().max_by_key(|doubt| doubt.duration(facts));
-    let is_longest_open = longest.is_some_and(|doubt| doubt.until > facts.recording.end);
-    overrun(facts, is_longest_open || in_doubt::check(facts).holds == CheckOutcome::No).as_secs()
+    let longest = longest_period(facts, &transactions);
+    let is_longest_open = longest.is_some_and(|(_, doubt)| doubt.until > facts.recording.end);
+    overrun(facts, is_longest_open || has_blocked_participant(facts)).as_secs()
+}
+
+fn has_blocked_participant(facts: &EvaluationContext<'_>) -> bool {
+    in_doubt::check(facts).holds == CheckOutcome::No
+}
+
+/// The longest period in doubt. A transaction of the cool-down need not finish, so its open periods count only if a participant is blocked.
+fn longest_period<'a>(
+    facts: &EvaluationContext<'_>,
+    transactions: &'a AllTransactions,
+) -> Option<(&'a Transaction, InDoubtPeriod)> {
+    let is_blocked = has_blocked_participant(facts);
+    let (_, cool_down) = facts.window();
+    (transactions.0.iter())
+        .flat_map(|transaction| transaction.doubts().map(move |doubt| (transaction, doubt)))
+        .filter(|(transaction, doubt)| {
+            is_blocked || transaction.begun < cool_down || doubt.until <= facts.recording.end
+        })
+        .max_by_key(|(_, doubt)| doubt.duration(facts))
 }
 
 fn abort_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
@@ -361,11 +380,7 @@ pub(crate) fn mixed_outcomes(facts: &EvaluationContext<'_>) -> Vec<Part> {
 /// The longest in-doubt period, attributed to the coordinator whose decision was awaited.
 pub(crate) fn longest_in_doubt(facts: &EvaluationContext<'_>) -> Option<Part> {
     let transactions = facts.get::<AllTransactions>();
-    let in_doubt_periods = transactions
-        .0
-        .iter()
-        .flat_map(|transaction| transaction.doubts().map(move |doubt| (transaction, doubt)));
-    let (transaction, doubt) = in_doubt_periods.max_by_key(|(_, doubt)| doubt.duration(facts))?;
+    let (transaction, doubt) = longest_period(facts, &transactions)?;
     let cause = Mechanism::Unknown.at(transaction.process);
     Some(Part {
         amount: doubt.duration(facts).as_secs(),
