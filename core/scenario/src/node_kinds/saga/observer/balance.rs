@@ -34,6 +34,8 @@ pub(super) enum UnknownReason {
     Partial,
     /// A call further down may have changed data. It ran twice, after the compensation, or without any undo.
     Downstream,
+    /// The action succeeded without one of its writes, which may be optional.
+    SkippedWrite,
     /// A replicated store may have applied a write that it did not acknowledge.
     Unacknowledged,
     /// An inner saga or two-phase commit took part, and the compensation is no exact inverse of the action.

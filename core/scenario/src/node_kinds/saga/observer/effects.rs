@@ -18,6 +18,7 @@ use netsplit_machines::transactions::saga::{Effect, IdempotencyKey, SagaOutcome}
 use super::balance::{Anomaly, Balance, Entry, UnknownReason, settle};
 use super::commits::{Commits, PlainWrites, transactions_of};
 use super::nested;
+use super::required_writes::RequiredWrite;
 use super::transactions::StepTransactions;
 use super::untracked::UntrackedEffects;
 use super::{Saga, SagaStep};
@@ -141,7 +142,7 @@ impl CalledStep<'_> {
             entries.extend(if holds_data(self.facts.plan, node) {
                 self.store_entry(node, writes)
             } else {
-                self.service_entry(writes)
+                self.service_entry(node, writes)
             });
         }
         // An event may perform the action or compensation that is missing from the balance.
@@ -196,7 +197,25 @@ impl CalledStep<'_> {
         if !self.commits.has_changed_data(self.facts, self.key, false) {
             entries.extend(nested::completed(self.facts, self.key, self.untracked));
         }
+        if self.untracked.required_writes.iter().any(|write| self.lacks(*write)) {
+            let is_running = self.is_running();
+            entries.push(Err(if is_running {
+                UnknownReason::InFlight
+            } else {
+                UnknownReason::SkippedWrite
+            }));
+        }
         entries
+    }
+
+    fn lacks(&self, write: RequiredWrite) -> bool {
+        match write {
+            RequiredWrite::Transaction { node, index } => self.transactions.lacks(node, index),
+            RequiredWrite::Plain(store) => {
+                let mut nodes = self.commits.plain_writes(self.key);
+                !nodes.any(|(node, writes)| node == store && writes.committed.is_some())
+            }
+        }
     }
 
     fn rolled_back_entries(&self) -> Vec<Entry> {
@@ -239,19 +258,38 @@ impl CalledStep<'_> {
 
     /// The entry of the calls to a service further down. Such a call may be a charge or a mere lookup, so it never fails the check.
     ///
-    /// It counts as a lookup, and has no entry, if the step rejected the request or keeps its effect in a database.
-    fn service_entry(&self, writes: PlainWrites) -> Option<Entry> {
-        let is_doubtful = match writes.balance().anomaly(self.is_completed)? {
-            Anomaly::Missing => false,
+    /// It counts as a lookup, and has no entry, if the step keeps its effect in a database, or rejected the request and has no undo at that node.
+    fn service_entry(&self, node: u16, writes: PlainWrites) -> Option<Entry> {
+        let effects = self.untracked;
+        let has_changed_data =
+            |compensates| self.commits.has_changed_data(self.facts, self.key, compensates);
+        let is_undone_elsewhere = || {
+            let mut nodes = self.commits.plain_writes(self.key);
+            has_changed_data(true) || nodes.any(|(_, writes)| writes.balance().undos > 0)
+        };
+        let anomaly = writes.balance().anomaly(self.is_completed)?;
+        let is_doubtful = match anomaly {
+            // Inner coordinators have their own entry.
+            Anomaly::Missing => {
+                effects.reaches_data
+                    && effects.action_coordinators.is_empty()
+                    && !has_changed_data(false)
+            }
             Anomaly::NotUndone => match self.state.effect {
                 Some((Effect::Compensated, at)) if Some(at) < writes.committed => true,
-                Some((Effect::Refused, _)) => false,
-                _ => !self.untracked.reaches_data && !self.commits.has_plain_undo(self.key),
+                _ if effects.reaches_data => false,
+                Some((Effect::Refused, _)) => effects.undo_nodes.contains(&node),
+                _ => !is_undone_elsewhere(),
             },
             _ => true,
         };
-        let is_in_flight = writes.is_open && !writes.is_repeated && self.is_running();
-        let reason = if is_in_flight { UnknownReason::InFlight } else { UnknownReason::Downstream };
+        let reason = match anomaly {
+            _ if writes.is_open && !writes.is_repeated && self.is_running() => {
+                UnknownReason::InFlight
+            }
+            Anomaly::Missing => UnknownReason::SkippedWrite,
+            _ => UnknownReason::Downstream,
+        };
         is_doubtful.then_some(Err(reason))
     }
 }

@@ -146,6 +146,9 @@ fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -
         Anomaly::Unknown(UnknownReason::Downstream) => {
             "made a call that ran twice, ran after its compensation or was not undone. If that call changes data, use a transaction, so that this check can follow it"
         }
+        Anomaly::Unknown(UnknownReason::SkippedWrite) => {
+            "succeeded without one of its writes. If the saga needs that write, let the step fail with it"
+        }
         Anomaly::Unknown(UnknownReason::Unacknowledged) => {
             "made a write that its store may have applied without acknowledging it. Use a transaction, so that this check can follow it"
         }

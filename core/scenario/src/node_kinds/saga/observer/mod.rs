@@ -9,6 +9,7 @@ pub(crate) mod guarantees;
 mod log_lines;
 mod nested;
 mod reachability;
+mod required_writes;
 mod table;
 mod transactions;
 mod untracked;

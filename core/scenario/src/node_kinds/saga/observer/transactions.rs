@@ -80,6 +80,15 @@ impl StepTransactions<'_> {
         })
     }
 
+    /// True if the action has no surviving commit of this transaction.
+    pub(super) fn lacks(&self, node: u16, index: u32) -> bool {
+        let mut actions = self.writes.iter().filter(|write| !write.compensates);
+        !actions.any(|write| {
+            (write.procedure.node, transaction_index(write)) == (node, index)
+                && self.surviving_count(write) > 0
+        })
+    }
+
     fn has_lost_write(&self) -> bool {
         let mut writes = self.writes.iter();
         writes.any(|write| !write.commits.is_empty() && self.surviving_count(write) == 0)

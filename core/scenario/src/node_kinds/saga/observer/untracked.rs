@@ -5,6 +5,7 @@ use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::protocols::saga::CallStep;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
+use super::required_writes::{RequiredWrite, required_writes};
 use crate::node_kinds::broker::subscriber_routes;
 use crate::node_kinds::ledger;
 use crate::node_kinds::two_phase::CoordinatorSettings;
@@ -17,6 +18,9 @@ pub(super) struct UntrackedEffects {
     pub(super) undoes_by_event: bool,
     /// True if the action can change data by any route other than an event.
     pub(super) reaches_data: bool,
+    pub(super) required_writes: Vec<RequiredWrite>,
+    /// The nodes that the compensation can call.
+    pub(super) undo_nodes: Vec<u16>,
     pub(super) action_coordinators: Vec<u16>,
     /// The coordinators that only the compensation calls. A second call to a coordinator joins its first run, and undoes nothing.
     pub(super) undo_coordinators: Vec<u16>,
@@ -40,6 +44,8 @@ impl UntrackedEffects {
             .any(|call| !coordinators(plan, &footprint(call.action)).is_empty());
         Self {
             reaches_data: changes_data(plan, &action),
+            required_writes: required_writes(plan, step.action, kind),
+            undo_nodes: undo.nodes.iter().copied().collect(),
             acts_by_event: writes_behind(plan, &action) || causes_writes(plan, action.topics),
             undoes_by_event: writes_behind(plan, &undo) || causes_writes(plan, undo.topics),
             action_coordinators,
