@@ -68,7 +68,7 @@ a branch that reads a store without the writes:
         kind: service
         handlers:
           read: [{ branch: [{ weight: 1, do: [{ call: a }] }, { weight: 1, do: [{ call: b }] }] }]
-          write: [{ call: a }]
+          write: [{ branch: [{ weight: 1, do: [{ call: a }] }, { weight: 1, do: [{ call: b }] }] }]
       a: *store
       b: *store
     slos: *fresh

@@ -23,6 +23,12 @@ const OWN_FAULT_WINDOW: Span = Span::from_millis(1_000);
 /// A node that is exhausted within this time without any fault may be so again by chance.
 const FAULT_FREE_WINDOW: Span = Span::from_millis(5_000);
 
+/// An exhaustion that goes on for this multiple of [`EXHAUSTION_WINDOW`] is saturation, which could hide the effect of a fault.
+const MAX_CHANCE_EXHAUSTION: Span = Span::from_millis(600);
+
+/// Exhaustions with and without faults are the same one if they are this close.
+const CHANCE_TOLERANCE: Span = Span::from_millis(20);
+
 /// The ends of the windows in which a process is exhausted.
 fn exhausted_times(facts: &EvaluationContext<'_>, process: u32) -> Vec<Instant> {
     let periods = exhausted_periods(facts.recording, process).unwrap_or_default();
@@ -125,9 +131,18 @@ fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
         Some(usual) => is_recent(usual, *at, FAULT_FREE_WINDOW),
         None => !earlier.is_empty(),
     };
+    // One slow request can occupy a small pool, and does so at the same time without faults.
+    let is_by_chance = |&(at, process): &(Instant, u32)| {
+        let is_brief = all.binary_search(&(at + MAX_CHANCE_EXHAUSTION, process)).is_err();
+        is_brief
+            && usual
+                .as_ref()
+                .is_some_and(|usual| is_recent(usual, at + CHANCE_TOLERANCE, CHANCE_TOLERANCE * 2))
+    };
+    suspects.retain(|exhaustion| !is_by_chance(exhaustion));
     match suspects.into_iter().find(|exhaustion| !is_usual(exhaustion)) {
         Some((at, process)) => Finding::Exhausted(at, process),
-        None if later.iter().any(is_usual) => Finding::Unknown,
+        None if later.iter().any(|it| is_usual(it) && !is_by_chance(it)) => Finding::Unknown,
         None if is_measured => Finding::Contained,
         None => Finding::Unmeasured,
     }

@@ -1,6 +1,8 @@
 //! The recovery of closed loops. Users who wait send nothing, so their harm shows in the number of responses and in no ratio.
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::{Instant, SECOND, Span};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Load, Settings};
 use netsplit_engine::recording::ClientRequest;
@@ -31,22 +33,29 @@ pub(super) fn last_recovery(
             let symptom = format!("requests of {} are stuck ({stuck} in flight)", node.label);
             return Err(Recovery::Never(symptom));
         }
-        let mut later_settings = facts.plan.settings.iter();
-        // A workload that ends or changes has no usual number of responses.
-        if load.is_endless && later_settings.all(|next| ClosedLoop::of(next, client) == Some(load))
-        {
-            let seconds = counts_by_second(facts, baseline, [&requests, &usual], load.users, from);
-            latest = latest.max(recovered_at(&seconds, load.users, &node.label)?);
+        // Users who have finished their work have no usual number of responses.
+        if load.has_finished_user(&requests) {
+            continue;
         }
+        let mut seconds = counts_by_second(facts, baseline, [&requests, &usual], load.users, from);
+        if load.requests_per_user.is_some() {
+            seconds.retain(|(_, counts)| counts.expected > 0.0);
+        }
+        let final_load = ClosedLoop::of(settings_at(facts.plan, from), client);
+        let demand = final_load.map_or(0.0, |final_load| final_load.min_demand_ratio(load));
+        for (_, counts) in &mut seconds {
+            counts.expected *= demand;
+        }
+        latest = latest.max(recovered_at(&seconds, load.users, &node.label)?);
     }
     Ok(latest)
 }
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy)]
 struct ClosedLoop {
     users: f64,
     think_seconds: f64,
-    is_endless: bool,
+    requests_per_user: Option<u32>,
 }
 
 impl ClosedLoop {
@@ -55,10 +64,27 @@ impl ClosedLoop {
             Load::Closed { users, think_mean, requests, .. } => Some(Self {
                 users: users.into(),
                 think_seconds: think_mean,
-                is_endless: requests.is_none(),
+                requests_per_user: requests,
             }),
             Load::Open { .. } => None,
         }
+    }
+
+    fn has_finished_user(self, requests: &[ClientRequest]) -> bool {
+        let mut counts: SortedMap<u32, u32> = SortedMap::new();
+        self.requests_per_user.is_some_and(|limit| {
+            requests.iter().any(|request| {
+                let count = counts.entry(request.user).or_default();
+                *count += 1;
+                *count >= limit
+            })
+        })
+    }
+
+    /// A lower bound, at most 1, of this loop's request rate relative to that of `original`.
+    fn min_demand_ratio(self, original: Self) -> f64 {
+        let ratio = |part: f64, whole: f64| if part < whole { part / whole } else { 1.0 };
+        ratio(self.users, original.users) * ratio(original.think_seconds, self.think_seconds)
     }
 }
 

@@ -113,7 +113,9 @@ impl KeySpaces {
                 if are_distinct || !is_written(&left) && !is_written(&right) {
                     continue;
                 }
-                if left.len() == 1 && right.len() == 1 {
+                // A store that is never written may hold other data, such as a catalogue.
+                let is_same_data = *are_interchangeable || is_written(&left) && is_written(&right);
+                if is_same_data && left.len() == 1 && right.len() == 1 {
                     self.merge(*first, *second);
                 } else {
                     self.ambiguous.extend(left.into_iter().chain(right));
