@@ -48,5 +48,7 @@ export const holdSlider = (page) =>
 export async function startLongDrag(page) {
   await page.workers()[0].evaluate(throttle);
   await holdSlider(page);
-  await page.locator(".long-run").getByRole("progressbar").waitFor();
+  // The throttled worker reports progress before it confirms the edit, and an unconfirmed edit would start a run after Stop.
+  const first = Number(await page.locator(".long-run").getByRole("progressbar").getAttribute("value"));
+  await page.waitForFunction((value) => Number(document.querySelector(".long-run progress")?.getAttribute("value")) > value, first);
 }
