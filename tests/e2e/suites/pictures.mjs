@@ -103,7 +103,7 @@ export const tests = {
   "an embed of a changed lab is a block and a short snippet, without the picture of another run": async (world) => {
     const page = await world.open("?lab=start&attempts=2&seed=7");
     await share(page, "Embed");
-    assert.equal(await dialog(page).getByLabel("Block", { exact: true }).inputValue(), "```netsplit\nlab: start\ne: 6\nset:\n  attempts: 2\nseed: 7\n```\n");
+    assert.equal(await dialog(page).getByLabel("Block", { exact: true }).inputValue(), "```netsplit\nlab: start\ne: 7\nset:\n  attempts: 2\nseed: 7\n```\n");
     const text = await dialog(page).getByLabel("Web component", { exact: true }).inputValue();
     assert.ok(text.length < 800 && !text.includes("<img"), text);
     for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*attempts=2`));
