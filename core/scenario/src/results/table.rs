@@ -88,6 +88,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("convergence", Other, Completed).needs(FaultAndRecovery),
     metric("sagas_compensated", Other).measures(Harm::Compensations),
     duration("saga_p99", Other, Censorable).restates("p50").measures(Harm::SagaDuration),
+    metric("money_in_transit", Other),
     metric("hit_ratio", Other),
     metric("aborts", Other).measures(Harm::Aborts),
     metric("anomalies", WrongData).measures(Harm::Anomalies),

@@ -170,7 +170,7 @@ fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -
     )
 }
 
-fn has_accounts(plan: &Plan) -> bool {
+pub(super) fn has_accounts(plan: &Plan) -> bool {
     plan.has_sagas() && plan.nodes_with::<ParticipantSettings>().next().is_some()
 }
 

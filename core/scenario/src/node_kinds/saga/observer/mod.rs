@@ -26,6 +26,7 @@ use netsplit_engine::observer::{
     no_note, quantiles,
 };
 use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_machines::transactions::saga::SagaOutcome;
 
 use crate::cause::{Mechanism, Part, divide_by_total};
@@ -40,7 +41,7 @@ pub const SAGAS: Observer = Observer {
     ..Observer::NONE
 };
 
-const METRICS: [MetricDefinition; 2] = [
+const METRICS: [MetricDefinition; 3] = [
     MetricDefinition {
         id: "sagas_compensated",
         name: "Compensated sagas",
@@ -63,6 +64,18 @@ const METRICS: [MetricDefinition; 2] = [
         text: "Saga duration (p99): the 99th percentile of the time from a saga's logged start to its end, for sagas started in the measurement window. A saga that is abandoned, or still running when the run ends, counts with its age.",
         applies: Plan::has_sagas,
         measure: |facts| p99_saga(facts).map(|part| part.amount),
+        note: no_note,
+    },
+    MetricDefinition {
+        id: "money_in_transit",
+        name: "Money in transit",
+        unit: Unit::Dollars,
+        better: Polarity::Lower,
+        shown: DisplayPriority::Later,
+        line: None,
+        text: "The largest amount that sagas had debited but not yet credited or refunded, at any instant of the measurement window.",
+        applies: guarantees::has_accounts,
+        measure: |facts| Some(peak_money_in_transit(facts) as f64),
         note: no_note,
     },
 ];
@@ -97,6 +110,19 @@ fn compensation_rate(facts: &EvaluationContext<'_>) -> Option<f64> {
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
     let compensated_count = sagas.measured_finished(facts).filter(is_compensated).count();
     checked_ratio(compensated_count as u64, sagas.measured_finished(facts).count() as u64)
+}
+
+fn peak_money_in_transit(facts: &EvaluationContext<'_>) -> i64 {
+    let (from, to) = facts.window();
+    let mut in_transit = 0;
+    let mut peak = 0;
+    for observation in facts.recording.observations.iter().take_while(|seen| seen.at < to) {
+        if let Observed::Saga { change: SagaChange::Step { change, .. }, .. } = observation.what {
+            in_transit -= i64::from(change);
+            peak = in_transit.max(if observation.at < from { 0 } else { peak });
+        }
+    }
+    peak
 }
 
 /// The compensated sagas, each at its orchestrator.
