@@ -8,6 +8,7 @@ pub use crate::diagnosis::cause::callouts::measure_causes;
 pub use crate::diagnosis::cause::change::{
     Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, Profile, Profiler, Scope,
 };
+pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
 pub use crate::diagnosis::trigger::find_triggers;
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;

@@ -17,6 +17,7 @@ use serde_json::Value;
 
 use super::check::Check;
 use crate::diagnosis::fix::cures::{CandidateFix, Leads};
+use crate::diagnosis::fix::mechanisms::mechanism_settings;
 use crate::diagnosis::fix::search::FixSearch;
 use crate::diagnosis::trigger::{TriggerSearch, Triggers};
 use crate::experiment;
@@ -107,7 +108,13 @@ impl Diagnosis {
             answers.extend(cause.map(|cause| Answer { cause: Some(cause), ..Answer::default() }));
         }
         let caveats = if has_symptoms {
-            default_notices(&facts, &run.summary, &|id| profile.as_ref()?.diagnose(id), replan)
+            default_notices(
+                &facts,
+                &run.summary,
+                &|id| profile.as_ref()?.diagnose(id),
+                replan,
+                mechanism_settings,
+            )
         } else {
             Vec::new()
         };
@@ -275,6 +282,7 @@ pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
         profile.summary(),
         &|id| profile.diagnose(id),
         replan,
+        mechanism_settings,
     )
 }
 

@@ -5,7 +5,7 @@
 pub(crate) mod answer;
 pub(crate) mod cause;
 mod check;
-mod fix;
+pub(crate) mod fix;
 pub(crate) mod trigger;
 
 use netsplit_base::internal::SortedMap;

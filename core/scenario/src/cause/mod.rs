@@ -5,7 +5,6 @@
 mod family;
 mod harm;
 mod name;
-mod settings;
 pub mod words;
 
 pub use family::{Family, is_latency};

@@ -1,5 +1,6 @@
 //! The figure and the setting that belong to a cause.
 
+use netsplit_analysis::internal::mechanism_settings;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::FigureName;
@@ -44,7 +45,7 @@ impl<'a> CauseLocation<'a> {
         let owner_paths = [format!("nodes.{}", self.node), format!("calls.{}", self.call)];
         let controls =
             owner_paths.each_ref().map(|owner| parameters(document, document, owner)).concat();
-        let settings = self.mechanism.settings(self.node, self.call);
+        let settings = mechanism_settings(self.mechanism, self.node, self.call);
         let mut paths = settings.into_iter().map(|(path, _)| path);
         paths.find(|path| {
             controls.iter().any(|control| {

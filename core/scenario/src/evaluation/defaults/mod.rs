@@ -19,7 +19,7 @@ use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
 use crate::assumptions::document_of;
-use crate::cause::{Cause, Delay, Factor, Family};
+use crate::cause::{Cause, Delay, Factor, Family, Mechanism};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
 use crate::scenario::typed::input_text;
@@ -32,6 +32,9 @@ type MainCauseLookup<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, St
 
 /// Plans a document with one more setting, given as a path and a value.
 type Replan = fn(&Document, (String, String)) -> Option<Plan>;
+
+/// The paths of a mechanism's settings at a node and a call, each with true if its default can decide a result.
+type SettingsLookup = fn(Mechanism, &str, &str) -> Vec<(String, bool)>;
 
 /// A default that accounts for a symptom.
 struct Finding {
@@ -49,6 +52,7 @@ struct Context<'a> {
     document: &'a Document,
     scenario: &'a Scenario,
     replan: Replan,
+    settings_of: SettingsLookup,
 }
 
 impl Context<'_> {
@@ -168,6 +172,7 @@ pub fn default_notices(
     summary: &Summary,
     main_cause: MainCauseLookup<'_>,
     replan: Replan,
+    settings_of: SettingsLookup,
 ) -> Vec<Caveat> {
     let mut caveats = Vec::new();
     let mut reported = Vec::new();
@@ -175,7 +180,7 @@ pub fn default_notices(
     if let Some(document) = document_of(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {
-        let context = Context { facts, document, scenario, replan };
+        let context = Context { facts, document, scenario, replan, settings_of };
         let symptoms = Symptom::all(facts, summary);
         let mut trials = 0..MAX_TRIALS;
         for symptom in &symptoms {

@@ -31,7 +31,8 @@ pub(super) fn of_cause(
         return None;
     }
     let mut unset_paths = Vec::new();
-    for (path, can_decide) in cause.mechanism.settings(context.node_name(node), call) {
+    for (path, can_decide) in (context.settings_of)(cause.mechanism, context.node_name(node), call)
+    {
         if can_decide {
             unset_paths.push(context.path_if_unset(path)?);
         }

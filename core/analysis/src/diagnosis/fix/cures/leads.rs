@@ -106,7 +106,11 @@ impl Leads {
         };
         let changes_node = |name: &str| changes(&parameter_path("nodes", name, ""));
         let rank_at = |site: &Site| {
-            let settings = site.mechanism.settings(&site.node, site.call.as_deref().unwrap_or(""));
+            let settings = crate::internal::mechanism_settings(
+                site.mechanism,
+                &site.node,
+                site.call.as_deref().unwrap_or(""),
+            );
             let inbound = || system.calls().filter(|call| system.node(call.to).name == site.node);
             let changes_caller = |call: Call<'_>| {
                 changes_node(&system.node(call.from).name)

@@ -2,9 +2,9 @@
 
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{Delay, Mechanism, Vacancy};
 use Owner::{Call, Node, Replication};
 use Setting::{Decisive, Relevant};
+use netsplit_scenario::internal::cause::{Delay, Mechanism, Vacancy};
 
 /// The object that holds a setting.
 enum Owner {
@@ -29,21 +29,19 @@ const REPLICAS: Setting = Relevant(Node, "replicas");
 const CALL_TIMEOUT: Setting = Relevant(Call, "timeout");
 const REPLICATION_FACTOR: Setting = Relevant(Replication, "replicas");
 
-impl Mechanism {
-    /// The paths of the settings at a node and a call, the most relevant first, each with true if its default can decide a result.
-    /// A node or call may have only some of them.
-    pub fn settings(self, node: &str, call: &str) -> Vec<(String, bool)> {
-        let resolve = |setting: &Setting| {
-            let (Relevant(owner, key) | Decisive(owner, key)) = setting;
-            let path = match owner {
-                Node => format!("nodes.{node}.{key}"),
-                Replication => format!("nodes.{node}.replication.{key}"),
-                Call => format!("calls.{call}.{key}"),
-            };
-            (path, matches!(setting, Decisive(..)))
+/// The paths of the settings at a node and a call, the most relevant first, each with true if its default can decide a result.
+/// A node or call may have only some of them.
+pub fn mechanism_settings(mechanism: Mechanism, node: &str, call: &str) -> Vec<(String, bool)> {
+    let resolve = |setting: &Setting| {
+        let (Relevant(owner, key) | Decisive(owner, key)) = setting;
+        let path = match owner {
+            Node => format!("nodes.{node}.{key}"),
+            Replication => format!("nodes.{node}.replication.{key}"),
+            Call => format!("calls.{call}.{key}"),
         };
-        settings_of(self).iter().map(resolve).collect()
-    }
+        (path, matches!(setting, Decisive(..)))
+    };
+    settings_of(mechanism).iter().map(resolve).collect()
 }
 
 #[rustfmt::skip]
