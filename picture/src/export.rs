@@ -70,10 +70,12 @@ impl<'a> Renderer<'a> {
         let at = Instant::from_secs(at);
         if id == DIAGRAM {
             let diagram = self.diagram.get_or_init(|| {
-                Diagram::new(
-                    self.run.summary.topology.clone(),
-                    netsplit_replay::internal::latencies(&self.run.plan, at),
-                )
+                let topology = &self.run.summary.topology;
+                let latencies = netsplit_replay::internal::latencies(&self.run.plan, at);
+                let sliders = netsplit_scenario::internal::raised_sliders(&self.run.plan);
+                let mut diagram = Diagram::new(topology.clone(), latencies);
+                diagram.tags = netsplit_replay::internal::drawing::Tag::all(sliders, topology);
+                diagram
             });
             return Ok(diagram.draw(&self.sheet, &self.replay.frame(at), &Marks::default()).scene);
         }

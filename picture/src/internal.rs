@@ -1,6 +1,7 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 use netsplit_replay::figures::Figure;
+use netsplit_replay::internal::drawing::Tag;
 
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
@@ -10,6 +11,12 @@ pub use crate::poster::Poster;
 pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Drawn {
     let (scene, subject) = crate::figure::draw_on(figure, sheet, is_interactive);
     Drawn { scene, nodes: Vec::new(), subject }
+}
+
+/// Makes a diagram show the values of its parts' sliders.
+pub fn with_tags(mut diagram: Diagram, tags: Vec<Tag>) -> Diagram {
+    diagram.tags = tags;
+    diagram
 }
 
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. The class colours HTML text

@@ -2,15 +2,19 @@
 
 use netsplit_base::params::Kind;
 use netsplit_scenario::editing::apply;
+use netsplit_scenario::internal::{PartSlider, part_controls};
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::{ControlState, Document, Widget, canonical_path, parameters};
 
 /// The slider runs from the original value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
-/// The control for the parameter at `path`; `None` if there is no such parameter. The range depends only on `original`, so it does not change during a
+/// The control for the parameter at `path`, or for the part's slider of that name; `None` if there is none. The range depends only on `original`, so it does not change during a
 /// drag.
 pub fn path_control(document: &Document, original: &Document, path: &str) -> Option<ControlState> {
+    if let Some(slider) = PartSlider::parse(path) {
+        return part_controls(&[slider], document, original).pop();
+    }
     let (parent, _) = path.rsplit_once('.')?;
     let canonical = canonical_path(document.value(), path);
     let mut siblings = parameters(document, original, parent).into_iter();

@@ -7,11 +7,15 @@ use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{IMMUNE_TO, SLIDERS, dangling_controls, slider_names};
+use netsplit_scenario::internal::{
+    IMMUNE_TO, PartSlider, SLIDERS, dangling_controls, slider_names,
+};
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::{
     Control, ControlState, Document, Widget, controls, global_controls,
 };
+
+use crate::path_control::path_control;
 
 /// The maximum number of controls in an embedded view.
 const MAX_EMBED_CONTROLS: usize = 3;
@@ -61,7 +65,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         let path = Path::root().child("controls").child(&index.to_string());
         issues.add(&path, mismatch_message("the path of a parameter", &target));
     }
-    let states = [controls(document, document), global_controls(document, document)].concat();
+    let states = listable_controls(document, &story.embed_controls);
     check_control_names(
         &story.embed_controls,
         ("control", MAX_EMBED_CONTROLS),
@@ -94,6 +98,17 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             check_labels(control, state, &path.child("labels"), issues);
         }
     }
+}
+
+/// The scenario's controls, the standard sliders, and the valid sliders of parts that its lists name.
+fn listable_controls(document: &Document, embed_controls: &[String]) -> Vec<ControlState> {
+    let mut states = [controls(document, document), global_controls(document, document)].concat();
+    let sliders = [SLIDERS, IMMUNE_TO].map(|key| slider_names(document, key)).concat();
+    for name in sliders.iter().chain(embed_controls) {
+        let control = PartSlider::parse(name).and_then(|_| path_control(document, document, name));
+        states.extend(control.map(|control| ControlState { name: name.clone(), ..control }));
+    }
+    states
 }
 
 fn mismatch_message(expected: &str, found: &str) -> String {

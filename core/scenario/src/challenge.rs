@@ -10,6 +10,7 @@ use crate::scenario::challenge::validate::first_matching_param;
 use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matches_path};
 use crate::scenario::document::value_at;
 use crate::scenario::extension::WholeCall;
+use crate::scenario::part_slider::PartSlider;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Kind, Scenario};
 
@@ -60,6 +61,7 @@ impl Locks {
 
     /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
     pub fn is_locked(&self, name: &str) -> bool {
+        let name = if PartSlider::parse(name).is_some() { "faults" } else { name };
         !self.settings.iter().any(|pattern| matches_path(pattern, name))
             && !self.groups.iter().any(|pattern| matches_ancestor(pattern, name))
     }

@@ -1,21 +1,28 @@
 //! Applies settings, as `--set` and the sliders do.
 
+pub(crate) mod parts;
+
 use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issue, Issues};
 use serde_json::Value;
 
+use crate::scenario::part_slider::PartSlider;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, assign_text};
 use crate::{planner, runner};
 
-/// Parses `text` and assigns it to `name`, which is a control's name or a parameter's dotted path. Missing parent objects are created.
+/// Parses `text` and assigns it to `name`, which is a control's name, a part's slider such as `latency@app/1->db`, or a parameter's dotted path.
+/// Missing parent objects are created.
 ///
 /// In an imported scenario, the value's provenance becomes "declared" instead of "assumed" or "measured".
 ///
 /// # Errors
 /// If there is no such control or path, or the value is invalid. The error gives the expected and found values.
 pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issue> {
+    if let Some(slider) = PartSlider::try_parse(name) {
+        return parts::assign(document, slider, name, text);
+    }
     let path = document.path_with_fault_names(name);
     if !(path.starts_with("objectives.") && path.rsplit('.').next() == Some("want")) {
         return assign_text(document, name, text);

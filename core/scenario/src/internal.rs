@@ -4,6 +4,7 @@ pub use crate::censoring::{
     bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
 };
 pub use crate::challenge::Locks;
+pub use crate::editing::parts::part_controls;
 pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::confidence::binomial_test_rejects;
 pub use crate::evaluation::defaults::{default_notices, symptom_ids};
@@ -29,6 +30,7 @@ pub use crate::scenario::introduction::{Introduction, IntroductionPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
 pub use crate::scenario::needs::{inactive_parameters, inactive_parameters_in};
+pub use crate::scenario::part_slider::{PartSetting, PartSlider, fault_values};
 pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 pub use crate::scenario::typed::input_text;
@@ -76,6 +78,11 @@ pub use crate::stores::quorum::observer::under_replicated::stored_version;
 
 pub mod tested;
 pub use crate::planner::faults::has_service_time;
+
+/// The sliders of single parts that are above zero in a plan, with their values.
+pub fn raised_sliders(plan: &netsplit_engine::plan::Plan) -> Vec<(PartSlider, f64)> {
+    crate::assumptions::raised_sliders(plan)
+}
 
 /// True if the plan was built from a user's scenario, not from a lab or in code.
 pub fn is_custom_design(plan: &netsplit_engine::plan::Plan) -> bool {

@@ -16,7 +16,7 @@ pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, home_edit, is_clear_change,
 };
-pub use crate::session::design::is_lab_design;
+pub use crate::session::design::{control_name, is_lab_design};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::prefetch::CurveQuery;
@@ -25,5 +25,5 @@ pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
     INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, introduction,
     is_immune, is_slider, missing_sliders, named_controls, opening_controls, question,
-    region_latencies, simple_figure, slider_paths,
+    raised_part_sliders, region_latencies, simple_figure, slider_paths,
 };

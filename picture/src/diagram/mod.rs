@@ -12,6 +12,7 @@ pub use key::key;
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_replay::internal::Architecture;
+use netsplit_replay::internal::drawing::Tag;
 
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};
@@ -54,6 +55,7 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
 pub struct Diagram {
     topology: Topology,
     latencies: Vec<String>,
+    pub(crate) tags: Vec<Tag>,
     architecture: Architecture,
 }
 
@@ -72,7 +74,7 @@ pub struct Drawn {
 impl Diagram {
     /// Arranges a topology. `latencies` describes the network between its regions.
     pub fn new(topology: Topology, latencies: Vec<String>) -> Self {
-        Self { architecture: Architecture::of(&topology), topology, latencies }
+        Self { architecture: Architecture::of(&topology), topology, latencies, tags: Vec::new() }
     }
 
     /// Draws a frame on a sheet.
@@ -87,6 +89,7 @@ impl Diagram {
         };
         let mut drawing = self.architecture.drawing(topology, frame, selected_node);
         drawing.latencies.clone_from(&self.latencies);
+        drawing.tags.clone_from(&self.tags);
         let Painting { mut canvas, subject, nodes, .. } = paint_cards(&drawing, None, sheet);
         canvas.layer = Layer::Labels;
         for process in marks

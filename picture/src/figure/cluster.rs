@@ -7,7 +7,7 @@ use netsplit_replay::internal::drawing::{Card, Drawing, Label, Style, Token};
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::markers::{self, Marker};
 use super::text::{self, Font};
-use super::{flow, logs, symbols};
+use super::{flow, logs, symbols, tags};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
@@ -66,6 +66,8 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
             draw_client(canvas, *disc);
         }
     }
+    let boxes: Vec<_> = discs.iter().map(|disc| disc.rect().grown(em * 0.6)).collect();
+    tags::draw(canvas, drawing, &boxes, &wire_point);
     // The names of clients come first, because they cannot be left out.
     for (card, disc) in cards.iter().zip(&discs).rev() {
         draw_caption(canvas, card, *disc, ring);

@@ -6,7 +6,7 @@ use netsplit_replay::internal::drawing::{Content, Drawing, Stop, Token, Wire};
 use super::canvas::{Canvas, Layer};
 use super::card::CardLayout;
 use super::markers::{self, Marker};
-use super::{keys, places, symbols, wires};
+use super::{keys, places, symbols, tags, wires};
 use crate::geometry::{Point, Rect};
 use crate::layout::{Placement, Sheet, Track};
 
@@ -95,6 +95,7 @@ fn draw_cards(
         }
     }
     canvas.draw_avoiding(boxes, &|canvas| draw_gates(canvas, drawing, tracks));
+    tags::draw(canvas, drawing, boxes, &|wire, share| tracks[wire as usize].curve.point_at(share));
     for frame in frames {
         frame.draw_labels(canvas, true, boxes);
     }

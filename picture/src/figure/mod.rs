@@ -16,6 +16,7 @@ mod places;
 pub(crate) mod replicas;
 pub(crate) mod rows;
 pub(crate) mod symbols;
+mod tags;
 pub(crate) mod targets;
 pub(crate) mod text;
 pub(crate) mod wires;

@@ -91,9 +91,9 @@ fn live_parameter_setting(document: &Document, part: &str) -> Option<(String, Va
 
 /// The first numeric parameter of a node or call that a `set` fault can change.
 fn first_live_parameter(document: &Document, part: &str) -> Option<ControlState> {
-    let node = part.split('/').next().unwrap_or(part);
+    let nodes: Vec<_> = part.split("->").filter_map(|end| end.split('/').next()).collect();
     let section = if part.contains("->") { "calls" } else { "nodes" };
-    let controls = parameters(document, document, &format!("{section}.{node}"));
+    let controls = parameters(document, document, &format!("{section}.{}", nodes.join("->")));
     let is_live_number = |state: &ControlState| {
         state.live && state.text != "none" && matches!(state.editor, Widget::Slider { .. })
     };
@@ -135,6 +135,7 @@ mod tests {
         }
         assert!(!service_kinds.contains(&"flush".to_owned()), "an app is no cache");
         assert_eq!(fault_kinds("app->db"), ["cut", "latency", "loss", "set"]);
+        assert_eq!(fault_kinds("app/1->db"), fault_kinds("app->db"));
         assert!(fault_kinds("app/2").contains(&"crash".to_owned()));
         assert!(fault_kinds("nobody").is_empty());
     }

@@ -13,6 +13,7 @@ use super::consensus::outage_label;
 use super::cursor::Focus;
 use super::history::ProcessState;
 pub use super::message::{Delivery, Message};
+pub use super::tags::Tag;
 
 /// A semantic style, which selects a colour and a symbol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -94,6 +95,8 @@ pub struct Drawing {
     pub is_cluster: bool,
     pub logs: LogTable,
     pub wires: Vec<Wire>,
+    #[serde(default)]
+    pub tags: Vec<Tag>,
     pub tokens: Vec<Token>,
     pub lanes: Vec<Lane>,
     pub arrows: Vec<Arrow>,

@@ -20,6 +20,7 @@ pub mod replicas;
 pub mod request;
 pub mod ring;
 pub(crate) mod system;
+mod tags;
 mod timeline;
 pub(crate) mod traffic;
 pub mod transaction;
@@ -223,6 +224,7 @@ impl Figures {
         let mut drawing = source.draw(&cursor, &body);
         transmissions::add_message_details(&cursor, &mut drawing);
         add_regions(moment, &mut drawing);
+        tags::add_to_drawing(moment, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
         let shows_cursor = axis::shows_cursor(&drawing);
         for lane in &mut drawing.lanes {

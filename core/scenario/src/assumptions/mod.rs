@@ -16,6 +16,7 @@ use netsplit_engine::plan::{Plan, Slo};
 use crate::node_kinds;
 use crate::results::Declaration;
 use crate::scenario::built_in::is_lab;
+use crate::scenario::part_slider::{PartSlider, fault_values};
 use crate::scenario::recorded::Fit;
 use crate::scenario::{Document, Scenario};
 
@@ -71,6 +72,12 @@ pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
     PlanOptions::of(&plan.settings[0]).document.as_deref()?.downcast_ref()
 }
 
+/// The sliders of single parts that are above zero, with their values. A lab's plan keeps them in place of its document.
+pub(crate) fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
+    let of_lab = || PlanOptions::of(&plan.settings[0]).document.as_deref()?.downcast_ref().cloned();
+    document_of(plan).map(fault_values).map(PartSlider::raised).or_else(of_lab).unwrap_or_default()
+}
+
 /// Stores a document's assumptions in its plan.
 pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mut Plan) {
     let mut assumptions = Assumptions::default();
@@ -96,7 +103,9 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
                 options.shown_metrics.push(id.clone());
             }
         }
-        if !options.is_lab {
+        if options.is_lab {
+            options.document = Some(Arc::new(PartSlider::raised(fault_values(document))));
+        } else {
             options.document = Some(Arc::new(document.clone()));
         }
     });

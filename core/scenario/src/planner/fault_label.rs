@@ -5,6 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::deployments::strategy_name;
+use crate::scenario::part_slider::{FAULT_PREFIX, PartSlider};
 use crate::scenario::{Crash, Fault, FaultKind, Restart, Scenario, Scope};
 
 /// The label for a process that is crashed from time zero.
@@ -20,6 +21,7 @@ pub(super) fn label(fault: &Fault, hits_disk: bool, scenario: &Scenario, shape: 
         let display_name = targets.iter().map(|target| display_name(target));
         display_name.collect::<Vec<_>>().join(", ")
     };
+    let place = slider_place(fault, shape).unwrap_or_default();
     match &fault.kind {
         FaultKind::Crash(Crash { target, .. }) | FaultKind::Restart(Restart { target, .. })
             if hits_disk =>
@@ -59,8 +61,8 @@ pub(super) fn label(fault: &Fault, hits_disk: bool, scenario: &Scenario, shape: 
             Some(to) => format!("{} partitioned from {}", label_list(&fault.from), label_list(to)),
             None => format!("{} partitioned", label_list(&fault.from)),
         },
-        FaultKind::Latency(fault) => format!("latency +{}", fault.add),
-        FaultKind::Loss(fault) => format!("packet loss {}", fault.share),
+        FaultKind::Latency(fault) => format!("{place}latency +{}", fault.add),
+        FaultKind::Loss(fault) => format!("{place}packet loss {}", fault.share),
         FaultKind::Errors(fault) => {
             format!("{} error rate {}", display_name(&fault.target), fault.share)
         }
@@ -73,6 +75,12 @@ pub(super) fn label(fault: &Fault, hits_disk: bool, scenario: &Scenario, shape: 
             fault.name().map_or_else(|| format!("{} changed", set.path), str::to_owned)
         }
     }
+}
+
+/// The start of the label of a slider's fault, which names the part.
+fn slider_place(fault: &Fault, shape: &Shape) -> Option<String> {
+    fault.name()?.strip_prefix(FAULT_PREFIX)?;
+    Some(PartSlider::of_fault(&fault.write())?.part_label(&shape.topology) + " ")
 }
 
 /// The display name of a fault target.

@@ -24,7 +24,7 @@ mod sets;
 mod settings;
 pub(crate) mod slos;
 pub(crate) mod split_pools;
-mod target;
+pub(crate) mod target;
 mod unused_policies;
 pub(crate) mod unused_traffic;
 mod zone_outages;
@@ -35,7 +35,7 @@ use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::{Catalogue, Plan, RunLimits, Tracing};
+use netsplit_engine::plan::{Catalogue, Plan, RunLimits, Shape, Tracing};
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
@@ -52,13 +52,7 @@ const MAX_BINS: u64 = 150;
 /// # Errors
 /// All validation errors, each with its path and the expected and found values.
 pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
-    let mut issues = Issues::default();
-    extension::check_entries_intact(scenario, &mut issues);
-    check::check(scenario, &mut issues);
-    check::check_calls(scenario, &mut issues);
-    deployments::check(scenario, &mut issues);
-    issues.or(())?;
-    let shape = layout::build_shape(scenario)?;
+    let shape = checked_shape(scenario)?;
     let mut tables = Tables::default();
     let initial_settings = settings::resolve(scenario, &shape, &mut tables)?;
     let mut settings = vec![Arc::new(initial_settings)];
@@ -108,6 +102,17 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         price: scenario.nodes.keys().map(|name| node_kinds::monthly_cost(scenario, name)).sum(),
         limits: RunLimits::default(),
     })
+}
+
+/// Validates the nodes and calls, and lays out their processes and links.
+pub(crate) fn checked_shape(scenario: &Scenario) -> Result<Shape, Issues> {
+    let mut issues = Issues::default();
+    extension::check_entries_intact(scenario, &mut issues);
+    check::check(scenario, &mut issues);
+    check::check_calls(scenario, &mut issues);
+    deployments::check(scenario, &mut issues);
+    issues.or(())?;
+    layout::build_shape(scenario)
 }
 
 /// The width of a time bin: the smallest of 1, 2, 5, 10, 20... nanoseconds that divides the run into at most `MAX_BINS` bins.

@@ -9,7 +9,7 @@ use crate::node_kinds;
 use crate::scenario::Scenario;
 
 /// Result of looking up a target.
-pub(super) enum Lookup {
+pub(crate) enum Lookup {
     /// The indices of the target's processes.
     Processes(Vec<u32>),
     /// A store's leader at the start of the fault, and optionally some of its followers.
@@ -26,7 +26,7 @@ pub(super) enum Lookup {
 }
 
 /// The processes that a target names.
-pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
+pub(crate) fn find(shape: &Shape, target: &str) -> Lookup {
     if is_zone_or_region(target) {
         return find_in_area(shape, target);
     }
@@ -138,7 +138,7 @@ pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32
 }
 
 /// True if a process belongs to a client.
-pub(super) fn is_client(shape: &Shape, process: u32) -> bool {
+pub(crate) fn is_client(shape: &Shape, process: u32) -> bool {
     let node = shape.processes[process as usize].node;
     shape.is_client(node)
 }

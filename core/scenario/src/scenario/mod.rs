@@ -30,6 +30,7 @@ pub(crate) mod needs;
 mod network;
 mod node;
 mod parameter;
+pub(crate) mod part_slider;
 #[doc(hidden)]
 pub(crate) mod pattern;
 pub(crate) mod positions;

@@ -3,15 +3,17 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
+use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{latencies, opening_figure};
 use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, SLIDERS, fault_starts, is_lab, marked_text, question, slider_names,
+    IMMUNE_TO, Locks, PartSlider, SLIDERS, fault_starts, fault_values, is_lab, marked_text,
+    part_controls, question, slider_names,
 };
 use netsplit_scenario::scenario::{
-    ControlState, Document, controls, global_controls, located, standard_among,
+    ControlState, Document, Scenario, controls, global_controls, located, standard_among,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -36,6 +38,9 @@ pub struct Design {
     pub standard: Vec<ControlState>,
     /// The sliders of all `global` settings, including sliders that one of the scenario's own controls replaces.
     global: Vec<ControlState>,
+    /// The sliders of single parts that the scenario or its original sets or names.
+    #[serde(default)]
+    pub(super) parts: Vec<ControlState>,
     /// The name of each control, paired with each path that it sets.
     pub(super) control_paths: Vec<(String, String)>,
     try_settings: Vec<TrySetting>,
@@ -102,6 +107,7 @@ impl Design {
             standard: standard_among(&controls, &global),
             controls,
             global,
+            parts: part_controls(&part_sliders(&scenario, document, original), document, original),
             control_paths,
             try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
             faults: faults.map_or(0, Vec::len) as u32,
@@ -128,9 +134,11 @@ impl Design {
         &self.assumed_slos
     }
 
-    /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings.
+    /// Looks up a UI control by its URL parameter name: first among the scenario's controls, then among all `global` settings and the
+    /// sliders of parts that the scenario uses.
     pub fn control(&self, name: &str) -> Option<&ControlState> {
-        let mut controls = self.controls.iter().chain(&self.global);
+        let name = control_name(name);
+        let mut controls = self.controls.iter().chain(&self.global).chain(&self.parts);
         controls.find(|control| control.name == name)
     }
 
@@ -154,6 +162,21 @@ impl Design {
     pub fn text(&self) -> &str {
         &self.text
     }
+}
+
+/// The one spelling of a control's name. A link's slider may name its ends in either order.
+pub fn control_name(name: &str) -> String {
+    PartSlider::parse(name).map_or_else(|| name.to_owned(), |slider| slider.name())
+}
+
+/// The sliders of parts that have a fault in either document, or that the scenario's steps and lists of controls name.
+fn part_sliders(scenario: &Scenario, document: &Document, original: &Document) -> Vec<PartSlider> {
+    let defaults = slider_names(document, SLIDERS);
+    let of_steps = scenario.story.tries.0.iter().flat_map(|step| step.set.keys());
+    let names = of_steps.chain(&scenario.story.embed_controls).chain(&defaults);
+    let faults = fault_values(original).iter().chain(fault_values(document));
+    let named = names.filter_map(|name| PartSlider::parse(name));
+    distinct(faults.filter_map(PartSlider::of_fault).chain(named))
 }
 
 /// True if the design is a built-in lab, with no changes but those that the lab offers.

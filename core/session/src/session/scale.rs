@@ -24,12 +24,15 @@ impl Scale {
     /// Creates a scale from `min` to `max` for values of `kind`. If `step` is given, the values are that far apart.
     pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
         let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
+        let starts_fine = logarithmic && min <= 0.0;
         let logarithmic = logarithmic && min > 0.0 && step.is_none();
         let step = step.map(|step| step.max((max - min) / MAX_STEPS));
         let candidates = if let Some(step) = step.filter(|step| *step > 0.0) {
             let count = ((max - min) / step) as u32;
             let value = |index: u32| round_decimal(min + step * f64::from(index));
             (1..=count).map(value).collect()
+        } else if starts_fine {
+            values_above_zero(max)
         } else if logarithmic {
             logarithmic_values(min, max, is_integer)
         } else {
@@ -157,6 +160,14 @@ fn logarithmic_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
         .collect()
 }
 
+/// The values of a logarithmic scale that starts at zero: the three decades below `max`. They are few enough for a coarse scale to keep them all.
+fn values_above_zero(max: f64) -> Vec<f64> {
+    const MANTISSAS: [f64; 9] = [1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0, 8.0];
+    let top = libm::exp10(libm::log10(max).ceil());
+    let decades = [1e-3, 1e-2, 1e-1];
+    decades.map(|decade| MANTISSAS.map(|mantissa| round_decimal(top * decade * mantissa))).concat()
+}
+
 /// Rounds `size` down to 1, 2 or 5 times a power of ten.
 fn round_step(size: f64) -> f64 {
     let power = libm::exp10(libm::log10(size.max(1e-12)).floor());
@@ -242,6 +253,17 @@ mod tests {
                 "{coarse_values:?}"
             );
             assert_eq!((coarse_values[0], coarse_values[coarse_values.len() - 1]), range);
+        }
+    }
+
+    #[test]
+    fn a_logarithmic_scale_from_zero_gives_half_its_length_to_small_values() {
+        for max in [0.5, 1.0] {
+            let scale = Scale::new(Kind::Time, (0.0, max), true, None);
+            assert_eq!(scale.coarse(&[0.0]), scale);
+            assert_eq!([0, 1, 13, 14].map(|at| scale.value(at)), [0.0, 0.001, 0.025, 0.03]);
+            assert_eq!(scale.position(0.0), 0);
+            assert!(scale.last() <= 28);
         }
     }
 

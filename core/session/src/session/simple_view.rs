@@ -2,6 +2,7 @@
 
 use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
+use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 
 use super::Design;
@@ -59,6 +60,12 @@ pub fn all_controls(design: &Design) -> Vec<&ControlState> {
     controls
 }
 
+/// The sliders of single parts that are above zero.
+pub fn raised_part_sliders(design: &Design) -> Vec<&ControlState> {
+    let is_raised = |control: &&ControlState| matches!(control.editor, Widget::Slider { magnitude: Some(value), .. } if value > 0.0);
+    design.parts.iter().filter(is_raised).collect()
+}
+
 /// Looks up controls by name, without duplicates. A name such as `global.latency` resolves to the scenario's own slider if that replaces the standard
 /// slider.
 pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a ControlState> {
@@ -68,7 +75,8 @@ pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a Contr
             control.name == *name
                 || control.standard.is_some_and(|slider| Some(slider.word()) == standard_name)
         };
-        all_controls(design).into_iter().find(has_name)
+        let of_part = || PartSlider::parse(name).and_then(|_| design.control(name));
+        all_controls(design).into_iter().find(has_name).or_else(of_part)
     };
     distinct(names.iter().filter_map(find_control))
 }

@@ -1,0 +1,101 @@
+//! The values of the sliders of single nodes, instances and links, which figures show on those parts.
+
+use netsplit_base::time::Instant;
+use netsplit_base::topology::Topology;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::observer::RunSnapshot;
+use netsplit_scenario::internal::{PartSetting, PartSlider, raised_sliders};
+use serde::{Deserialize, Serialize};
+
+use super::drawing::{Card, Drawing, Style};
+
+/// The values of one part's sliders.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Tag {
+    /// The node or instance, or both ends of the link.
+    pub ends: Vec<String>,
+    /// The display name of the part.
+    pub part: String,
+    /// The values, such as "+40 ms, 5 % loss".
+    pub text: String,
+}
+
+/// True if `id` is the node or instance `part`, or an instance of it.
+fn is_within(id: &str, part: &str) -> bool {
+    id == part || id.split('/').next() == Some(part)
+}
+
+impl Tag {
+    /// One tag for each part among these sliders and values.
+    pub fn all(sliders: Vec<(PartSlider, f64)>, topology: &Topology) -> Vec<Self> {
+        let mut tags: Vec<Self> = Vec::new();
+        for (slider, value) in sliders {
+            let percent = (value * 1e8).round() / 1e6;
+            let text = match slider.setting {
+                PartSetting::Latency if value >= 1.0 => format!("+{value} s"),
+                PartSetting::Latency => format!("+{} ms", (value * 1e9).round() / 1e6),
+                PartSetting::Errors => format!("{percent} % errors"),
+                PartSetting::Loss => format!("{percent} % loss"),
+            };
+            let ends: Vec<_> = slider.ends().map(str::to_owned).collect();
+            match tags.iter_mut().find(|tag| tag.ends == ends) {
+                Some(tag) => tag.text = format!("{}, {text}", tag.text),
+                None => tags.push(Self { ends, part: slider.part_label(topology), text }),
+            }
+        }
+        tags
+    }
+
+    /// The part and its values, for a figure that does not draw the part itself.
+    pub fn full_text(&self) -> String {
+        format!("{}: {}", self.part, self.text)
+    }
+
+    /// True if the values apply to the whole card or wire with these ids.
+    pub fn covers(&self, ids: &[&str]) -> bool {
+        self.matches(ids, is_within)
+    }
+
+    /// True if the values apply to at least one process or link of the card or wire with these ids.
+    pub fn touches(&self, ids: &[&str]) -> bool {
+        self.matches(ids, |id, end| is_within(id, end) || is_within(end, id))
+    }
+
+    fn matches(&self, ids: &[&str], fits: fn(&str, &str) -> bool) -> bool {
+        let is_pair = |(id, end): (&&str, &String)| fits(id, end);
+        ids.len() == self.ends.len()
+            && (ids.iter().zip(&self.ends).all(is_pair)
+                || ids.iter().rev().zip(&self.ends).all(is_pair))
+    }
+}
+
+/// Adds the tags of a run, and removes the labels of wires that would repeat them. Lanes have no room for tags, so they are listed below.
+pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
+    let mut sliders = raised_sliders(moment.plan);
+    // The status of a card gives its error rate already.
+    sliders.retain(|(slider, _)| {
+        let has_status = |card: &Card| {
+            is_within(&card.id, &slider.part()) && !card.is_small && !card.status.text.is_empty()
+        };
+        slider.setting != PartSetting::Errors
+            || drawing.is_cluster
+            || !drawing.cards.iter().any(has_status)
+    });
+    let tags = Tag::all(sliders, &moment.plan.shape.topology);
+    if tags.is_empty() || drawing.cards.is_empty() {
+        return drawing.latencies.extend(tags.iter().map(Tag::full_text));
+    }
+    let has_other_cause = moment.plan.faults.iter().any(|fault| {
+        matches!(fault.effect, Some(Effect::Latency(_) | Effect::Loss { .. }))
+            && (fault.from > Instant::ZERO || fault.to < Instant::NEVER)
+            && (fault.from..fault.to).contains(&moment.at)
+    });
+    for wire in drawing.wires.iter_mut().filter(|wire| wire.label.style == Style::Waiting) {
+        let ids = wire.ends.map(|card| drawing.cards[card as usize].id.as_str());
+        let is_tagged = |tag: &Tag| tag.touches(&ids) || ids.chunks(1).any(|id| tag.touches(id));
+        if !has_other_cause && tags.iter().any(is_tagged) {
+            wire.label.text.clear();
+        }
+    }
+    drawing.tags = tags;
+}
