@@ -49,6 +49,7 @@ pub mod planner;
 pub mod presets;
 pub mod scenario;
 mod story;
+mod view;
 
 #[doc(inline)]
 pub use netsplit_replay::{figures, replay};

@@ -22,11 +22,21 @@ pub(crate) fn header_and_step(state: &StateHandle) -> Html {
             { header(state) }
             if !state.outline().tries.is_empty() && wants_steps() {
                 { steps::draw(state, &Shared::default(), Html::default()) }
-            } else if !question.is_empty() && state.view.options().is_unchanged() && !state.race.is_active() {
+            } else if !question.is_empty() && is_question_apt(state) {
                 <p class="c-question">{ steps::question_for_run(state, html! { { question } }) }</p>
             }
         </>
     }
+}
+
+/// True if the embed opened with the run that the lab's question asks about, and its author has given it no title.
+fn is_question_apt(state: &StateHandle) -> bool {
+    let opened = state.view.options();
+    state.pins.linked_changes().is_empty()
+        && opened.step.is_none()
+        && !opened.shows_change()
+        && state.pins.title().is_none_or(|title| title == state.heading())
+        && !state.race.is_active()
 }
 
 /// True if the hosting element asks for the story's steps.
@@ -36,7 +46,7 @@ pub(crate) fn wants_steps() -> bool {
 
 fn header(state: &StateHandle) -> Html {
     let site = host::string_property("site").unwrap_or_else(address::base);
-    let link = state.links().address_bar_url();
+    let link = state.screen().address();
     let undo = state.dispatcher().callback(|_| Action::Undo);
     html! {
         <header class="c-head">
@@ -44,7 +54,7 @@ fn header(state: &StateHandle) -> Html {
             if !site.is_empty() {
                 <a href={site + &link} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
             }
-            <h1>{ state.heading() }</h1>
+            <h1>{ state.pins.title().map_or_else(|| state.heading(), str::to_owned) }</h1>
         </header>
     }
 }

@@ -19,7 +19,13 @@ use crate::ui::shared::Shared;
 /// The panel, if the scenario is a challenge.
 pub(crate) fn draw(state: &StateHandle) -> Option<Html> {
     state.settings.is_challenge().then_some(())?;
-    let link = state.links().are_current().then(|| state.links().embed_url(false, &[]));
+    let link = state.is_link_current().then(|| {
+        crate::browser::address::absolute(&state.address.link_prefix().address(
+            state.seed(),
+            None,
+            &[],
+        ))
+    });
     Some(html! {
         <Panel key={state.settings.origin().serial_number} original={state.settings.original().clone()} design={state.design().clone()}
             summary={state.runs.summary().cloned()} {link} is_start={state.settings.lab().is_some() && !state.settings.is_changed()} dispatch={state.dispatcher()} />

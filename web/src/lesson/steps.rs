@@ -128,7 +128,7 @@ fn is_question_outdated(state: &State) -> bool {
     // another run even though no control differs, because the sender's change is part of that scenario.
     !settings.has_step_settings()
         && (settings.lesson_position().prepared.is_none() || has_changed_control())
-        || settings.lab().is_none() && state.view.options().shows_change
+        || settings.lab().is_none() && state.view.options().shows_change()
 }
 
 /// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise.

@@ -2,10 +2,10 @@
 //! and reset.
 
 use netsplit_analysis::internal::distinct;
+use netsplit_model::internal::Pictures;
 use netsplit_replay::internal::drawing::{self, Message};
 use yew::prelude::*;
 
-use crate::store::options::PictureLayout;
 use crate::store::{Action, FaultList, State, StateHandle};
 use crate::ui::fitted::Fitted;
 use crate::ui::icon::Icon;
@@ -64,7 +64,7 @@ fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<Mouse
 fn click_hint(state: &State) -> &'static str {
     let figure = state.stage().drawn_figure();
     match figure.as_deref().map(drawing::of) {
-        _ if state.view.options().pictures == PictureLayout::Charts => "",
+        _ if state.view.options().pictures == Pictures::Charts => "",
         Some(drawing)
             if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
         {

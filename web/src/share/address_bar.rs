@@ -13,15 +13,11 @@ use crate::workers::session::SessionClient;
 /// Requests the link for the current settings. The request is debounced during a drag.
 #[hook]
 pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
-    let settings = (
-        state.runs.newest_id(),
-        state.comparison.reference_run().cloned(),
-        state.settings.is_dragging(),
-    );
+    let settings = (state.runs.newest_id(), state.linked_runs(), state.settings.is_dragging());
     use_memo(settings, |(.., is_dragging)| {
         let state = state.clone();
         let client = client.clone();
-        let request_link = move || client.request(Request::Read(state.links().encode_request()));
+        let request_link = move || client.request(Request::Read(state.encode_request()));
         if *is_dragging {
             return Some(Timeout::new(DEBOUNCE_MS, request_link));
         }
@@ -56,19 +52,19 @@ pub(crate) fn use_address(state: &StateHandle) {
         && !is_home
         && !keeps_failed_link
         && state.runs.shown_id() > 0
-        && state.links().are_current();
+        && state.is_link_current();
     let recorded_step = use_mut_ref(|| None);
     let step = (state.settings.origin().serial_number, state.settings.step_index());
     if !state.edits.is_busy() && recorded_step.borrow().is_none_or(|(opening, _)| opening != step.0)
     {
         recorded_step.replace(Some(step));
     }
-    let settings = (state.address.clone(), state.comparison.run_names().clone(), step, should_sync);
+    let settings = (state.address.clone(), step, should_sync);
     let record_settings = {
         let state = state.clone();
         let recorded_step = recorded_step.clone();
         move || {
-            let link = state.links().address_bar_url();
+            let link = state.screen().address();
             // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
             if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
@@ -87,15 +83,11 @@ pub(crate) fn use_address(state: &StateHandle) {
         let state = state.clone();
         move || {
             if *recorded_step.borrow() == Some(step) {
-                address::replace(&state.links().address_bar_url());
+                address::replace(&state.screen().address());
             }
         }
     };
-    let view = (
-        state.links().include_time().then_some(state.playback.seek_count()),
-        state.playback.is_playing(),
-        state.links().view_params(),
-    );
+    let view = should_sync.then(|| state.screen());
     let debounce_timer = use_mut_ref(|| None);
     let restarted_timer = debounce_timer.clone();
     use_effect_with((settings, view), move |_| {

@@ -5,15 +5,12 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use yew::prelude::*;
 
-use crate::browser::{self, scripts};
+use crate::browser::{self, address, scripts};
 use crate::store::State;
-use netsplit_session::internal::all_controls;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct HtmlFileProps {
     pub state: Rc<State>,
-    /// True to include the current view and time.
-    pub moment: bool,
 }
 
 /// Returns the file name without its extension: the lab ID, or else a slug of the title.
@@ -32,15 +29,9 @@ fn file_stem(state: &State) -> String {
 pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let status = use_state(|| None::<String>);
     let state = props.state.clone();
-    let moment = props.moment;
     let set_status = status.setter();
     let onclick = move |_: MouseEvent| {
-        let controls = all_controls(state.design());
-        let names: Vec<_> = controls.iter().map(|control| control.name.as_str()).collect();
-        let view =
-            [("embed", "1".to_owned()), ("view", "both".to_owned()), ("controls", names.join(","))];
-
-        let link = state.links().standalone_url(moment, &view);
+        let link = address::absolute(&state.embedded_screen().address());
         let name = format!("{}.html", file_stem(&state));
         let set_status = set_status.clone();
         set_status.set(Some("Preparing the file\u{2026}".to_owned()));
@@ -52,9 +43,9 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     };
     html! {
         <>
-            <div class="buttons"><button type="button" disabled={!props.state.links().are_current()} {onclick}>{ "Download as HTML" }</button></div>
+            <div class="buttons"><button type="button" disabled={!props.state.is_link_current()} {onclick}>{ "Download as HTML" }</button></div>
             <p class="source" aria-live="polite">
-                { status.as_deref().unwrap_or("One file with this design, its sliders and its steps. It needs no server or network.") }
+                { status.as_deref().unwrap_or("One file with this screen and its lesson steps. It needs no server or network.") }
             </p>
         </>
     }

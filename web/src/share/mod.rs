@@ -2,9 +2,11 @@
 
 pub(crate) mod address_bar;
 pub(crate) mod animation;
+mod code;
 pub(crate) mod dialog;
+mod downloads;
 pub(crate) mod drop;
-pub(crate) mod embed_code;
+mod embed_code;
 pub(crate) mod export;
 pub(crate) mod files;
 pub(crate) mod gif;

@@ -1,6 +1,7 @@
 //! A race: the designs of an embedded block side by side, each with its metric and its figure at the shared playback cursor.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_model::internal::Pictures;
 use netsplit_session::internal::{FindingKey, checks};
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -11,7 +12,6 @@ use crate::evidence::tiles::value_with_previous;
 use crate::playback::diagram::Diagram;
 use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, use_variant};
-use crate::store::options::PictureLayout;
 use crate::store::race::Variant;
 use crate::store::{Dispatch, State, StateHandle, finding};
 use crate::ui::quantize_cursor;
@@ -23,7 +23,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         return html! { <div class="c-race" /> };
     }
     let options = state.view.options();
-    let shows_chart = options.pictures == PictureLayout::Charts;
+    let shows_chart = options.pictures == Pictures::Charts;
     let figure = options
         .allows_figure()
         .then(|| state.playback.figure_query(state.stage().wanted_figure(), &state.view));

@@ -26,7 +26,7 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
     // Expand the list of checks if the open verdict has no tab that shows its evidence.
     let is_open = state.panel.evidence().proof.is_some()
         && state.panel.tab() == Tab::Charts
-        && state.view.options().tried.is_none();
+        && state.view.options().applied_step().is_none();
     html! {
         <section class={classes!("c-results", state.findings.opened_with_symptoms(state).then_some("has-symptoms"))} aria-label="Results">
             { metric_tiles(state, summary) }

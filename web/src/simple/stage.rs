@@ -3,6 +3,7 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::{Chart, Summary};
 use netsplit_base::topology::Topology;
+use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -11,7 +12,6 @@ use crate::evidence::panel::Panel;
 use crate::playback::diagram::{Diagram, selection_at_target};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::playback::figure::{draw_interactive_figure, lag_class};
-use crate::store::options::PictureLayout;
 use crate::store::{Baseline, Selection, StateHandle, Tab};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
@@ -27,13 +27,13 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     let is_detail_requested =
         state.panel.tab() != Tab::Charts || state.panel.linked_chart().is_some();
     let has_detail = match state.view.options().pictures {
-        PictureLayout::Figure => is_detail_requested,
-        PictureLayout::Diagram => false,
-        PictureLayout::Both | PictureLayout::Charts => true,
+        Pictures::Figure => is_detail_requested,
+        Pictures::Diagram => false,
+        Pictures::Both | Pictures::Charts => true,
     };
     html! {
         <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
-            if state.view.options().pictures != PictureLayout::Charts {
+            if state.view.options().pictures != Pictures::Charts {
                 <div class={classes!("c-pane", lag_class(state))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
             if has_detail && paint_stage >= PaintStage::Panel {

@@ -61,6 +61,12 @@ pub enum Action {
     LeaveSlider(String),
     /// Shows or hides the latency and failure-rate sliders that the simple view lacks.
     ShowExtraSliders(bool),
+    /// Adds the metric with this id to the stage (true), or removes it.
+    PinNumber(String, bool),
+    /// Adds the control, parameter or part slider of this name to the stage (true), or removes it.
+    PinSlider(String, bool),
+    /// Sets the title of an embed.
+    Title(String),
     /// Opens or closes the workspace.
     Editor(bool),
     /// Shows or hides the text in the workspace.

@@ -4,9 +4,8 @@ use netsplit_model::internal::take_baseline;
 use netsplit_model::link::LinkPrefix;
 use netsplit_session::session::OpenedLink;
 
-use super::comparison::Comparison;
-use super::runs::Runs;
-use super::{Baseline, HistoryMode};
+use super::HistoryMode;
+use super::link::LinkedRuns;
 use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -15,9 +14,9 @@ pub(crate) struct Address {
     link_prefix: Shared<LinkPrefix>,
     /// The number of the run that `link_prefix` encodes.
     encoded_run: u32,
-    /// The run that the encoded settings are compared with.
-    reference: Option<Shared<Baseline>>,
-    /// `reference`, encoded as a link parameter.
+    /// The runs that are encoded.
+    runs: Option<LinkedRuns>,
+    /// The run to compare with, as a link parameter.
     encoded_reference: Shared<Option<String>>,
     /// The address that goes into the browser history, if the scenario was opened from within the page.
     history_url: Option<Shared<String>>,
@@ -25,7 +24,7 @@ pub(crate) struct Address {
 
 pub(super) enum AddressMessage {
     /// The worker has encoded the settings of this run.
-    Encoded(u32, LinkPrefix),
+    Encoded(u32, LinkPrefix, LinkedRuns),
 }
 
 impl Address {
@@ -36,11 +35,11 @@ impl Address {
         }
     }
 
-    pub(super) fn update(&mut self, message: AddressMessage, comparison: &Comparison) {
-        let AddressMessage::Encoded(run, mut stem) = message;
+    pub(super) fn update(&mut self, message: AddressMessage) {
+        let AddressMessage::Encoded(run, mut stem, runs) = message;
         self.encoded_reference = Shared::new(take_baseline(&mut stem));
         (self.encoded_run, self.link_prefix) = (run, Shared::new(stem));
-        self.reference = comparison.reference_run().cloned();
+        self.runs = Some(runs);
     }
 
     pub(crate) fn link_prefix(&self) -> &Shared<LinkPrefix> {
@@ -55,9 +54,7 @@ impl Address {
         self.encoded_reference.as_deref()
     }
 
-    pub(super) fn is_current(&self, runs: &Runs, comparison: &Comparison) -> bool {
-        self.encoded_run == runs.newest_id()
-            && self.reference.as_ref() == comparison.reference_run()
-            && comparison.pending_reference().is_none()
+    pub(super) fn encodes(&self, run: u32, runs: &LinkedRuns) -> bool {
+        self.encoded_run == run && self.runs.as_ref() == Some(runs)
     }
 }

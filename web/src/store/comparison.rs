@@ -271,11 +271,4 @@ impl Comparison {
         self.reference_run()
             .filter(|run| self.baseline.is_none() && self.fetched_run == Some(run.run))
     }
-
-    /// The names of A and B as link parameters.
-    pub(crate) fn link_params(&self) -> impl Iterator<Item = (String, String)> {
-        let names = NAME_PARAMS.into_iter().zip(self.run_names.iter());
-        let custom_names = names.filter(|(_, name)| self.baseline.is_some() && !name.is_empty());
-        custom_names.map(|(param, name)| (param.to_owned(), name.clone()))
-    }
 }

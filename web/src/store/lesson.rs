@@ -138,7 +138,7 @@ impl Lesson {
             }
             LessonMessage::Resume(step, step_design) => {
                 let design = settings.design();
-                let has_sender_change = view.options().shows_change;
+                let has_sender_change = view.options().shows_change();
                 let mut position = settings.lesson_position().entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
                 let start_design = if has_sender_change { &position.base } else { design };
@@ -180,11 +180,13 @@ impl Lesson {
         view: &View,
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
-            return Some(if entry.step_replaces_settings && view.options().tried.is_some() {
-                PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
-            } else {
-                PendingChange::Resume(index)
-            });
+            return Some(
+                if entry.step_replaces_settings && view.options().applied_step().is_some() {
+                    PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
+                } else {
+                    PendingChange::Resume(index)
+                },
+            );
         }
         // An empty introduction is skipped, unless the first step would discard a setting.
         let has_no_introduction =

@@ -1,199 +1,205 @@
-//! Writes the state as a link.
+//! Gathers the screen into a [`View`], which every format of sharing serialises.
 
-use netsplit_base::time::Span;
 use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{ACTED, CHANGED_FROM, FOLLOW, IN_STEP, write_acted, write_follow};
-use netsplit_session::session::{LinkRequest, ScenarioRequest};
+use netsplit_model::internal::{View, ViewStep};
+use netsplit_session::internal::opening_metrics;
+use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
-use super::{Baseline, Selection, State, Tab, Window};
-use crate::browser::address;
+use super::finding::{comparison_run, wanted_key};
+use super::options::changed_controls;
+use super::{State, Tab, Window};
 use crate::ui::shared::Shared;
 
-type Param = (String, String);
-
-fn param(name: &str, value: &str) -> Param {
-    (name.to_owned(), value.to_owned())
+/// One side of a comparison in a link.
+pub(crate) struct Side {
+    pub name: String,
+    pub design: Shared<Design>,
+    pub seed: u32,
 }
 
-/// A read-only view of the state that builds its links.
-#[derive(Clone, Copy)]
-pub(crate) struct Links<'a> {
-    state: &'a State,
+/// The runs that a link encodes, each as a design and a seed.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct LinkedRuns {
+    own: (Shared<Design>, u32),
+    /// The first side of a comparison, or else the run before the last change.
+    reference: Option<(Shared<Design>, u32)>,
 }
 
-impl<'a> Links<'a> {
-    pub(super) fn of(state: &'a State) -> Self {
-        Self { state }
+impl State {
+    /// The screen, for the address bar and for links.
+    pub(crate) fn screen(&self) -> View {
+        self.screen_for(false)
     }
 
-    /// False until the worker has encoded the latest change. Until then, a link opens an older design.
-    pub(crate) fn are_current(self) -> bool {
-        let state = self.state;
-        state.address.is_current(&state.runs, &state.comparison) && !state.edits.is_busy()
+    /// The same screen as an embed.
+    pub(crate) fn embedded_screen(&self) -> View {
+        self.screen_for(true)
     }
 
-    /// The relative URL for the address bar, which restores the page after a reload.
-    pub(crate) fn address_bar_url(self) -> String {
-        let mut params = self.view_params();
-        params.extend(self.step_param());
-        params.extend(self.comparison_params(true));
-        self.relative_url(true, &params)
-    }
-
-    /// The absolute URL for another reader. If `has_view` is true, it includes the view and the cursor.
-    pub(crate) fn share_url(self, has_view: bool) -> String {
-        address::absolute(&self.relative_share_url(has_view))
-    }
-
-    /// The relative URL for another reader. It opens in the simple view, unless the sender has chosen Explore or is using a feature that needs
-    /// Explore.
-    pub(crate) fn relative_share_url(self, has_view: bool) -> String {
-        let State { view, panel, comparison, workspace, .. } = self.state;
-        let keeps_pin = comparison.is_pinned() && !view.is_simple();
-        let needs_explore = keeps_pin || panel.is_in_use();
-        let mut params = Vec::new();
-        if has_view {
-            params =
-                self.view_params_with(self.state.inspector.selection().filter(|_| needs_explore));
-            if workspace.is_open() {
-                // The workspace always shows the diagram, so the link selects the diagram only if the user has positioned its nodes.
-                let is_arranged = !self.state.design().positions().is_empty();
-                params.retain(|(name, _)| is_arranged || name != "figure");
-            } else if view.is_explore_chosen() && !needs_explore {
-                params.push(param("tab", Tab::Charts.word()));
-            }
-        }
-        params.extend(self.step_param());
-        params.extend(self.comparison_params(keeps_pin));
-        self.relative_url(has_view, &params)
-    }
-
-    /// The absolute URL of an embed with these options. As in an embedded block, a comparison is included only if its run is pinned.
-    pub(crate) fn embed_url(self, has_view: bool, options: &[(&str, String)]) -> String {
-        let mut params = self.embed_params(has_view, options);
-        params.extend(self.step_param().filter(|_| options.is_empty()));
-        if self.state.comparison.is_pinned() {
-            params.extend(self.comparison_params(true));
-        }
-        address::absolute(&self.relative_url(has_view, &params))
-    }
-
-    /// The absolute URL inside a downloaded file: an embed with the step and the comparison.
-    pub(crate) fn standalone_url(self, has_view: bool, options: &[(&str, String)]) -> String {
-        let mut params = self.embed_params(has_view, options);
-        params.extend(self.step_param());
-        params.extend(self.comparison_params(true));
-        address::absolute(&self.relative_url(has_view, &params))
-    }
-
-    fn embed_params(self, has_view: bool, options: &[(&str, String)]) -> Vec<Param> {
-        // A figure in the link would take the place of the diagram.
-        let is_diagram = options.contains(&("view", "diagram".to_owned()));
-        let mut view = self.view_params();
-        view.retain(|(name, _)| has_view && !(is_diagram && name == "figure"));
-        options.iter().map(|(name, value)| param(name, value)).chain(view).collect()
-    }
-
-    fn relative_url(self, has_time: bool, params: &[Param]) -> String {
-        // Round up, so that the link includes the event at the cursor.
-        let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
-        let at = (has_time && self.include_time()).then_some(at);
-        let playback = &self.state.playback;
-        let mut params = params.to_vec();
-        let fault = playback.linked_fault().filter(|_| has_time && self.state.view.is_simple());
-        params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
-        params.extend(
-            at.and(playback.followed_request())
-                .map(|request| param(FOLLOW, &write_follow(request))),
-        );
-        self.state.address.link_prefix().address(self.state.seed(), at, &params)
-    }
-
-    /// The link parameters for the run to compare with. A pinned run stays pinned only if `may_pin` is true.
-    fn comparison_params(self, may_pin: bool) -> Vec<Param> {
-        let state = self.state;
-        let Some((run, encoded)) =
-            state.comparison.reference_run().zip(state.address.encoded_reference())
-        else {
-            return Vec::new();
+    fn screen_for(&self, is_embed: bool) -> View {
+        let Self { playback, panel, settings, .. } = self;
+        // Round up, so that the view includes the event at the cursor.
+        let at = self.is_at_chosen_time().then(|| (playback.cursor() * 1e6 - 1e-4).ceil() / 1e6);
+        let controls = self.listed_controls(is_embed);
+        let proof = panel.evidence().proof.as_ref();
+        let is_applied = settings.lab().is_some()
+            && settings.has_step_settings()
+            && controls.is_none()
+            && !is_embed
+            && !self.race.is_active();
+        let mut view = View {
+            step: settings.step_index().map(|index| ViewStep { index, is_applied }),
+            figure: self.listed_figure().map(str::to_owned),
+            at,
+            follow: at.and(playback.followed_request()),
+            example: None,
+            acted: playback.linked_fault(),
+            tiles: self.listed_numbers(is_embed),
+            controls,
+            chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
+            tab: Some(panel.tab()).filter(|tab| *tab != Tab::Charts),
+            // The evidence of an open check determines the time range.
+            stretch: match panel.evidence().window {
+                Window::Between(from, to) if proof.is_none() => Some((from, to)),
+                _ => None,
+            },
+            proof: proof.map(|check| check.id().to_owned()),
+            select: self.inspector.selection().map(|part| part.name().to_owned()),
+            explore: None,
+            is_embed,
+            title: self.pins.title().filter(|title| *title != self.heading()).map(str::to_owned),
+            ..self.view_of_runs()
         };
-        if may_pin && state.comparison.is_pinned() {
-            return state.comparison.link_params().chain([param("baseline", encoded)]).collect();
+        // "Open in Netsplit" lifts the limits that an author has put on an embed.
+        if !self.view.is_embed() {
+            let opened = self.view.options();
+            view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
         }
-        let is_same = *run.design == **state.design() && run.seed == state.seed();
-        // Omit an earlier draft of the user's design if it needs a whole encoded scenario, which would double the length of the link.
-        let is_draft = state.is_user_design() && encoded.starts_with("s1=");
-        Vec::from_iter((!is_same && !is_draft).then(|| param(CHANGED_FROM, encoded)))
+        view
     }
 
-    /// True if links should include the playback time: the user has paused, or evidence has moved the cursor in Explore.
-    pub(crate) fn include_time(self) -> bool {
-        let State { playback, view, .. } = self.state;
-        let shows_evidence =
-            !view.is_simple() && playback.seek_count() > 0 && self.state.needs_panel();
+    /// The design, the seed and the run to compare with.
+    fn view_of_runs(&self) -> View {
+        let LinkedRuns { own: (design, seed), reference } = self.linked_runs();
+        let prefix = (**self.address.link_prefix()).clone();
+        let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
+        let encoded = self.address.encoded_reference().map(str::to_owned);
+        if let Some(sides) = self.linked_sides() {
+            view.names = sides.map(|side| Some(side.name).filter(|name| !name.is_empty()));
+            view.baseline = encoded;
+        } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
+            // An earlier draft that needs a whole scenario would double the length of the link.
+            view.earlier = encoded.filter(|run| !(self.is_user_design() && run.starts_with("s1=")));
+        }
+        view
+    }
+
+    /// The sides of the comparison; empty without one.
+    fn sides(&self) -> Vec<Side> {
+        let Some(baseline) = self.comparison.baseline() else { return Vec::new() };
+        let [first, second] = (**self.comparison.run_names()).clone();
+        vec![
+            Side { name: first, design: baseline.design.clone(), seed: baseline.seed },
+            Side { name: second, design: self.design().clone(), seed: self.seed() },
+        ]
+    }
+
+    /// A link holds two sides.
+    fn linked_sides(&self) -> Option<[Side; 2]> {
+        let mut sides = self.sides().into_iter();
+        Some([sides.next()?, sides.next()?])
+    }
+
+    pub(crate) fn linked_runs(&self) -> LinkedRuns {
+        match self.linked_sides() {
+            Some([first, second]) => LinkedRuns {
+                own: (second.design, second.seed),
+                reference: Some((first.design, first.seed)),
+            },
+            None => LinkedRuns {
+                own: (self.design().clone(), self.seed()),
+                reference: self
+                    .comparison
+                    .reference_run()
+                    .map(|run| (run.design.clone(), run.seed)),
+            },
+        }
+    }
+
+    /// True if the reader has paused, or evidence has moved the cursor.
+    fn is_at_chosen_time(&self) -> bool {
+        let playback = &self.playback;
+        let shows_evidence = playback.seek_count() > 0 && self.panel.is_in_use();
         !playback.is_playing() && (playback.is_held() || shows_evidence)
     }
 
-    /// The worker request that encodes the current settings.
-    pub(crate) fn encode_request(self) -> ScenarioRequest {
-        ScenarioRequest::Link {
-            run: self.state.runs.newest_id(),
-            wanted: self.link_request(self.state.comparison.reference_run()),
+    /// The figure, unless the rest of the view implies it.
+    fn listed_figure(&self) -> Option<&str> {
+        // The workspace always shows the diagram, which is a choice only if the user has placed its nodes.
+        if self.workspace.is_open() && self.design().positions().is_empty() {
+            return None;
         }
-    }
-
-    /// A link request for the current design and its pinned baseline.
-    pub(crate) fn baseline_link_request(self) -> LinkRequest {
-        self.link_request(self.state.comparison.baseline())
-    }
-
-    fn link_request(self, baseline: Option<&Shared<Baseline>>) -> LinkRequest {
-        LinkRequest {
-            baseline: baseline.map(|run| (run.design.text().to_owned(), run.seed)),
-            ..self.state.settings.link_request()
-        }
-    }
-
-    /// The link parameter that reopens the current lesson step: `step` if the lab has exactly the step's settings, and otherwise `in-step`.
-    fn step_param(self) -> Option<Param> {
-        let settings = &self.state.settings;
-        let is_applied = settings.lab().is_some() && settings.has_step_settings();
-        let number = (settings.step_index()? + 1).to_string();
-        Some(param(if is_applied { "step" } else { IN_STEP }, &number))
-    }
-
-    /// The current view as link parameters, omitting defaults.
-    pub(crate) fn view_params(self) -> Vec<Param> {
-        self.view_params_with(self.state.inspector.selection())
-    }
-
-    fn view_params_with(self, selection: Option<&Selection>) -> Vec<Param> {
-        let panel = &self.state.panel;
-        let stage = self.state.stage();
-        // A link may be written with or without its step, so it must override the step's figure as well as the default.
-        let step_figure =
-            self.state.settings.current_step().and_then(|step| step.figure.as_deref());
-        let figure = match selection {
+        let stage = self.stage();
+        let step_figure = self.settings.current_step().and_then(|step| step.figure.as_deref());
+        match self.inspector.selection() {
             Some(_) => stage.linked_figure(Some(DIAGRAM)),
             None => stage.linked_figure(None).or(stage.linked_figure(step_figure)),
+        }
+    }
+
+    /// The names of the sliders, unless the recipient gets them by default.
+    fn listed_controls(&self, is_embed: bool) -> Option<Vec<String>> {
+        let names: Vec<_> = self.shown_controls().into_iter().map(|control| control.name).collect();
+        let step_controls = self.settings.step_controls(2, &self.view);
+        let changed = changed_controls(self.design());
+        let defaults = self.default_row(step_controls.iter().collect(), &changed, is_embed);
+        // A block may have to spell out its lab, which then has other defaults.
+        let is_default = defaults.iter().map(|control| &control.name).eq(&names)
+            && (!is_embed || self.is_plain_lab());
+        let is_limited_embed = self.view.is_embed() && names.is_empty();
+        (!is_default && !is_limited_embed).then_some(names)
+    }
+
+    /// The ids of the numbers, unless the recipient gets them by default.
+    fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
+        let summary = comparison_run(self).map(|run| &run.summary).or(self.runs.summary())?;
+        let is_default = if is_embed || self.race.is_active() {
+            self.is_plain_lab()
+        } else {
+            let opening = opening_metrics(self.outline(), self.settings.step_index(), summary);
+            wanted_key(self).is_none_or(|key| key.brief.metrics == opening)
         };
-        let shows_charts = panel.tab() == Tab::Charts;
-        let verdict = panel.evidence().proof.as_ref();
-        // Omit the time range if a verdict is open, because its evidence determines the range.
-        let range = match panel.evidence().window {
-            Window::Between(from, to) if verdict.is_none() => {
-                Some(format!("{}-{}", Span::from_secs(from), Span::from_secs(to)))
-            }
-            _ => None,
-        };
-        let params = [
-            ("tab", (!shows_charts).then(|| panel.tab().word())),
-            ("select", selection.map(Selection::name)),
-            ("proof", verdict.map(|verdict| verdict.id())),
-            ("stretch", range.as_deref()),
-            ("chart", panel.linked_chart().filter(|_| shows_charts)),
-            ("figure", figure),
-        ];
-        params.into_iter().filter_map(|(name, value)| Some(param(name, value?))).collect()
+        let ids = || self.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
+        (self.has_chosen_numbers() || !is_default).then(ids)
+    }
+
+    /// True for a lab as it opens.
+    fn is_plain_lab(&self) -> bool {
+        self.settings.unchanged_lab(&self.runs).is_some()
+            && self.settings.step_index().is_none()
+            && !self.race.is_active()
+            && comparison_run(self).is_none()
+    }
+
+    /// False until the worker has encoded the latest change. Until then, the screen's view has an older design.
+    pub(crate) fn is_link_current(&self) -> bool {
+        self.address.encodes(self.runs.newest_id(), &self.linked_runs())
+            && self.comparison.pending_reference().is_none()
+            && !self.edits.is_busy()
+            && !self.race.is_pending(&self.settings)
+    }
+
+    /// The worker request that encodes the linked runs.
+    pub(crate) fn encode_request(&self) -> ScenarioRequest {
+        ScenarioRequest::Link { run: self.runs.newest_id(), wanted: self.link_request() }
+    }
+
+    pub(crate) fn link_request(&self) -> LinkRequest {
+        let LinkedRuns { own, reference } = self.linked_runs();
+        LinkRequest {
+            scenario: own.0.text().to_owned(),
+            baseline: reference.map(|(design, seed)| (design.text().to_owned(), seed)),
+            ..self.settings.link_request()
+        }
     }
 }

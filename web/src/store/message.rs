@@ -12,6 +12,7 @@ pub(super) use super::finding::FindingsMessage;
 pub(super) use super::inspector::InspectorMessage;
 pub(super) use super::lesson::LessonMessage;
 pub(super) use super::panel::PanelMessage;
+pub(super) use super::pins::PinsMessage;
 pub(super) use super::playback::PlaybackMessage;
 pub(super) use super::race::RaceMessage;
 pub(super) use super::runs::RunsMessage;
@@ -59,6 +60,7 @@ recipients! {
     Inspector(InspectorMessage),
     Lesson(LessonMessage),
     Panel(PanelMessage),
+    Pins(PinsMessage),
     Playback(PlaybackMessage),
     Race(RaceMessage),
     Runs(RunsMessage),

@@ -22,8 +22,9 @@ mod lesson;
 mod link;
 mod message;
 mod opening;
-pub(crate) mod options;
+mod options;
 mod panel;
+mod pins;
 mod playback;
 mod position;
 mod queries;
@@ -96,6 +97,7 @@ pub struct State {
     pub(crate) inspector: inspector::Inspector,
     pub(crate) lesson: lesson::Lesson,
     pub(crate) panel: panel::Panel,
+    pub(crate) pins: pins::Pins,
     pub(crate) race: race::Race,
     pub(crate) runs: runs::Runs,
     pub(crate) settings: settings::Settings,

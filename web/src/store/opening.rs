@@ -16,6 +16,7 @@ use super::message::{
     EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, ViewMessage, effects,
 };
 use super::panel::Panel;
+use super::pins::Pins;
 use super::race::Race;
 use super::runs::Runs;
 use super::settings::Settings;
@@ -74,6 +75,7 @@ impl State {
             inspector: Inspector::for_link(link),
             lesson: Lesson::for_link(link),
             panel: Panel::for_link(link),
+            pins: Pins::for_link(link),
             playback: Playback::for_link(link),
             race: Race::default(),
             runs: Runs::starting_at(1),

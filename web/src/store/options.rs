@@ -1,132 +1,101 @@
-//! The options of the simple view that a link or a block sets.
+//! Chooses the sliders and numbers of the stage: the link's lists or else the defaults, and then the reader's pins.
 
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::internal::CHANGED_FROM;
+use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
 use netsplit_session::internal::{
     all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
 };
-use netsplit_session::session::{Design, OpenedLink};
+use netsplit_session::session::Design;
 
-use super::opening::{linked_run, view_param};
-use crate::browser::theme::Theme;
+use super::State;
 
-/// The maximum number of scenario controls that an embed shows, unless its link lists the controls.
+/// The maximum number of the scenario's controls in a default row.
 const MAX_SCENARIO_CONTROLS: usize = 3;
 
-/// The view options of a link.
-#[derive(Clone, PartialEq, Debug, Default)]
-pub(crate) struct ViewOptions {
-    /// True in an embed, which has no header and no Explore.
-    pub is_embed: bool,
-    /// Which of the figure, diagram and charts are shown.
-    pub pictures: PictureLayout,
-    /// Ids of the metrics to show; `None` for the defaults.
-    pub tiles: Option<Vec<String>>,
-    /// The index of the lesson step to apply on load.
-    pub tried: Option<u32>,
-    /// Names of the controls to show; `None` for the defaults.
-    pub controls: Option<Vec<String>>,
-    /// Overrides the stored theme.
-    pub theme: Option<Theme>,
-    /// Whether playback starts by itself; `None` if the link does not say.
-    pub autoplay: Option<bool>,
-    /// The part of the run that is played, in seconds.
-    pub window: Option<(f64, f64)>,
-    /// True if the link carries the run before the sender's last change.
-    pub shows_change: bool,
-    /// Names of the controls that the link sets.
-    changed_controls: Vec<String>,
-    /// True if the link has a `figure`.
-    names_figure: bool,
+pub(super) fn changed_controls(design: &Design) -> Vec<String> {
+    let mut controls = all_controls(design);
+    controls.retain(|control| control.is_changed());
+    controls.iter().map(|control| control.name.clone()).collect()
 }
 
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub(crate) enum PictureLayout {
-    /// The figure, or the diagram where the scenario has none.
-    #[default]
-    Figure,
-    /// The figure and a chart.
-    Both,
-    Diagram,
-    Charts,
+fn add_unique<'a>(
+    row: &mut Vec<&'a ControlState>,
+    candidates: Vec<&'a ControlState>,
+    limit: usize,
+) {
+    for control in candidates {
+        if row.len() < limit && row.iter().all(|existing| existing.name != control.name) {
+            row.push(control);
+        }
+    }
 }
 
-impl ViewOptions {
-    /// Reads the options from a link's view parameters.
-    pub(crate) fn read(link: &OpenedLink) -> Self {
-        let value = |name| view_param(link, name);
-        let parse_names = |names: &str| {
-            let names = names.split(',').filter(|name| !name.is_empty());
-            names.map(ToOwned::to_owned).collect()
+impl State {
+    /// The controls that the step, the link, the scenario and the reader choose.
+    pub(super) fn own_controls(&self) -> Vec<ControlState> {
+        let options = self.view.options();
+        let step_controls = self.settings.step_controls(2, &self.view);
+        let mut row: Vec<_> = step_controls.iter().collect();
+        if let Some(names) = &options.controls {
+            if self.is_in_shared_step() {
+                row.retain(|control| names.contains(&control.name));
+            }
+            self.add_named(&mut row, names);
+        } else {
+            self.add_named(&mut row, self.suggested_path().cloned().as_slice());
+            row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
+        }
+        self.add_named(&mut row, self.pins.added_sliders());
+        let is_asked_for = |control: &ControlState| {
+            self.settings.awaits_target_change() && step_controls.first() == Some(control)
         };
-        Self {
-            is_embed: value("embed") == Some("1"),
-            pictures: match value("view") {
-                Some("diagram") => PictureLayout::Diagram,
-                Some("charts") => PictureLayout::Charts,
-                Some("both") => PictureLayout::Both,
-                _ => PictureLayout::Figure,
-            },
-            tiles: value("tiles").map(parse_names),
-            tried: value("step").and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
-            controls: value("controls").map(parse_names),
-            theme: value("theme").and_then(Theme::named),
-            autoplay: value("autoplay").map(|word| word == "1"),
-            window: link.window,
-            shows_change: value(CHANGED_FROM).is_some(),
-            changed_controls: changed_controls(&linked_run(link).0),
-            names_figure: value("figure").is_some(),
+        row.retain(|control| {
+            is_asked_for(control) || !self.pins.removed_sliders().contains(&control.name)
+        });
+        row.retain(|control| !self.race.overrides_control(control));
+        row.into_iter().cloned().collect()
+    }
+
+    /// True in the link's `in-step`, where its lists describe the whole stage.
+    fn is_in_shared_step(&self) -> bool {
+        let step = self.settings.step_index().map(|index| ViewStep { index, is_applied: false });
+        self.view.options().step == step
+    }
+
+    fn add_named<'a>(&'a self, row: &mut Vec<&'a ControlState>, names: &[String]) {
+        for name in names.chunks(1) {
+            let mut controls = named_controls(self.design(), name);
+            controls.extend(self.sliders.by_path().iter().find(|control| control.name == name[0]));
+            add_unique(row, controls, usize::MAX);
         }
     }
 
-    /// The options for embedding a design whose link has no view settings.
-    pub(crate) fn for_design(design: &Design) -> Self {
-        Self { is_embed: true, changed_controls: changed_controls(design), ..Self::default() }
+    /// The setting closest to the cause, in a design without controls.
+    pub(super) fn suggested_path(&self) -> Option<&String> {
+        let is_wanted = self.view.options().controls.is_none() && !self.race.is_active();
+        self.findings.cause_setting_path(&self.settings).filter(|_| is_wanted)
     }
 
-    /// True if the link sets no control and no step, so that the scenario's question applies.
-    pub(crate) fn is_unchanged(&self) -> bool {
-        self.changed_controls.is_empty() && self.tried.is_none()
+    /// The parameters that the stage shows although the design has no control for them.
+    pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
+        let listed = self.view.options().controls.iter().flatten();
+        let names = listed.chain(self.suggested_path()).chain(self.pins.added_sliders());
+        names.filter(|name| self.design().control(name).is_none()).cloned().collect()
     }
 
-    /// False if the link asks for the architecture diagram.
-    pub(crate) fn allows_figure(&self) -> bool {
-        self.pictures != PictureLayout::Diagram || self.names_figure
-    }
-
-    /// The controls to show: the step's controls in `shown`, followed by the controls that the link lists. If the link has no list, the controls that
-    /// it sets and the default sliders follow instead.
-    pub(crate) fn shown_controls<'a>(
-        &self,
-        design: &'a Design,
-        mut shown: Vec<&'a ControlState>,
-        by_path: &'a [ControlState],
-        is_lab: bool,
+    /// Completes the row of a link that lists no controls, and sets those in `changed`.
+    pub(super) fn default_row<'a>(
+        &'a self,
+        mut row: Vec<&'a ControlState>,
+        changed: &[String],
+        is_embed: bool,
     ) -> Vec<&'a ControlState> {
-        let add_unique = |shown: &mut Vec<&'a ControlState>,
-                          candidates: Vec<&'a ControlState>,
-                          limit| {
-            for control in candidates {
-                if shown.len() < limit && shown.iter().all(|existing| existing.name != control.name)
-                {
-                    shown.push(control);
-                }
-            }
-        };
-        if let Some(names) = &self.controls {
-            for name in names.chunks(1) {
-                let mut matching_controls = named_controls(design, name);
-                matching_controls.extend(by_path.iter().find(|control| control.name == name[0]));
-                add_unique(&mut shown, matching_controls, usize::MAX);
-            }
-            return shown;
-        }
-        add_unique(&mut shown, by_path.iter().collect(), MAX_SCENARIO_CONTROLS);
+        let design = self.design();
         // An embedded custom design shows more of its own controls, because its author chose them for the reader.
-        let is_custom_embed = self.is_embed && !is_lab;
-        if shown.is_empty() || is_custom_embed {
-            let link_controls = named_controls(design, &self.changed_controls);
+        let is_custom_embed = is_embed && self.settings.lab().is_none();
+        if row.is_empty() || is_custom_embed {
+            let link_controls = named_controls(design, changed);
             let mut initial_controls =
                 opening_controls(design, if is_custom_embed { MAX_SCENARIO_CONTROLS } else { 1 });
             initial_controls.retain(|control| !link_controls.contains(control));
@@ -136,48 +105,61 @@ impl ViewOptions {
             initial_controls.extend(link_controls.into_iter().filter(|control| {
                 is_custom_embed || !defaults[..defaults.len().min(2)].contains(control)
             }));
-            add_unique(&mut shown, initial_controls, MAX_SCENARIO_CONTROLS);
+            add_unique(&mut row, initial_controls, MAX_SCENARIO_CONTROLS);
         }
         // Leave room for at least one slider.
-        if !shown.iter().any(|control| is_slider(control)) {
-            shown.truncate(MAX_SCENARIO_CONTROLS - 1);
+        if !row.iter().any(|control| is_slider(control)) {
+            row.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
-        let mut shown = default_controls(design, shown);
+        let mut row = default_controls(design, row);
         if is_custom_embed {
-            shown.truncate(MAX_SCENARIO_CONTROLS);
+            row.truncate(MAX_SCENARIO_CONTROLS);
         }
-        shown
+        row
     }
 
-    /// The metrics that the link lists, or else two default metrics, chosen first from `preferred`.
-    pub(crate) fn shown_metrics<'a>(
-        &self,
-        summary: &'a Summary,
-        preferred: &[String],
-    ) -> Vec<&'a Metric> {
-        match &self.tiles {
-            Some(ids) => ids.iter().filter_map(|id| summary.metric(id)).collect(),
-            None => default_metrics(summary, preferred),
-        }
+    /// True if the link or the reader has chosen the numbers, so that none may be left out.
+    pub(crate) fn has_chosen_numbers(&self) -> bool {
+        self.view.options().tiles.is_some() || !self.pins.numbers().is_empty()
     }
-}
 
-fn changed_controls(design: &Design) -> Vec<String> {
-    let mut controls = all_controls(design);
-    controls.retain(|control| control.is_changed());
-    controls.iter().map(|control| control.name.clone()).collect()
+    /// The numbers of the stage, with their values in this run.
+    pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
+        let options = self.view.options();
+        let pins = self.pins.numbers();
+        let mut ids: Vec<&String> = Vec::new();
+        if let Some(listed) = &options.tiles {
+            // A reader who continues the lesson needs the numbers that its answers quote.
+            if !options.is_embed
+                && options.step.map(|step| step.index) != self.settings.step_index()
+            {
+                ids.extend(self.lesson.highlighted().iter());
+            }
+            ids.extend(listed);
+        } else {
+            let defaults = default_metrics(summary, &super::finding::default_metric_ids(self));
+            ids.extend(defaults.into_iter().map(|metric| &metric.id));
+        }
+        ids.extend(&pins.added);
+        let mut metrics: Vec<&Metric> = Vec::new();
+        for id in ids {
+            if !pins.removed.contains(id) && metrics.iter().all(|metric| metric.id != *id) {
+                metrics.extend(summary.metric(id));
+            }
+        }
+        metrics
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use netsplit_model::link::Link;
+    use netsplit_session::session::OpenedLink;
 
     fn shown_controls(query: &str) -> Vec<String> {
         let link = OpenedLink::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
-        let controls =
-            ViewOptions::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
-        controls.iter().map(|control| control.name.clone()).collect()
+        State::open(&link).own_controls().into_iter().map(|control| control.name).collect()
     }
 
     #[test]
@@ -201,21 +183,5 @@ mod tests {
             ["attempts", "rate"]
         );
         assert!(shown_controls("controls=").is_empty());
-    }
-
-    #[test]
-    fn embed_options_are_read_from_the_link() {
-        let link = Link::open(
-            "lab=start&embed=1&view=charts&controls=rate,latency&theme=dark&from=10s&tiles=p99&step=2",
-            "",
-        );
-        let embed = ViewOptions::read(&OpenedLink::of(&link).unwrap());
-        assert!(embed.is_embed && embed.autoplay.is_none());
-        assert_eq!(embed.pictures, PictureLayout::Charts);
-        assert_eq!(embed.theme, Some(Theme::Dark));
-        assert_eq!(embed.window, Some((10.0, f64::INFINITY)));
-        assert_eq!((embed.tiles, embed.tried), (Some(vec!["p99".to_owned()]), Some(1)));
-        let names = embed.controls.unwrap_or_default();
-        assert_eq!(names, ["rate", "latency"]);
     }
 }

@@ -8,7 +8,6 @@ use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
 
 use super::change::PendingChange;
-use super::link::Links;
 use super::race::Variant;
 use super::stage::Stage;
 use super::target::Target;
@@ -52,10 +51,6 @@ impl State {
 
     pub(crate) fn stage(&self) -> Stage<'_> {
         Stage::of(self)
-    }
-
-    pub(crate) fn links(&self) -> Links<'_> {
-        Links::of(self)
     }
 
     /// True if the results are those of the current settings, and no change is queued.
@@ -121,22 +116,6 @@ impl State {
             .filter(|_| !self.view.is_embed() || self.settings.awaits_target_change())
     }
 
-    /// The parameters that the simple view shows although the design has no control for them.
-    pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
-        let listed_names = self.view.options().controls.as_ref();
-        let suggested_path = self
-            .findings
-            .cause_setting_path(&self.settings)
-            .filter(|_| listed_names.is_none() && !self.race.is_active());
-        listed_names
-            .into_iter()
-            .flatten()
-            .chain(suggested_path)
-            .filter(|name| self.design().control(name).is_none())
-            .cloned()
-            .collect()
-    }
-
     /// The controls of the simple view, with their current values.
     pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
         let mut controls = self.own_controls();
@@ -144,22 +123,6 @@ impl State {
             controls.extend(self.extra_sliders());
         }
         controls
-    }
-
-    /// The controls that the step, the link or the scenario chooses.
-    pub(super) fn own_controls(&self) -> Vec<ControlState> {
-        let step_controls = self.settings.step_controls(2, &self.view);
-        let options = self.view.options();
-        let is_lab = self.settings.lab().is_some();
-        let by_path =
-            if self.extra_parameter_paths().is_empty() { &[] } else { self.sliders.by_path() };
-        let controls =
-            options.shown_controls(self.design(), step_controls.iter().collect(), by_path, is_lab);
-        controls
-            .into_iter()
-            .filter(|control| !self.race.overrides_control(control))
-            .cloned()
-            .collect()
     }
 
     /// The summaries on display: one for each design in a race, or else the summary of the current run.
@@ -173,11 +136,6 @@ impl State {
     pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
         let summaries = self.shown_summaries();
         summaries.first().map_or_else(Vec::new, |summary| self.metrics_of(summary))
-    }
-
-    pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
-        let preferred = super::finding::default_metric_ids(self);
-        self.view.options().shown_metrics(summary, &preferred)
     }
 
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.

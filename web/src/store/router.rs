@@ -11,8 +11,9 @@ use super::comparison::PendingReference;
 use super::figure::FigureRules;
 use super::message::{
     AddressMessage, ComparisonMessage, EditsMessage, Effects, ErrorsMessage, FiguresMessage,
-    FindingsMessage, InspectorMessage, LessonMessage, Message, PanelMessage, PlaybackMessage,
-    RaceMessage, RunsMessage, SlidersMessage, ViewMessage, WorkspaceMessage, effects,
+    FindingsMessage, InspectorMessage, LessonMessage, Message, PanelMessage, PinsMessage,
+    PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, ViewMessage, WorkspaceMessage,
+    effects,
 };
 use super::panel::PanelContext;
 use super::{Action, HistoryMode, Intervention, State};
@@ -65,6 +66,7 @@ impl State {
             inspector,
             lesson,
             panel,
+            pins,
             playback,
             race,
             runs,
@@ -100,7 +102,8 @@ impl State {
             Message::Settings(message) => return settings.update(message, workspace),
             Message::View(message) => return view.update(message),
             Message::Workspace(message) => return workspace.update(message),
-            Message::Address(message) => address.update(message, comparison),
+            Message::Address(message) => address.update(message),
+            Message::Pins(message) => pins.update(message),
             Message::Inspector(message) => inspector.update(message),
             Message::Race(message) => race.update(message, settings, lesson),
             Message::Sliders(message) => sliders.update(message, settings, runs),
@@ -127,6 +130,9 @@ impl State {
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
             Action::ShowExtraSliders(is_shown) => effects![ViewMessage::ShowExtraSliders(is_shown)],
+            Action::PinNumber(id, is_pinned) => effects![PinsMessage::Number(id, is_pinned)],
+            Action::PinSlider(name, is_pinned) => effects![PinsMessage::Slider(name, is_pinned)],
+            Action::Title(title) => effects![PinsMessage::Title(title)],
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
@@ -299,7 +305,7 @@ impl State {
             }
             Response::Amended(amended) => effects![EditsMessage::Amended(amended)],
             Response::Linked { run, stem: Some(stem) } => {
-                effects![AddressMessage::Encoded(run, stem)]
+                effects![AddressMessage::Encoded(run, stem, self.linked_runs())]
             }
             Response::Linked { .. }
             | Response::Frames { .. }

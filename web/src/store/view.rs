@@ -1,12 +1,14 @@
 //! The choice between the simple view and Explore, the open dialog and the reader's preferences.
 
+use netsplit_model::internal;
 use netsplit_session::session::OpenedLink;
 
 use super::message::{
     Effects, InspectorMessage, PanelMessage, PlaybackMessage, StudiesMessage, WorkspaceMessage,
     effects,
 };
-use super::options::ViewOptions;
+use super::opening::linked_run;
+use super::options::changed_controls;
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 
@@ -53,7 +55,7 @@ pub(crate) struct View {
     shows_extra_sliders: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
-    options: Shared<ViewOptions>,
+    options: Shared<internal::View>,
 }
 
 #[derive(Clone, Copy)]
@@ -74,11 +76,14 @@ pub(super) enum ViewMessage {
 
 impl View {
     pub(super) fn for_link(link: &OpenedLink, mut preferences: Preferences) -> Self {
-        let options = Shared::new(ViewOptions::read(link));
-        preferences.theme = options.theme.unwrap_or(preferences.theme);
+        let options = Shared::new(internal::View::read(&link.view));
+        let is_changed =
+            options.applied_step().is_some() || !changed_controls(&linked_run(link).0).is_empty();
+        preferences.theme =
+            options.theme.as_deref().and_then(Theme::named).unwrap_or(preferences.theme);
         Self {
             is_simple: options.is_embed,
-            has_acted: options.shows_change || !options.is_embed && !options.is_unchanged(),
+            has_acted: options.shows_change() || !options.is_embed && is_changed,
             shows_extra_sliders: false,
             dialog: None,
             preferences,
@@ -145,7 +150,7 @@ impl View {
         self.dialog
     }
 
-    pub(crate) fn options(&self) -> &ViewOptions {
+    pub(crate) fn options(&self) -> &internal::View {
         &self.options
     }
 

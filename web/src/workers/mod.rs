@@ -10,17 +10,16 @@ pub mod tools;
 pub use netsplit_worker::protocol;
 pub(crate) use netsplit_worker::{experiment, optimization, sampler, server};
 
+use netsplit_model::internal::View;
+use netsplit_model::link::DEFAULT_SEED;
 use netsplit_session::session::{Documents, LinkRequest};
 
-/// Builds the YAML of an embed block from a link, a seed and view settings. Runs on the main thread, because it needs no simulation.
-pub(crate) fn block_text(
-    link_request: &LinkRequest,
-    seed: u32,
-    view: impl Iterator<Item = (String, String)>,
-) -> String {
-    let text = link_request.link(&Documents::default()).map(|mut link| {
-        link.seed = seed;
-        link.view.extend(view);
+/// Writes a view as the YAML of a block. Runs on the main thread, because it needs no simulation.
+pub(crate) fn block_text(designs: &LinkRequest, view: &View) -> String {
+    let text = designs.link(&Documents::default()).map(|mut link| {
+        link.seed = view.seed.unwrap_or(DEFAULT_SEED);
+        link.at = view.at;
+        link.view = view.parameters();
         netsplit_formats::internal::block_text(&link)
     });
     text.unwrap_or_else(|issues| format!("# {issues}\n"))

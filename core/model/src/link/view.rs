@@ -16,7 +16,7 @@ use crate::story::figure_list_if_unknown;
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `title`, `explore`, `example`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -26,7 +26,8 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name) || VIEW_NAMES.contains(&name)
+    ["figure", "title", "explore", "example", IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name)
+        || VIEW_NAMES.contains(&name)
 }
 
 impl Link {
@@ -89,6 +90,7 @@ impl Link {
             "embed" | "autoplay" => one_of(&["0", "1"]),
             "view" => one_of(&["both", "diagram", "charts"]),
             "theme" => one_of(&["auto", "light", "dark"]),
+            "explore" => one_of(&["settings", "metrics", "events", "analyse", "none"]),
             "tab" => one_of(Tab::WORDS),
             "from" | "to" => {
                 let is_time = value.parse::<Span>().is_ok();
@@ -141,19 +143,16 @@ impl Link {
 
     fn validate_selection(&self, name: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
-        let is_known = match (name.split_once("->"), name.split_once('/')) {
-            (Some((caller, callee)), _) => {
-                [caller, callee].iter().all(|node| scenario.nodes.contains_key(*node))
-            }
-            (None, Some((node, process))) => {
+        let is_known = name.splitn(2, "->").all(|end| match end.split_once('/') {
+            Some((node, process)) => {
                 let number = process.strip_prefix('c').unwrap_or(process).parse();
                 scenario.nodes.get(node).is_some_and(|definition| {
                     let processes = hosting(&scenario, node, definition).processes();
                     number.is_ok_and(|k| (1..=processes).contains(&k))
                 })
             }
-            (None, None) => scenario.nodes.contains_key(name),
-        };
+            None => scenario.nodes.contains_key(end),
+        });
         (!is_known).then(|| {
             let nodes =
                 netsplit_base::params::join_names(scenario.nodes.keys().map(String::as_str));
@@ -173,7 +172,7 @@ impl Link {
     }
 }
 
-fn parse_time_range(value: &str) -> Option<(f64, f64)> {
+pub(crate) fn parse_time_range(value: &str) -> Option<(f64, f64)> {
     let (from, to) = value.split_once('-')?;
     let [from, to] = [from.parse::<Span>().ok()?, to.parse().ok()?];
     (from < to).then(|| (from.as_secs(), to.as_secs()))

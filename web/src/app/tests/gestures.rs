@@ -75,7 +75,7 @@ fn one_change_on_the_home_page_gives_a_short_link() {
         Action::Step(Step::Introduction(0)),
     ] {
         let sender = finish_runs(home().after(action).after(Action::EndGesture));
-        let link = with_encoded_link(&sender).links().relative_share_url(true);
+        let link = with_encoded_link(&sender).screen().address();
         assert!(link.len() < 250 && !link.contains("s1="), "{link}");
         let scenarios = |state: &State| {
             let earlier = &state.comparison.reference_run().unwrap().design;

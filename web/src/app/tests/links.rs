@@ -21,7 +21,7 @@ pub(super) fn visit(address: &str) -> Rc<State> {
 
 /// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.
 fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
-    let link = with_encoded_link(sender).links().relative_share_url(true);
+    let link = with_encoded_link(sender).screen().address();
     let recipient = visit(&link);
     let runs_of = |state: &State| {
         let reference = state

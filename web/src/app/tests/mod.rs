@@ -60,12 +60,12 @@ fn open(link: &Link) -> State {
 }
 
 fn with_encoded_link(state: &Rc<State>) -> Rc<State> {
-    let response = state.links().encode_request().answer(&Documents::default());
+    let response = state.encode_request().answer(&Documents::default());
     Rc::clone(state).reduce(Action::Received(Box::new(response)))
 }
 
 fn address_bar_link(state: &Rc<State>) -> String {
-    with_encoded_link(state).links().address_bar_url()
+    with_encoded_link(state).screen().address()
 }
 
 fn start_lab() -> Rc<State> {
@@ -223,8 +223,8 @@ fn a_link_restores_the_view() {
     let link = address_bar_link(&state);
     let restored_state = Rc::new(open(&Link::open(&link, ""))).after(run_result(1, 2.0));
     assert_eq!(restored_state.errors.problems().len(), 0, "{:?}", restored_state.errors.problems());
-    assert_eq!(restored_state.links().view_params(), state.links().view_params());
-    let names: Vec<_> = state.links().view_params().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(restored_state.screen().parameters(), state.screen().parameters());
+    let names: Vec<_> = state.screen().parameters().into_iter().map(|(name, _)| name).collect();
     // A selection alone would open the architecture diagram instead of the lab's figure.
     assert_eq!(names, ["tab", "select", "stretch", "figure"]);
 }
@@ -426,17 +426,17 @@ fn diagram_edits_can_be_undone() {
 #[test]
 fn a_link_is_offered_only_once_it_has_the_latest_change() {
     let refresh_link = |state: Rc<State>| {
-        assert!(!state.links().are_current());
-        let response = state.links().encode_request().answer(&Documents::default());
+        assert!(!state.is_link_current());
+        let response = state.encode_request().answer(&Documents::default());
         let state = state.reduce(Action::Received(Box::new(response)));
-        assert!(state.links().are_current());
+        assert!(state.is_link_current());
         state
     };
     let with_pending_edit = refresh_link(start_lab()).reduce(set_control("attempts", "3", false));
-    assert!(!with_pending_edit.links().are_current());
+    assert!(!with_pending_edit.is_link_current());
     let after_edit = refresh_link(with_pending_edit.process_requests());
-    assert!(after_edit.links().address_bar_url().contains("attempts=3"));
+    assert!(after_edit.screen().address().contains("attempts=3"));
     let run = after_edit.runs.newest_id();
     let after_pin = refresh_link(after_edit.after(run_result(run, 0.0)).after(Action::Pin));
-    assert!(after_pin.links().address_bar_url().contains("baseline="));
+    assert!(after_pin.screen().address().contains("baseline="));
 }

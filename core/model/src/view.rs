@@ -1,0 +1,222 @@
+//! What is on a screen. The address, the iframe, the element, the block and the HTML file all serialise one [`View`].
+
+use netsplit_base::time::Span;
+use netsplit_replay::internal::Focus;
+use netsplit_scenario::scenario::Tab;
+
+use crate::link::DEFAULT_SEED;
+use crate::link::LinkPrefix;
+use crate::link::baseline::CHANGED_FROM;
+use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, write_follow};
+use crate::link::step::IN_STEP;
+use crate::link::view::parse_time_range;
+
+/// A screen without its results. `None` stands for the default, which no format writes. Times are in seconds.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct View {
+    /// The design with its changed settings and added faults.
+    pub design: LinkPrefix,
+    /// The seed.
+    pub seed: Option<u32>,
+    /// The lesson step.
+    pub step: Option<ViewStep>,
+    /// The encoded run before the last change.
+    pub earlier: Option<String>,
+    /// The encoded first side of a comparison. `design` is the second.
+    pub baseline: Option<String>,
+    /// The names of the two sides.
+    pub names: [Option<String>; 2],
+    /// The id of the figure.
+    pub figure: Option<String>,
+    /// The time at which playback is paused.
+    pub at: Option<f64>,
+    /// The key of the example that the figure keeps.
+    pub example: Option<String>,
+    /// The request that a paused figure draws.
+    pub follow: Option<Focus>,
+    /// The time of the reader's last fault, and the request that was drawn then.
+    pub acted: Option<(f64, Option<Focus>)>,
+    /// The start of playback.
+    pub from: Option<Span>,
+    /// The end of playback.
+    pub to: Option<Span>,
+    /// The ids of the numbers.
+    pub tiles: Option<Vec<String>>,
+    /// The names of the sliders.
+    pub controls: Option<Vec<String>>,
+    /// The id of the open chart.
+    pub chart: Option<String>,
+    /// The open detail, such as the log.
+    pub tab: Option<Tab>,
+    /// The time range of that detail.
+    pub stretch: Option<(f64, f64)>,
+    /// The check whose evidence is open.
+    pub proof: Option<String>,
+    /// The selected part.
+    pub select: Option<String>,
+    /// The section of the Explore panel, or `none`.
+    pub explore: Option<String>,
+    /// True in an embed, which has no site header and no panel.
+    pub is_embed: bool,
+    /// The title of an embed.
+    pub title: Option<String>,
+    /// The pictures of the stage.
+    pub pictures: Pictures,
+    /// The name of the theme.
+    pub theme: Option<String>,
+    /// Whether playback starts by itself.
+    pub autoplay: Option<bool>,
+}
+
+/// The lesson step of a [`View`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ViewStep {
+    /// The step's index, counted from 0.
+    pub index: u32,
+    /// True if the step brings its settings and sliders (`step`); false if the view has its own (`in-step`).
+    pub is_applied: bool,
+}
+
+/// The values of the parameter `view`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum Pictures {
+    /// The figure.
+    #[default]
+    Figure,
+    /// The figure and a chart.
+    Both,
+    /// The architecture diagram.
+    Diagram,
+    /// A chart alone.
+    Charts,
+}
+
+impl Pictures {
+    fn word(self) -> Option<&'static str> {
+        match self {
+            Self::Figure => None,
+            Self::Both => Some("both"),
+            Self::Diagram => Some("diagram"),
+            Self::Charts => Some("charts"),
+        }
+    }
+}
+
+impl View {
+    /// Reads the view parameters of an opened link. They do not include its design, seed and time.
+    pub fn read(parameters: &[(String, String)]) -> Self {
+        let value = |name: &str| {
+            parameters.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str())
+        };
+        let text = |name| value(name).map(str::to_owned);
+        let time = |name| value(name)?.parse().ok();
+        let list = |name| {
+            let items = value(name)?.split(',').filter(|item| !item.is_empty());
+            Some(items.map(str::to_owned).collect())
+        };
+        let step = |name, is_applied| {
+            Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })
+        };
+        let mut pictures = [Pictures::Both, Pictures::Diagram, Pictures::Charts].into_iter();
+        Self {
+            step: step("step", true).or(step(IN_STEP, false)),
+            earlier: text(CHANGED_FROM),
+            baseline: text("baseline"),
+            names: [text("name-a"), text("name-b")],
+            figure: text("figure"),
+            example: text("example"),
+            follow: value(FOLLOW).and_then(read_follow),
+            acted: value(ACTED).and_then(read_acted),
+            from: time("from"),
+            to: time("to"),
+            tiles: list("tiles"),
+            controls: list("controls"),
+            chart: text("chart"),
+            tab: value("tab").and_then(Tab::named),
+            stretch: value("stretch").and_then(parse_time_range),
+            proof: text("proof"),
+            select: text("select"),
+            explore: text("explore"),
+            is_embed: value("embed") == Some("1"),
+            title: text("title"),
+            pictures: pictures.find(|choice| choice.word() == value("view")).unwrap_or_default(),
+            theme: text("theme"),
+            autoplay: value("autoplay").map(|flag| flag == "1"),
+            ..Self::default()
+        }
+    }
+
+    /// The inverse of [`Self::read`].
+    pub fn parameters(&self) -> Vec<(String, String)> {
+        let range = |(from, to)| format!("{}-{}", Span::from_secs(from), Span::from_secs(to));
+        let step_name = if self.applied_step().is_some() { "step" } else { IN_STEP };
+        let parameters = [
+            ("embed", self.is_embed.then(|| "1".to_owned())),
+            ("title", self.title.clone()),
+            ("view", self.pictures.word().map(str::to_owned)),
+            ("theme", self.theme.clone()),
+            ("autoplay", self.autoplay.map(|plays| u8::from(plays).to_string())),
+            ("from", self.from.map(|time| time.to_string())),
+            ("to", self.to.map(|time| time.to_string())),
+            ("explore", self.explore.clone()),
+            ("tab", self.tab.map(|tab| tab.word().to_owned())),
+            ("select", self.select.clone()),
+            ("proof", self.proof.clone()),
+            ("stretch", self.stretch.map(range)),
+            ("chart", self.chart.clone()),
+            ("figure", self.figure.clone()),
+            ("tiles", self.tiles.as_ref().map(|ids| ids.join(","))),
+            ("controls", self.controls.as_ref().map(|names| names.join(","))),
+            (step_name, self.step.map(|step| (step.index + 1).to_string())),
+            ("name-a", self.names[0].clone()),
+            ("name-b", self.names[1].clone()),
+            ("baseline", self.baseline.clone()),
+            (CHANGED_FROM, self.earlier.clone()),
+            ("example", self.example.clone()),
+            (ACTED, self.acted.map(write_acted)),
+            (FOLLOW, self.follow.map(write_follow)),
+        ];
+        parameters.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
+    }
+
+    /// The view as a link: `?...` or `?...#s1=...`.
+    pub fn address(&self) -> String {
+        self.design.address(self.seed.unwrap_or(DEFAULT_SEED), self.at, &self.parameters())
+    }
+
+    /// The index of the step whose settings apply.
+    pub fn applied_step(&self) -> Option<u32> {
+        self.step.filter(|step| step.is_applied).map(|step| step.index)
+    }
+
+    /// True if the view has the run before the last change.
+    pub fn shows_change(&self) -> bool {
+        self.earlier.is_some()
+    }
+
+    /// False if the view asks for the architecture diagram.
+    pub fn allows_figure(&self) -> bool {
+        self.pictures != Pictures::Diagram || self.figure.is_some()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::link::Link;
+
+    #[test]
+    fn every_parameter_round_trips_and_defaults_are_omitted() {
+        for query in [
+            "",
+            "embed=1&title=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
+            "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
+            "chart=latency&figure=diagram&tiles=p99,availability&controls=&step=2",
+            "controls=rate,nodes.db.concurrency&in-step=1&name-a=Old&name-b=New&baseline=seed%3D2",
+            "changed-from=&acted=5.85s,5.82s,37&follow=5.82s,37",
+        ] {
+            let link = Link::follow(&format!("?lab=start&{query}")).unwrap();
+            assert_eq!(View::read(&link.view).parameters(), link.view, "{query}");
+        }
+    }
+}
