@@ -3,14 +3,25 @@
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
 pub use crate::figures::causes::{RequestCause, was_killed};
-pub use crate::figures::cursor::{Focus, Query};
+pub use crate::figures::continuity::{Continuity, Gesture};
+pub use crate::figures::cursor::{Focus, LINK_PRECISION, Query};
 pub use crate::figures::episode::{Ending, Episode, FinalState};
+pub use crate::figures::example::{Example, Occurrence, Partner, name_checksum};
 pub use crate::figures::opening::opening_figure;
 pub use crate::figures::system::SYSTEM;
 
 /// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
 pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option<Episode> {
     replay.episode(id, focus)
+}
+
+/// An example as the figure `id` shows it in this run; `None` if the run lacks that figure.
+pub fn occurrence(
+    replay: &crate::replay::Replay,
+    id: &str,
+    example: Example,
+) -> Option<Occurrence> {
+    replay.occurrence(id, example)
 }
 
 /// Gives a replay the causes that its figures may name, unless it has them already.

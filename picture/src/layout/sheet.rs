@@ -79,6 +79,7 @@ impl Sheet {
     }
 
     pub(crate) fn place(&self, drawing: &Drawing) -> Placement {
+        let drawing = drawing.layout.as_deref().unwrap_or(drawing);
         free::place(drawing, self).unwrap_or_else(|| self.place_in_layers(drawing))
     }
 

@@ -143,9 +143,13 @@ fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     netsplit_core::internal::analysis::measure_causes(&replay, &run);
-    let query =
-        netsplit_core::internal::replay::Query { id: figure, is_playing: true, focus: None }
-            .to_string();
+    let query = netsplit_core::internal::replay::Query {
+        id: figure,
+        is_playing: true,
+        focus: None,
+        example: None,
+    }
+    .to_string();
     let frames =
         (8..20).map(|quarter| replay.figure(&query, Instant::from_secs(f64::from(quarter) / 4.0)));
     format!("{:?}", frames.collect::<Vec<_>>())

@@ -211,7 +211,8 @@ fn no_replica_is_singled_out_if_the_outage_of_any_one_fails_requests() {
             .take(3)
             .map(|(id, request)| {
                 let focus = Focus::request(&run.recording, id);
-                let query = Query { id: "timeline:replicas", is_playing: false, focus };
+                let query =
+                    Query { id: "timeline:replicas", is_playing: false, focus, example: None };
                 drawing_at(&replay, &query.to_string(), request.arrived.as_secs()).callout.text
             })
             .collect();

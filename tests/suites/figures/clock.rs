@@ -135,7 +135,7 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
     document.intervene(json!({ "fault": "crash", "target": "a", "at": Span::from_secs(seconds).to_string(), "lasts": "1s" }));
     let run = labs::run(&document, 1);
     let replay = Replay::new(run.plan, run.recording);
-    let query = Query { id: "transaction", is_playing: false, focus };
+    let query = Query { id: "transaction", is_playing: false, focus, example: None };
     let stuck_drawing = drawing_at(&replay, &query.to_string(), seconds + 0.5);
     assert_eq!(stuck_drawing.focus, focus);
     let callout = &stuck_drawing.callout.text;

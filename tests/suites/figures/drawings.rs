@@ -28,7 +28,7 @@ pub(super) fn drawing_at(replay: &Replay, id: &str, seconds: f64) -> Drawing {
 }
 
 pub(super) fn playback_query(id: &str) -> String {
-    Query { id, is_playing: true, focus: None }.to_string()
+    Query { id, is_playing: true, focus: None, example: None }.to_string()
 }
 
 #[test]

@@ -32,7 +32,11 @@ fn still_frames((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
     let still = |request| {
         let focus = Focus::request(&run.recording, request);
         let at = episode(replay, id, focus?)?.still.as_secs();
-        let drawing = drawing_at(replay, &Query { id, is_playing: false, focus }.to_string(), at);
+        let drawing = drawing_at(
+            replay,
+            &Query { id, is_playing: false, focus, example: None }.to_string(),
+            at,
+        );
         for message in drawing.all_messages() {
             assert_ne!(message.delivery, Delivery::Untraced, "{message:?}");
         }

@@ -8,12 +8,17 @@ use super::consensus::time_fraction;
 use super::cursor::{Cursor, Focus};
 use super::drawing::Drawing;
 use super::episode::Episode;
+use super::time_map::TimeMap;
 
 /// Seconds of playback in which the cursor crosses an axis.
 const CROSSING_SECONDS: f64 = 4.0;
 
 /// The cursor's position at the end of an episode. While the position exceeds 1, the finished picture stays on screen.
 const END_POSITION: f64 = 1.6;
+
+/// The part of its axis that the shortest operation fills, and the duration in seconds at which an operation fills half of the rest.
+const MIN_FILL: f64 = 0.62;
+const HALF_FILL_SECONDS: f64 = 0.1;
 
 /// A time axis on which the distance between two events grows with the logarithm of the time between them.
 #[derive(Debug)]
@@ -35,6 +40,30 @@ impl Axis {
             event.1 = before + event.1 / x.max(1e-9) * (1.0 - before - after);
         }
         Self(events)
+    }
+
+    /// Leaves an operation room to grow. A slower one fills more of the axis.
+    pub(super) fn with_room(mut self) -> Self {
+        if let [(start, left), .., (end, _)] = self.0[..] {
+            let length = ((end - start).as_secs() / HALF_FILL_SECONDS).sqrt();
+            let fill = MIN_FILL + (1.0 - MIN_FILL) * length / (1.0 + length);
+            for (_, x) in &mut self.0 {
+                *x = left + (*x - left) * fill;
+            }
+        }
+        self
+    }
+
+    /// The map of an operation that ends at `end`, or else with the last event.
+    pub(super) fn time_map(&self, end: Instant) -> Option<TimeMap> {
+        let start = self.0.first()?.0;
+        let knots = self.0.iter().map(|&(at, x)| ((at - start).as_secs(), x));
+        TimeMap::new(knots.collect(), end.min(self.0.last()?.0).since(start).as_secs())
+    }
+
+    /// Like [`Self::x_at`], but places an instant after the last event within the margin.
+    pub(super) fn late_x_at(&self, at: Instant) -> f64 {
+        self.time_map(at).map_or(1.0, |map| map.position(at.since(self.0[0].0).as_secs()))
     }
 
     pub(super) fn x_at(&self, at: Instant) -> f64 {

@@ -12,6 +12,11 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use serde::{Deserialize, Serialize};
 
+use super::example::{Example, Occurrence, Partner};
+
+/// The precision of the time in a shared link, in nanoseconds.
+pub const LINK_PRECISION: u64 = 1000;
+
 /// Separates the parts of a [`Query`]. No name of a node contains it.
 const SEPARATOR: char = '|';
 
@@ -59,7 +64,7 @@ impl Focus {
 }
 
 /// A figure's id and its drawing options. The text form is accepted wherever a figure id is, and a plain id means a paused figure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Query<'a> {
     /// The figure's id or family.
     pub id: &'a str,
@@ -67,6 +72,9 @@ pub struct Query<'a> {
     pub is_playing: bool,
     /// The request or event to follow. With `None`, the figure follows an operation in flight at the cursor.
     pub focus: Option<Focus>,
+    /// The example, which takes the place of `focus`, and the last known time of its still frame. A figure for that time shows the still frame
+    /// of its own run, so a result needs no second request.
+    pub example: Option<(Example, Instant)>,
 }
 
 impl<'a> Query<'a> {
@@ -74,9 +82,14 @@ impl<'a> Query<'a> {
     pub fn parse(text: &'a str) -> Self {
         let mut parts = text.split(SEPARATOR);
         let id = parts.next().unwrap_or_default();
+        let example = parts.clone().next_back().and_then(|last| {
+            let (example, still) = last.split_once('@')?;
+            Example::parse(example).zip(still.parse().ok().map(Instant))
+        });
         let mut number = || parts.next()?.parse::<u64>().ok();
         Self {
             id,
+            example,
             is_playing: number() == Some(1),
             focus: number().map(|at| Focus {
                 at: Instant(at),
@@ -89,7 +102,9 @@ impl<'a> Query<'a> {
 impl fmt::Display for Query<'_> {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(self.id)?;
-        if self.id == super::DIAGRAM || !self.is_playing && self.focus.is_none() {
+        if self.id == super::DIAGRAM
+            || !self.is_playing && self.focus.is_none() && self.example.is_none()
+        {
             return Ok(());
         }
         let numbers = [
@@ -97,7 +112,9 @@ impl fmt::Display for Query<'_> {
             self.focus.map(|focus| focus.at.0),
             self.focus.and_then(|focus| focus.request).map(u64::from),
         ];
-        numbers.into_iter().flatten().try_for_each(|number| write!(out, "{SEPARATOR}{number}"))
+        numbers.into_iter().flatten().try_for_each(|number| write!(out, "{SEPARATOR}{number}"))?;
+        self.example
+            .map_or(Ok(()), |(example, still)| write!(out, "{SEPARATOR}{example}@{}", still.0))
     }
 }
 
@@ -108,6 +125,8 @@ pub(super) struct Cursor<'a> {
     pub causes: Option<&'a super::causes::CauseIndex>,
     pub is_playing: bool,
     pub focus: Option<Focus>,
+    /// The example that `focus` belongs to.
+    pub occurrence: Option<&'a Occurrence>,
 }
 
 impl<'a> Deref for Cursor<'a> {
@@ -122,6 +141,10 @@ impl<'a> Cursor<'a> {
     /// The request in focus.
     pub(super) fn focused_request(&self) -> Option<u32> {
         self.focus?.request
+    }
+
+    pub(super) fn partner(&self) -> Option<Partner> {
+        self.occurrence?.partner
     }
 
     /// The last time at which a fault began or ended. No sample reaches back beyond it.
@@ -170,8 +193,10 @@ mod tests {
     fn a_query_round_trips_through_text() {
         let at = Instant(3_400_000_001);
         for focus in [None, Some(Focus::instant(at)), Some(Focus { at, request: Some(7) })] {
-            for is_playing in [false, true] {
-                let query = Query { id: "queue:users->app", is_playing, focus };
+            for (is_playing, example) in
+                [(false, None), (true, None), (false, Some((Example::at(at), at)))]
+            {
+                let query = Query { id: "queue:users->app", is_playing, focus, example };
                 assert_eq!(Query::parse(&query.to_string()), query);
             }
         }

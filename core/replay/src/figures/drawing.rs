@@ -11,9 +11,11 @@ use serde::{Deserialize, Serialize};
 use super::axis::Axis;
 use super::consensus::outage_label;
 use super::cursor::Focus;
+use super::example::{Example, Partner};
 use super::history::ProcessState;
 pub use super::message::{Delivery, Message};
 pub use super::tags::Tag;
+pub use super::time_map::TimeMap;
 
 /// A semantic style, which selects a colour and a symbol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -114,6 +116,21 @@ pub struct Drawing {
     pub now: f64,
     /// The request that the figure follows at this instant.
     pub focus: Option<Focus>,
+    /// The operation that is drawn with `focus`.
+    #[serde(skip)]
+    pub partner: Option<Partner>,
+    /// What to draw of another run in order to show the same.
+    #[serde(default)]
+    pub example: Option<Example>,
+    /// The time axis, if the lanes show one operation.
+    #[serde(default)]
+    pub time_map: Option<TimeMap>,
+    /// The position at which the operation ended before the reader's change.
+    #[serde(skip)]
+    pub earlier_end: Option<f64>,
+    /// An earlier drawing of the same cards, whose places they keep.
+    #[serde(skip)]
+    pub layout: Option<Box<Drawing>>,
     /// The messages to step through. By default those of the arrows, or else those near the cursor.
     pub messages: Vec<Message>,
 }

@@ -52,6 +52,14 @@ pub enum FinalState {
 }
 
 impl Episode {
+    /// True for an instant within the schedule.
+    pub(super) fn includes(&self, at: Instant) -> bool {
+        self.pace
+            .first()
+            .zip(self.pace.last())
+            .is_some_and(|(from, to)| (from.0..=to.0).contains(&at))
+    }
+
     /// An occurrence in a figure that shows the whole run at the default speed.
     pub fn at(focus: Focus, still: Instant) -> Self {
         Self { focus, still, pace: Vec::new(), is_excerpt: false, clutter: 0, transaction: None }

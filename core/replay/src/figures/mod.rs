@@ -8,9 +8,11 @@ pub(crate) mod architecture;
 mod axis;
 pub(crate) mod causes;
 pub mod consensus;
+pub(crate) mod continuity;
 pub(crate) mod cursor;
 pub(crate) mod drawing;
 pub(crate) mod episode;
+pub(crate) mod example;
 mod history;
 pub mod log;
 mod message;
@@ -21,13 +23,14 @@ pub mod request;
 pub mod ring;
 pub(crate) mod system;
 mod tags;
+mod time_map;
 mod timeline;
 pub(crate) mod traffic;
 pub mod transaction;
 mod transmissions;
 
 use std::fmt;
-use std::sync::OnceLock;
+use std::sync::{Mutex, OnceLock, PoisonError};
 
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::RunSnapshot;
@@ -39,6 +42,7 @@ use serde::{Deserialize, Serialize};
 use cursor::{Cursor, Focus, Query};
 use drawing::Drawing;
 use episode::Episode;
+use example::{Example, Occurrence, Partner};
 
 /// The data for drawing one mechanism, such as a Raft cluster or a request queue, at one instant of a run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -123,6 +127,26 @@ trait Source: Send + Sync {
 
     /// The playback schedule for `focus`; `None` if the figure cannot draw it.
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode>;
+
+    /// Like [`Self::episode`], for an example that may come from another run. Only a figure of one operation can lack it.
+    fn example_episode(
+        &self,
+        run: (&Plan, &Recording),
+        focus: Focus,
+        _: Option<Partner>,
+    ) -> Option<Episode> {
+        self.episode(run, focus).or(Some(Episode::at(focus, focus.at)))
+    }
+
+    /// The start of the first election from an instant on.
+    fn next_election(&self, _: Instant) -> Option<Instant> {
+        None
+    }
+
+    /// True during an election, and just after it.
+    fn is_electing(&self, _: Instant) -> bool {
+        false
+    }
 }
 
 // As a supertrait, `Debug` would link every figure's formatting code into the page.
@@ -162,6 +186,8 @@ struct LazyFigure {
     family: &'static FigureFamily,
     subject: Subject,
     source: OnceLock<Box<dyn Source>>,
+    /// Every frame of a loop asks for the same example.
+    last_example: Mutex<Option<(Example, Occurrence)>>,
 }
 
 impl Figures {
@@ -176,6 +202,7 @@ impl Figures {
                 family,
                 subject,
                 source: OnceLock::new(),
+                last_example: Mutex::default(),
             }));
         }
         Self(figures)
@@ -190,14 +217,14 @@ impl Figures {
         &self,
         id: &str,
         (plan, recording): (&Plan, &Recording),
-    ) -> Option<(&FigureName, &dyn Source)> {
+    ) -> Option<(&LazyFigure, &dyn Source)> {
         let figure = self.0.iter().find(|offered| offered.name.matches(id))?;
         // Tracing needs a finished run that can be simulated again.
         if figure.family.id_prefix == request::FAMILY.id_prefix {
             recording.seed()?;
         }
         let prepare = || (figure.family.build_source)(plan, recording, &figure.subject);
-        Some((&figure.name, &**figure.source.get_or_init(prepare)))
+        Some((figure, &**figure.source.get_or_init(prepare)))
     }
 
     pub(crate) fn episode(
@@ -209,6 +236,27 @@ impl Figures {
         self.source(id, run)?.1.episode(run, focus.within(run.1))
     }
 
+    pub(crate) fn occurrence(
+        &self,
+        id: &str,
+        run: (&Plan, &Recording),
+        example: Example,
+    ) -> Option<Occurrence> {
+        let (figure, source) = self.source(id, run)?;
+        let mut last = figure.last_example.lock().unwrap_or_else(PoisonError::into_inner);
+        last.take_if(|(known, _)| *known != example);
+        Some(last.get_or_insert_with(|| (example, example.find(source, run))).1.clone())
+    }
+
+    /// The instant to draw when a query asks for `at`.
+    pub(crate) fn drawn_time(&self, query: &str, run: (&Plan, &Recording), at: Instant) -> Instant {
+        let Query { id, example, .. } = Query::parse(query);
+        let at_still =
+            example.filter(|(_, still)| still.0.abs_diff(at.0) <= cursor::LINK_PRECISION);
+        let found = at_still.and_then(|(example, _)| self.occurrence(id, run, example));
+        found.map_or(at, |found| found.still)
+    }
+
     /// The figure for the text of a [`Query`].
     pub(crate) fn at(
         &self,
@@ -216,12 +264,17 @@ impl Figures {
         moment: &RunSnapshot<'_>,
         causes: Option<&causes::CauseIndex>,
     ) -> Option<Figure> {
-        let Query { id, is_playing, focus } = Query::parse(query);
-        let (name, source) = self.source(id, (moment.plan, moment.recording))?;
+        let Query { id, is_playing, focus, example } = Query::parse(query);
+        let run = (moment.plan, moment.recording);
+        let (LazyFigure { name, .. }, source) = self.source(id, run)?;
+        let found = example.and_then(|(example, _)| self.occurrence(id, run, example));
+        let occurrence = found.as_ref();
+        let focus = occurrence.map(|found| found.episode.focus).or(focus);
         let focus = focus.map(|focus| focus.within(moment.recording));
-        let cursor = Cursor { moment, causes, is_playing, focus };
+        let cursor = Cursor { moment, causes, is_playing, focus, occurrence };
         let (body, mut description) = source.at(&cursor);
         let mut drawing = source.draw(&cursor, &body);
+        drawing.example = Some(Example::of(source, &cursor, &drawing));
         transmissions::add_message_details(&cursor, &mut drawing);
         add_regions(moment, &mut drawing);
         tags::add_to_drawing(moment, &mut drawing);

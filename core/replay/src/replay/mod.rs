@@ -23,8 +23,9 @@ use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
 use crate::figures::causes::{CauseIndex, RequestCause};
-use crate::figures::cursor::Focus;
+use crate::figures::cursor::{Focus, Query};
 use crate::figures::episode::Episode;
+use crate::figures::example::{Example, Occurrence};
 use crate::figures::{Figure, FigureName, Figures};
 use impairment::RouteLinks;
 use netsplit_scenario::evaluation;
@@ -93,6 +94,15 @@ impl Replay {
         id: &str,
     ) -> (Frame, Option<Figure>) {
         let replay = Self::without_keyframes(plan.clone(), recording.clone());
+        if let Query { example: Some((example, _)), .. } = Query::parse(id)
+            && let Some(found) = replay.occurrence(id, example)
+            && (example.moment != Some(found.still) || found.episode.is_excerpt)
+        {
+            // In an unfinished run, an operation may be incomplete, or seem to be missing.
+            let is_over = recording.entries.last().is_some_and(|last| found.still < last.at);
+            let is_final = is_over && !found.is_substitute;
+            return (replay.frame(at), is_final.then(|| replay.figure(id, at)).flatten());
+        }
         replay.with_moment(at, |moment| {
             (replay.frame_of(moment), replay.figures.at(id, moment, None))
         })
@@ -126,7 +136,10 @@ impl Replay {
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
         let causes = self.request_causes.get().map(Arc::as_ref);
-        self.with_moment(at, |moment| self.figures.at(id, moment, causes))
+        let drawn = self.figures.drawn_time(id, (&self.plan, &self.recording), at);
+        let mut figure = self.with_moment(drawn, |moment| self.figures.at(id, moment, causes))?;
+        figure.at = at.as_secs();
+        Some(figure)
     }
 
     pub(crate) fn set_causes(&self, measure: &dyn Fn() -> Vec<RequestCause>) {
@@ -136,6 +149,10 @@ impl Replay {
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {
         self.figures.episode(id, (&self.plan, &self.recording), focus)
+    }
+
+    pub(crate) fn occurrence(&self, id: &str, example: Example) -> Option<Occurrence> {
+        self.figures.occurrence(id, (&self.plan, &self.recording), example)
     }
 
     /// The recording that is being replayed.

@@ -127,7 +127,8 @@ impl<'a> Action<'a> {
 
     fn scene_of(&self, picker: &WitnessPicker<'_>, focus: Focus) -> Option<ActionScene> {
         let episode = picker.episode(focus)?;
-        let query = Query { id: picker.figure, is_playing: false, focus: Some(focus) };
+        let query =
+            Query { id: picker.figure, is_playing: false, focus: Some(focus), example: None };
         let figure = self.replay.figure(&query.to_string(), Instant(self.at.0 - 1))?;
         let drawing = drawing::of(&figure).clone();
         let lost_message = drawing.all_messages().find(|message| self.loses(message)).cloned();

@@ -1,7 +1,7 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Episode, Focus, Query};
+use netsplit_replay::internal::{Episode, Example, Focus, Occurrence, Query};
 use netsplit_scenario::internal::Introduction;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -36,6 +36,8 @@ pub struct Clip {
     pub focus: Option<Focus>,
     /// The time at which the reader's fault hits its message, if the loop follows that message.
     pub message_time: Option<f64>,
+    /// The example as it was first chosen, and the time of its still frame in this run.
+    example: Option<(Example, Instant)>,
     /// The time range in which the figure shows `focus`.
     focus_range: (f64, f64),
     /// True if the figure shows only `focus`.
@@ -49,7 +51,35 @@ pub struct Clip {
 impl Clip {
     /// The loop around the stated time, until the finding is known.
     pub fn provisional(design: &Design, brief: &FindingOptions) -> Self {
-        ClipTiming::of(design, brief).clip_without_witness()
+        let timing = ClipTiming::of(design, brief);
+        match brief.example {
+            Some(example) => timing.clip_for_example(example, None),
+            None => timing.clip_without_witness(),
+        }
+    }
+
+    /// The example, which other runs of the design can show too.
+    pub fn example(&self) -> Option<Example> {
+        self.example.map(|(example, _)| example)
+    }
+
+    pub(super) fn set_example(&mut self, example: Example, still: Instant) {
+        self.example = Some((example, still));
+    }
+
+    pub(super) fn is_excerpt(&self) -> bool {
+        self.is_excerpt
+    }
+
+    /// Keeps the time range of the loop before a change, unless either loop has the pace of its own run.
+    pub fn continue_from(&mut self, earlier: &Self) {
+        if self.example == earlier.example
+            && !self.is_excerpt
+            && self.pace.len().max(earlier.pace.len()) <= 2
+        {
+            self.range = earlier.range;
+            self.pace.clone_from(&earlier.pace);
+        }
     }
 
     /// The text and the loop of each page of a lab's introduction.
@@ -64,6 +94,7 @@ impl Clip {
                 still: from.midpoint(to),
                 focus: Some(Focus::first_request_from(introduction.follow)),
                 message_time: None,
+                example: None,
                 focus_range: (from, to),
                 is_excerpt: true,
                 is_exact: true,
@@ -96,14 +127,25 @@ impl Clip {
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
     pub fn query(&self, id: &str, at: f64, is_playing: bool) -> String {
+        let focus = self.focus.filter(|_| self.covers(at, is_playing));
+        self.query_following(id, focus, is_playing && !self.is_exact)
+    }
+
+    /// The figure query for a request or event, which may be that of the loop.
+    pub fn query_following(&self, id: &str, focus: Option<Focus>, is_playing: bool) -> String {
+        let example = self.example.filter(|_| focus.is_some() && focus == self.focus);
+        Query { id, is_playing, focus: focus.filter(|_| example.is_none()), example }.to_string()
+    }
+
+    /// True if the figure shows the loop's example at this instant.
+    pub fn covers(&self, at: f64, is_playing: bool) -> bool {
         let from = if is_playing { self.range.0 } else { self.range.0.max(self.focus_range.0) };
-        let focus =
-            self.focus.filter(|_| (from..=self.range.1.min(self.focus_range.1)).contains(&at));
-        Query { id, is_playing: is_playing && !self.is_exact, focus }.to_string()
+        (from..=self.range.1.min(self.focus_range.1)).contains(&at)
     }
 }
 
 /// The times that the author or the reader has set for a screen, in seconds.
+#[derive(Clone, Copy)]
 pub(super) struct ClipTiming<'a> {
     design: &'a Design,
     /// The target time. The occurrence nearest to it becomes the witness.
@@ -201,6 +243,30 @@ impl<'a> ClipTiming<'a> {
         Clip { focus: None, ..self.clip_for_episode(&Episode::at(Focus::instant(at), at), at) }
     }
 
+    /// The timing for an occurrence anywhere in the run, or within the author's window.
+    pub(super) fn unconstrained(self) -> Self {
+        if self.is_fixed {
+            return self;
+        }
+        Self { start: None, is_stated: false, latest_end: self.design.outline.duration, ..self }
+    }
+
+    /// The loop for an example. Without its occurrence in a figure, that is the time around it.
+    pub(super) fn clip_for_example(&self, example: Example, found: Option<Occurrence>) -> Clip {
+        let end = Instant::from_secs(self.design.outline.duration);
+        let moment = example.moment.unwrap_or(example.focus.at).min(end);
+        let still = found.as_ref().map_or(moment, |found| found.still);
+        let focus = found.as_ref().map_or(example.focus, |found| found.episode.focus);
+        let paced = found.map(|found| found.episode).filter(|episode| !episode.pace.is_empty());
+        let episode = paced.unwrap_or(Episode::at(Focus::instant(still), still));
+        let at = still.as_secs();
+        let fits = self.can_show((episode_time_range(&episode).0, at)) && at <= self.latest_end;
+        let bounds = if fits { *self } else { self.unconstrained() };
+        let timing = Self { moment: at, is_stated: true, ..bounds };
+        let clip = timing.clip_for_episode(&Episode { still, ..episode }, still);
+        Clip { focus: Some(focus), example: Some((example, still)), ..clip }
+    }
+
     /// The loop for an episode whose harm shows at `observed`.
     pub(super) fn clip_for_episode(&self, episode: &Episode, observed: Instant) -> Clip {
         let mut clip = Clip {
@@ -208,6 +274,7 @@ impl<'a> ClipTiming<'a> {
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
             message_time: None,
+            example: None,
             focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,
             is_exact: false,

@@ -9,11 +9,13 @@
 //! | `mechanisms` | maps a cause to its figure and its setting |
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
+//! | `example` | keeps that occurrence when a setting changes |
 //! | `action` | follows the operation that the reader's fault hits, and says what happened to it |
 //! | `opening` | diagnoses a custom design, as `netsplit run` does |
 
 pub(crate) mod action;
 pub(crate) mod clip;
+mod example;
 mod mechanisms;
 pub(crate) mod opening;
 mod search;
@@ -27,7 +29,7 @@ use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::{ACTED, IN_STEP, read_acted};
 use netsplit_model::link::Link;
-use netsplit_replay::internal::Focus;
+use netsplit_replay::internal::{Example, Focus};
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{Lesson, is_lab};
 use netsplit_scenario::runner::Run;
@@ -56,6 +58,10 @@ pub struct FindingOptions {
     pub check: Option<String>,
     /// True if the screen shows the step's written answer, so that no sentence needs other seeds.
     pub is_answered: bool,
+    /// The example to keep. No witness is searched then.
+    pub example: Option<Example>,
+    /// True if the reader has asked to see the harm that the statement speaks of.
+    pub wants_harm: bool,
 }
 
 impl FindingOptions {
@@ -75,6 +81,8 @@ impl FindingOptions {
             fault: link.shown(ACTED).and_then(read_acted),
             check: None,
             is_answered: false,
+            example: link.shown("example").and_then(Example::parse),
+            wants_harm: false,
         }
     }
 }
@@ -100,6 +108,8 @@ pub struct Finding {
     pub defaults: Vec<Caveat>,
     /// True if a design without a lesson fails an SLO or has another symptom, so that its diagnosis takes the place of `says`.
     pub has_symptoms: bool,
+    /// True if the statement speaks of a harm that the loop does not show, although the figure could.
+    pub hides_harm: bool,
     /// The playback loop.
     pub clip: Clip,
 }
@@ -238,6 +248,7 @@ impl FindingJob {
             && finding.cause != study.taught_cause
         {
             inputs.brief.is_answered = false;
+            inputs.brief.example = None;
             return None;
         }
         Some(finding)

@@ -94,10 +94,8 @@ impl<'a> FindingSearch<'a> {
         let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
-        let (selected, clip) = candidates
-            .iter()
-            .find_map(|candidate| Some((candidate, self.clip_for_cause(&picker, &candidate.0)?)))
-            .unzip();
+        let (selected, clip) = self.choose_example(&picker, &candidates);
+        let harm = change.causes.first().filter(|cause| !cause.is_before);
         if let Some((cause, _)) =
             selected.filter(|(attribution, _)| self.subject_ids.contains(&attribution.subject))
         {
@@ -117,12 +115,11 @@ impl<'a> FindingSearch<'a> {
             acted.as_ref().and_then(|acted| self.action_statement(acted, &figure, store));
         let is_better = change.is_better.filter(|_| statement.is_none());
         let says = statement.unwrap_or(explanation);
-        let clip = acted
-            .and_then(|(action, scene)| action.clip(&picker, &scene))
-            .or_else(|| self.requested_clip(&picker))
-            .or(clip)
-            .or_else(|| self.violation_clip(&picker))
-            .unwrap_or_else(|| picker.default_clip());
+        let (clip, hides_harm) =
+            match acted.and_then(|(action, scene)| action.clip(&picker, &scene)) {
+                Some(clip) => (clip, false),
+                None => self.final_clip(&picker, clip, harm),
+            };
         Finding {
             metrics,
             says: match missing_message_notice(document) {
@@ -141,6 +138,7 @@ impl<'a> FindingSearch<'a> {
             is_cure: selected.is_some_and(|(attribution, _)| attribution.is_before),
             setting: location.and_then(|location| location.relevant_setting_path(document)),
             figure,
+            hides_harm,
             clip,
         }
     }
@@ -165,6 +163,52 @@ impl<'a> FindingSearch<'a> {
             let facts = EvaluationContext::new(profile.plan(), self.replay.recording());
             !symptom_ids(&facts, profile.summary()).is_empty()
         })
+    }
+
+    /// The cause of the screen, and its loop.
+    fn choose_example<'c>(
+        &self,
+        picker: &WitnessPicker<'_>,
+        candidates: &'c [CandidateCause],
+    ) -> (Option<&'c CandidateCause>, Option<Clip>) {
+        let brief = &self.inputs.brief;
+        let first = candidates.first();
+        // A step's written answer needs an example of what it says.
+        let suits_answer = |clip: &Clip| {
+            self.followed_request().is_none()
+                && first.is_some_and(|(cause, _)| picker.shows(clip, cause, self.shown_profile))
+        };
+        let kept = brief.example.map(|example| picker.kept_clip(example));
+        if let Some(clip) = kept.filter(|clip| !brief.is_answered || suits_answer(clip)) {
+            return (first, Some(clip));
+        }
+        let (selected, clip) = candidates
+            .iter()
+            .find_map(|candidate| Some((candidate, self.clip_for_cause(picker, &candidate.0)?)))
+            .unzip();
+        (selected, self.requested_clip(picker).or(clip))
+    }
+
+    /// The loop of the screen, and whether it hides the statement's `harm`.
+    fn final_clip(
+        &self,
+        picker: &WitnessPicker<'_>,
+        chosen: Option<Clip>,
+        harm: Option<&Attribution>,
+    ) -> (Clip, bool) {
+        let brief = &self.inputs.brief;
+        let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };
+        let clip = harm
+            .filter(|_| brief.wants_harm)
+            .and_then(|cause| self.clip_for_cause(&anywhere, cause))
+            .or(chosen)
+            .or_else(|| self.violation_clip(picker))
+            .unwrap_or_else(|| picker.default_clip());
+        let is_kept = clip.example().is_some() && !brief.is_answered && !brief.wants_harm;
+        let hides_harm = harm.is_some_and(|cause| {
+            is_kept && !picker.shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
+        });
+        (picker.with_example(clip), hides_harm)
     }
 
     /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.

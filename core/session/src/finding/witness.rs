@@ -117,7 +117,7 @@ impl WitnessPicker<'_> {
     }
 
     fn callout_style(&self, focus: Focus, at: Instant) -> Option<Style> {
-        let query = Query { id: self.figure, is_playing: false, focus: Some(focus) };
+        let query = Query { id: self.figure, is_playing: false, focus: Some(focus), example: None };
         let figure = self.replay.figure(&query.to_string(), at)?;
         Some(drawing::of(&figure).callout.style)
     }

@@ -8,6 +8,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::Observed;
 use netsplit_replay::internal::drawing::{Message, Transit};
+use netsplit_replay::internal::name_checksum;
 use serde_json::Value;
 
 use super::MessageTiming;
@@ -165,12 +166,7 @@ impl TracedRun {
         };
         let processes = &self.plan.shape.topology.processes;
         let [from, to] = message.ends.map(|end| processes[end as usize].name.as_str());
-        let bytes =
-            [from, to, message_kind_id(message.kind), verb].into_iter().flat_map(str::bytes);
-        Some(
-            bytes.fold(0, |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(byte.into()))
-                & 0xff_ffff,
-        )
+        Some(name_checksum(&[from, to, message_kind_id(message.kind), verb]))
     }
 
     fn transmissions(&self, from: Instant) -> impl Iterator<Item = Transit> {

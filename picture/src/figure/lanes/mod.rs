@@ -92,6 +92,10 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     draw_axis(canvas, drawing, &plot, chart_area);
     quorums::draw(canvas, &drawing.quorums, &plot);
     draw_bars(canvas, &plot);
+    if let Some(position) = drawing.earlier_end {
+        let ends = [chart_area.y, chart_area.bottom()].map(|y| Point::new(plot.x(position), y));
+        canvas.stroke(Paint::Dashed(Style::Idle), Path::polyline(&ends), 1.0);
+    }
     let tracks = draw_arrows(canvas, drawing, &plot);
     histogram::draw(
         canvas,

@@ -5,7 +5,7 @@ mod marks;
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, read_acted, read_follow};
-use netsplit_replay::internal::{Focus, Query};
+use netsplit_replay::internal::Focus;
 use netsplit_session::internal::{Clip, FindingOptions, introduction};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
@@ -441,8 +441,7 @@ impl Playback {
     /// otherwise stay valid.
     pub(crate) fn figure_query(&self, figure: &str, view: &View) -> String {
         if self.followed_request.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
-            return Query { id: figure, is_playing: self.is_playing, focus: self.followed_request }
-                .to_string();
+            return self.clip.query_following(figure, self.followed_request, self.is_playing);
         }
         self.clip.query(figure, self.cursor, self.is_playing)
     }

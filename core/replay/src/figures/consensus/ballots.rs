@@ -13,6 +13,7 @@ use super::{Caption, Consensus, Event, Member, Timeline, format_elapsed, time_fr
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
+use crate::figures::example::Partner;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::Traffic;
 use crate::figures::{Body, Source};
@@ -277,6 +278,15 @@ impl Source for BallotHistory {
             };
         }
         figure.finish_figure(moment, &self.processes)
+    }
+
+    fn example_episode(
+        &self,
+        run: (&Plan, &Recording),
+        focus: Focus,
+        _: Option<Partner>,
+    ) -> Option<Episode> {
+        self.episode(run, focus)
     }
 
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {

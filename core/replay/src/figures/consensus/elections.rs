@@ -232,6 +232,12 @@ impl Elections {
         (at < deadline).then(|| 1.0 - time_fraction(started, deadline, at))
     }
 
+    /// The start of the first election from an instant on.
+    pub(super) fn next_start(&self, from: Instant) -> Option<Instant> {
+        let next = self.by_start_time.partition_point(|election| election.started < from);
+        Some(self.by_start_time.get(next)?.started)
+    }
+
     /// The last election that has started.
     pub(super) fn latest_started(&self, at: Instant) -> Option<&Election> {
         self.by_start_time[..self.by_start_time.partition_point(|election| election.started <= at)]

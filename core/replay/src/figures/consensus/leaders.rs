@@ -133,6 +133,16 @@ impl Source for LeadershipHistory {
         figure.finish_figure(moment, &self.processes)
     }
 
+    fn next_election(&self, from: Instant) -> Option<Instant> {
+        self.elections.next_start(from)
+    }
+
+    fn is_electing(&self, at: Instant) -> bool {
+        self.elections.latest_started(at).is_some_and(|election| {
+            election.winner.is_none_or(|(_, won)| at.since(won) < HIGHLIGHT_DURATION)
+        })
+    }
+
     fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         if let Some(episode) = super::pace::write_episode(self, run.1, focus) {
             return Some(episode);

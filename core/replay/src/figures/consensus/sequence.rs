@@ -58,7 +58,7 @@ impl<'a> BallotDiagram<'a> {
             ballot,
             previous_ballot: earlier,
             time_range: range,
-            axis: Axis::new(times, (0.06, 0.14)),
+            axis: Axis::new(times, (0.06, 0.14)).with_room(),
         })
     }
 
@@ -156,6 +156,7 @@ impl<'a> BallotDiagram<'a> {
         );
         drawing.focus = cursor.focus.or(Some(Focus::instant(self.ballot.start.at)));
         drawing.ticks = self.axis.ticks();
+        drawing.time_map = self.axis.time_map(Instant::NEVER);
         self.axis.place_cursor(cursor, drawing);
     }
 

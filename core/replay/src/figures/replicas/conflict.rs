@@ -11,6 +11,7 @@ use super::multi_leader::{KeyState, MultiLeaderSource, Write, item_name};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, Style};
+use crate::figures::example::Partner;
 use crate::figures::traffic::Transit;
 
 /// The number of conflicts before an instant that are examined.
@@ -159,15 +160,21 @@ impl MultiLeaderSource {
         (left.0.min(right.0), left.1.max(right.1))
     }
 
-    /// The conflict of a request's write that has a dropped message or else is clearest, or the conflict at an instant.
-    pub(super) fn conflict_of(&self, focus: Focus) -> Option<[u32; 2]> {
+    /// The conflict of a request's write that is with `partner`, has a dropped message or else is clearest, or the conflict at an instant.
+    pub(super) fn conflict_of(&self, focus: Focus, partner: Option<Partner>) -> Option<[u32; 2]> {
         let Some(request) = focus.request else {
             return self.conflict_at(focus.at);
         };
         let pairs = self.conflicts.iter().map(|&(_, first, second)| [first, second]);
-        let pairs = pairs.filter(|pair| {
+        let involves = |pair: &[u32; 2], request| {
             pair.iter().any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
-        });
+        };
+        let pairs = pairs.filter(|pair| involves(pair, request));
+        if let Some(Partner::Rival(rival)) = partner
+            && let Some(pair) = pairs.clone().find(|pair| involves(pair, rival))
+        {
+            return Some(pair);
+        }
         pairs
             .take(MAX_EXAMINED)
             .min_by_key(|pair| (!self.has_dropped_message(*pair), self.clutter_penalty(*pair)))
@@ -188,7 +195,7 @@ impl MultiLeaderSource {
         let changes = sides.iter().flat_map(|side| &side.states[1..]).map(|state| state.at);
         let fault_ends =
             plan.faults.iter().map(|fault| fault.to).filter(|at| (start..end).contains(at));
-        Axis::new(changes.chain(fault_ends).collect(), (0.17, 0.24))
+        Axis::new(changes.chain(fault_ends).collect(), (0.17, 0.24)).with_room()
     }
 
     /// A word for the value of a write, so that two values are easy to tell apart.
@@ -224,11 +231,14 @@ impl MultiLeaderSource {
         let (_, end) = self.time_range(pair);
         let requests = sides.each_ref().map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
         let request = cursor.focused_request().filter(|request| requests.contains(request));
+        let request = request.unwrap_or(requests[0]);
         let mut drawing = Drawing {
             callout: self.resolution_label(),
             bands: self.partition_bands(plan, pair),
             ticks: axis.ticks(),
-            focus: Focus::request(recording, request.unwrap_or(requests[0])),
+            focus: Focus::request(recording, request),
+            partner: requests.into_iter().find(|other| *other != request).map(Partner::Rival),
+            time_map: axis.time_map(Instant::NEVER),
             ..Drawing::default()
         };
         for (side, position) in sides.iter().zip(0..) {

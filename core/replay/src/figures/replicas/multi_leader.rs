@@ -14,6 +14,7 @@ use super::{Body, Lane, Replica, Replicas, Source, StoreReplicas, format_seconds
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
+use crate::figures::example::Partner;
 use crate::figures::traffic::Traffic;
 
 use netsplit_engine::plan::Plan;
@@ -363,7 +364,7 @@ impl Source for MultiLeaderSource {
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let focused = moment.focus.and_then(|focus| self.conflict_of(focus));
+        let focused = moment.focus.and_then(|focus| self.conflict_of(focus, moment.partner()));
         // The example time lags the cursor, but must not hide the first conflict.
         let first = self.conflicts.first().map_or(moment.at, |conflict| conflict.0);
         let at = moment.example_time().max(first).min(moment.at);
@@ -384,8 +385,17 @@ impl Source for MultiLeaderSource {
         )
     }
 
-    fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let pair = self.conflict_of(focus)?;
+    fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
+        self.example_episode(run, focus, None)
+    }
+
+    fn example_episode(
+        &self,
+        (plan, _): (&Plan, &Recording),
+        focus: Focus,
+        partner: Option<Partner>,
+    ) -> Option<Episode> {
+        let pair = self.conflict_of(focus, partner)?;
         Some(Episode {
             clutter: self.clutter_penalty(pair) + self.irrelevance_penalty(plan, pair),
             ..self.axis(plan, pair).episode(focus)?

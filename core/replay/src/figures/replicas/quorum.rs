@@ -24,6 +24,7 @@ use super::{
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{self, Drawing, Style};
 use crate::figures::episode::Episode;
+use crate::figures::example::Partner;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::traffic::{Traffic, Transit};
 use netsplit_scenario::internal::counted;
@@ -480,8 +481,17 @@ impl Source for QuorumSource {
         self.store.finish_figure(moment, figure)
     }
 
-    fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let sequence = QuorumDiagram::for_focus(self, plan, focus)?;
+    fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
+        self.example_episode(run, focus, None)
+    }
+
+    fn example_episode(
+        &self,
+        (plan, _): (&Plan, &Recording),
+        focus: Focus,
+        partner: Option<Partner>,
+    ) -> Option<Episode> {
+        let sequence = QuorumDiagram::for_focus(self, plan, focus, partner)?;
         Some(Episode { clutter: sequence.is_overtaken().into(), ..sequence.axis().episode(focus)? })
     }
 
@@ -495,8 +505,9 @@ impl Source for QuorumSource {
             (0..self.store.replica_count).map(|replica| self.store.lane(moment.plan, replica)),
         );
         drawing.lanes.push(drawing::Lane::new("", "Read"));
-        let focused =
-            moment.focus.and_then(|focus| QuorumDiagram::for_focus(self, moment.plan, focus));
+        let focused = moment
+            .focus
+            .and_then(|focus| QuorumDiagram::for_focus(self, moment.plan, focus, moment.partner()));
         if let Some(sequence) =
             focused.or_else(|| QuorumDiagram::at(self, moment.plan, moment.example_time()))
         {

@@ -5,13 +5,14 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_machines::replication::quorum::QuorumSettings;
 
-use super::operations::Attempt;
+use super::operations::{Attempt, Read};
 use super::quorum::{Exchange, QuorumSource, ReadExample, StoredVersion, quorum_exchanges};
 use super::settings_at;
 use crate::figures::axis::Axis;
 use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
+use crate::figures::example::Partner;
 use crate::figures::traffic::Transit;
 use netsplit_scenario::internal::cause::Harm;
 
@@ -48,8 +49,13 @@ impl<'a> QuorumDiagram<'a> {
         })
     }
 
-    /// Selects an operation by request or by instant, preferring a stale read or a failure.
-    pub(super) fn for_focus(index: &'a QuorumSource, plan: &Plan, focus: Focus) -> Option<Self> {
+    /// Selects an operation by request or by instant, preferring a stale read or a failure. A read stays with the write of its `partner`.
+    pub(super) fn for_focus(
+        index: &'a QuorumSource,
+        plan: &Plan,
+        focus: Focus,
+        partner: Option<Partner>,
+    ) -> Option<Self> {
         let Some(request) = focus.request else {
             return Self::at(index, plan, focus.at);
         };
@@ -57,7 +63,15 @@ impl<'a> QuorumDiagram<'a> {
         let read = reads.max_by_key(|read| read.is_stale);
         let write = index.writes.iter().rfind(|write| write.call.request == request);
         let read = read.filter(|read| read.is_stale || write.is_none_or(|write| write.succeeded));
-        let read = read.and_then(|read| Self::of_read(index, index.example(plan, *read)));
+        let read = read.and_then(|read| {
+            let preceding_write = index.writes.iter().copied().rfind(|write| {
+                partner == Some(Partner::Write(write.call.request))
+                    && write.call.key == read.attempt.call.key
+                    && write.received < read.attempt.received
+            });
+            let kept = index.example(plan, Read { preceding_write, ..*read });
+            Self::of_read(index, kept.or_else(|| index.example(plan, *read)))
+        });
         read.or_else(|| Some(Self::of_write(index, plan, *write?)?.with_read_after_drop(plan)))
     }
 
@@ -107,13 +121,28 @@ impl<'a> QuorumDiagram<'a> {
         self.read.as_ref().map_or(&self.write, |example| &example.read.attempt)
     }
 
+    /// The last reply. A slow write may outlast the read.
+    fn end(&self) -> Instant {
+        self.write.replied.max(self.main_operation().replied)
+    }
+
+    /// True if the read began after the write was acknowledged, and so has to see it.
+    fn is_ordered(&self) -> bool {
+        self.write.succeeded && self.write.call.completed < self.main_operation().call.invoked
+    }
+
+    /// When a replica stores the write, if that is its first change after a read has ended.
+    fn late_arrival(&self, replica: u32) -> Option<Instant> {
+        let history = self.index.history(self.write.call.key, replica);
+        let next = history.get(history.partition_point(|stored| stored.at <= self.end()))?;
+        (self.read.is_some() && next.value == self.write.call.value).then_some(next.at)
+    }
+
     /// The versions that a replica stores during the sequence.
     fn stored_versions(&self, replica: u32) -> &[StoredVersion] {
         let history = self.index.history(self.write.call.key, replica);
         let from = history.partition_point(|stored| stored.at < self.write.received);
-        &history[from..history
-            .partition_point(|stored| stored.at <= self.main_operation().replied)
-            .max(from)]
+        &history[from..history.partition_point(|stored| stored.at <= self.end()).max(from)]
     }
 
     /// True if a later write reaches a replica first, which then seems to miss a lone write.
@@ -148,16 +177,16 @@ impl<'a> QuorumDiagram<'a> {
             times.extend(
                 drawn
                     .flat_map(|transit| [transit.sent, transit.arrives])
-                    .filter(|at| *at <= last.replied),
+                    .filter(|at| *at <= self.end()),
             );
         }
         let write_back = self.read.iter().flat_map(|example| &example.write_back);
         times.extend(
             write_back
                 .flat_map(|transit| [transit.sent, transit.arrives])
-                .filter(|at| *at <= last.replied),
+                .filter(|at| *at <= self.end()),
         );
-        Axis::new(times, (0.08, 0.14))
+        Axis::new(times, (0.08, 0.14)).with_room()
     }
 
     fn version_label(&self, value: u32) -> String {
@@ -171,11 +200,8 @@ impl<'a> QuorumDiagram<'a> {
         let write = &self.write;
         for replica in 0..store.replica_count {
             self.add_versions(replica, &axis, drawing);
-            let lane = &mut drawing.lanes[replica as usize + 1];
-            lane.add_outages(
-                &self.index.process_states[(store.first_process + replica) as usize],
-                &axis,
-            );
+            let states = &self.index.process_states[(store.first_process + replica) as usize];
+            drawing.lanes[replica as usize + 1].add_outages(states, &axis);
         }
         self.add_quorum(cursor, &axis, None, drawing);
         let settings = settings_at::<QuorumSettings>(cursor.plan, store.node, write.received);
@@ -225,13 +251,11 @@ impl<'a> QuorumDiagram<'a> {
                 drawing.callout = Style::Active.label("A later read waits for its quorum");
             }
         }
-        drawing.bands = store.partition_bands(
-            cursor.plan,
-            &|_| true,
-            &axis,
-            (write.received, self.main_operation().replied),
-        );
+        drawing.bands =
+            store.partition_bands(cursor.plan, &|_| true, &axis, (write.received, self.end()));
         drawing.ticks = axis.ticks();
+        drawing.time_map = axis.time_map(self.end());
+        drawing.partner = self.read.as_ref().map(|_| Partner::Write(write.call.request));
         drawing.focus = Focus::request(cursor.recording, self.main_operation().call.request);
         axis.place_cursor(cursor, drawing);
     }
@@ -268,6 +292,12 @@ impl<'a> QuorumDiagram<'a> {
                 break;
             }
         }
+        if let Some((at, last)) = self.late_arrival(replica).zip(lane.bars.last_mut()) {
+            let from = axis.late_x_at(at);
+            last.to = from;
+            lane.bars
+                .push(Style::Good.label(self.version_label(write.call.value)).bar_over(from, 1.0));
+        }
     }
 
     /// Adds the set and the messages of the read, or else of the write.
@@ -302,9 +332,12 @@ impl<'a> QuorumDiagram<'a> {
                 .request
                 .filter(|transit| read.is_none() || affects_quorum(exchange, transit))
             {
-                let is_late = !transit.is_lost && self.main_operation().replied < transit.arrives;
+                let is_late = !transit.is_lost && self.end() < transit.arrives;
                 let label = style.label(if is_late { "in flight" } else { "" });
-                let arrow = transit.arrow(axis, label, [lane, replica]);
+                let mut arrow = transit.arrow(axis, label, [lane, replica]);
+                if is_late && self.late_arrival(exchange.replica).is_some() {
+                    arrow.bar.to = axis.late_x_at(transit.arrives);
+                }
                 drawing.arrows.push(arrow.carrying(transit.message(plan, &request, owner)));
             }
             if let Some(transit) =
@@ -360,6 +393,10 @@ impl<'a> QuorumDiagram<'a> {
             (true, false) if !example.write_back.is_empty() => (
                 Style::Good.label(&returned),
                 format!("The read returns {returned} only after a write-back"),
+            ),
+            (true, false) if !self.is_ordered() => (
+                Style::Good.label(&returned),
+                format!("The write is not yet acknowledged, so the read may return {returned}"),
             ),
             (true, false) if overlaps => (
                 Style::Good.label(returned),

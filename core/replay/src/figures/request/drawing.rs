@@ -53,7 +53,10 @@ fn axis_extent(trace: &RequestTrace) -> Option<(f64, f64)> {
 
 pub(super) fn axis(trace: &RequestTrace) -> Option<Axis> {
     let (start, length) = axis_extent(trace)?;
-    Some(Axis::new([start, start + length].map(Instant::from_secs).to_vec(), (0.0, 0.0)))
+    Some(
+        Axis::new([start, start + length].map(Instant::from_secs).to_vec(), (0.0, 0.08))
+            .with_room(),
+    )
 }
 
 pub(super) fn of(
@@ -96,6 +99,13 @@ pub(super) fn of(
         drawing.lanes = merged.collect();
     }
     drawing.ticks = linear_ticks(start, length, true);
+    if let Some(axis) = axis(trace) {
+        let fill = axis.x_at(Instant::from_secs(start + length));
+        drawing.map_positions(&|position| position * fill);
+        let requests = trace.lanes.iter().filter(|lane| lane.depth == 0);
+        let end = requests.map(|lane| lane.to).fold(start, f64::max);
+        drawing.time_map = axis.time_map(Instant::from_secs(end));
+    }
     drawing
 }
 

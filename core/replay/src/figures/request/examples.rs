@@ -7,7 +7,8 @@ use netsplit_engine::vocabulary::{Observed, Outcome};
 use netsplit_machines::events::EventChange;
 use netsplit_scenario::internal::is_transactional_consumer;
 
-use crate::figures::cursor::{Cursor, Focus};
+use crate::figures::cursor::{Cursor, Focus, LINK_PRECISION};
+use crate::figures::example::Partner;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::cause::Mechanism;
@@ -17,9 +18,6 @@ use netsplit_scenario::internal::torn_writes;
 
 /// A run is divided into this many time ranges, each with one example that the reader can step to.
 const TIME_RANGE_COUNT: u64 = 5;
-
-/// The precision of the time in a shared link, in nanoseconds.
-const LINK_PRECISION: u64 = 1000;
 
 /// The approximate number of requests sampled to find a median.
 const MEDIAN_SAMPLE_SIZE: usize = 500;
@@ -111,6 +109,10 @@ impl Example {
         matches!(self.finding, Finding::Duplicate(_) | Finding::KeyedRetry) && self.score == 0
     }
 
+    fn involves(&self, request: u32) -> bool {
+        self.request == request || self.racing_request == Some(request)
+    }
+
     fn rank(&self) -> (u8, u64) {
         (self.finding.priority(), self.score)
     }
@@ -160,12 +162,18 @@ impl Candidates {
     /// A request as an example of only its latency or failure. Returns `None` if the selection excludes it, or if the run is sampled, because sampling
     /// discards request numbers.
     fn ordinary_example(&self, recording: &Recording, request: u32) -> Option<Example> {
+        let example = self.plain_example(recording, request)?;
+        (self.selection != Selection::Failed || example.finding == Finding::Failure)
+            .then_some(example)
+    }
+
+    /// Like [`Self::ordinary_example`], for any selection.
+    fn plain_example(&self, recording: &Recording, request: u32) -> Option<Example> {
         let operation =
             recording.operations.get(request as usize).filter(|_| recording.sampled == 0)?;
         let has_failed = operation.outcome.is_some() && !operation.is_success();
         let finding = match self.selection {
             Selection::Notable | Selection::Failed if has_failed => Finding::Failure,
-            Selection::Failed => return None,
             _ => Finding::Latency,
         };
         Some(Example {
@@ -216,10 +224,32 @@ impl Candidates {
         {
             return None;
         }
-        let notable = self.notable.iter().filter(|example| {
-            example.request == request || example.racing_request == Some(request)
-        });
-        notable.chain([&fallback]).max_by_key(|example| example.rank()).cloned()
+        self.kept_example(recording, focus, None)
+    }
+
+    /// The example for a request that the selection may no longer include. Its rival stays beside it, even if they no longer race.
+    pub(super) fn kept_example(
+        &self,
+        recording: &Recording,
+        focus: Focus,
+        partner: Option<Partner>,
+    ) -> Option<Example> {
+        let Some(request) = focus.request else {
+            return self.focused_example(recording, focus);
+        };
+        let rival = partner
+            .and_then(Partner::rival)
+            .filter(|rival| *rival != request && (*rival as usize) < recording.operations.len());
+        let fallback = self.plain_example(recording, request)?;
+        let notable = self.notable.iter().filter(|example| example.involves(request));
+        let mut example = notable
+            .chain([&fallback])
+            .max_by_key(|example| {
+                (rival.is_some_and(|rival| example.involves(rival)), example.rank())
+            })?
+            .clone();
+        example.racing_request = example.racing_request.or(rival);
+        Some(example)
     }
 
     /// The index of the listed example whose time range contains `at`. Falls back to the latest earlier example, or to index 0.
@@ -237,8 +267,10 @@ impl Candidates {
             .best_per_range
             .iter()
             .find(|example| example.until.0.abs_diff(at.0) <= LINK_PRECISION && !cursor.is_playing);
-        let chosen =
-            step_target.cloned().or_else(|| self.focused_example(recording, cursor.focus?));
+        let chosen = step_target.cloned().or_else(|| match cursor.occurrence {
+            Some(_) => self.kept_example(recording, cursor.focus?, cursor.partner()),
+            None => self.focused_example(recording, cursor.focus?),
+        });
         let latest_listed = self
             .best_per_range
             .iter()

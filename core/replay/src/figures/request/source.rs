@@ -20,6 +20,7 @@ use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
 use crate::figures::episode::Episode;
+use crate::figures::example::Partner;
 use crate::figures::{Body, Source};
 
 /// The number of events that the rerun simulates between checks of the simulated time.
@@ -95,8 +96,10 @@ impl Source for WaterfallSource {
         let focused_request =
             moment.focused_request().filter(|request| trace.requests.contains(request));
         let mut drawing = waterfall.drawing.clone();
-        drawing.focus =
-            Focus::request(moment.recording, focused_request.unwrap_or(waterfall.example.request));
+        let request = focused_request.unwrap_or(waterfall.example.request);
+        drawing.focus = Focus::request(moment.recording, request);
+        drawing.partner =
+            trace.requests.iter().copied().find(|other| *other != request).map(Partner::Rival);
         let cause = waterfall.cause(moment);
         let explained = |cause| effect_with_cause(moment.plan, &trace.caption.headline, cause);
         match waterfall.topic {
@@ -127,8 +130,18 @@ impl Source for WaterfallSource {
         drawing
     }
 
-    fn episode(&self, (plan, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let example = self.candidates.focused_example(recording, focus)?;
+    fn episode(&self, run: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
+        self.candidates.focused_example(run.1, focus)?;
+        self.example_episode(run, focus, None)
+    }
+
+    fn example_episode(
+        &self,
+        (plan, recording): (&Plan, &Recording),
+        focus: Focus,
+        partner: Option<Partner>,
+    ) -> Option<Episode> {
+        let example = self.candidates.kept_example(recording, focus, partner)?;
         let axis = super::drawing::axis(
             &self.waterfall(&EvaluationContext::new(plan, recording), &example).trace,
         )?;

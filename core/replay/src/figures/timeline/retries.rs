@@ -13,6 +13,7 @@ use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Lane, Style};
 use crate::figures::episode::Episode;
+use crate::figures::example::Partner;
 use crate::figures::queue::attempts::{Attempt, Attempts};
 use crate::figures::{Body, Source};
 
@@ -236,6 +237,16 @@ impl Source for RetryTimeline {
         }
         axis.place_cursor(moment, &mut drawing);
         drawing
+    }
+
+    fn example_episode(
+        &self,
+        run: (&Plan, &Recording),
+        focus: Focus,
+        _: Option<Partner>,
+    ) -> Option<Episode> {
+        let whole = self.episode(run, Focus::instant(focus.at));
+        Some(Episode { focus, ..whole.unwrap_or(Episode::at(focus, focus.at)) })
     }
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {

@@ -155,5 +155,5 @@ pub(super) fn axis(record: &TransactionRecord, waiters: &[Option<LockWaiter<'_>>
         times.extend([waiter.prepare.sent, waiter.prepare.arrives]);
         times.extend(waiter.decision.map(|decision| decision.at));
     }
-    record.axis(Instant::NEVER, times)
+    record.axis(Instant::NEVER, times).with_room()
 }

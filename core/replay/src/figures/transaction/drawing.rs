@@ -58,6 +58,7 @@ pub(super) fn of(
         drawing.lanes.push(lane);
     }
     drawing.ticks = axis.ticks_until(record.settled());
+    drawing.time_map = axis.time_map(record.settled());
     let mut waiting_requests = waiters.iter().flatten().map(|waiter| waiter.record.request);
     let focused_waiter =
         waiting_requests.find(|request| Some(*request) == cursor.focused_request());

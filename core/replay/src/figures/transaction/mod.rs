@@ -23,6 +23,7 @@ use super::drawing::{Drawing, Style};
 use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::{Ending, Episode, FinalState};
+use crate::figures::example::Partner;
 use crate::figures::history::ProcessState;
 use index::{TransactionIndex, TransactionRecord};
 use netsplit_scenario::internal::CoordinatorSettings;
@@ -187,6 +188,15 @@ impl Source for TransactionIndex {
             return Drawing { callout, ..Drawing::default() };
         };
         drawing::of(self, moment, record)
+    }
+
+    fn example_episode(
+        &self,
+        run: (&Plan, &Recording),
+        focus: Focus,
+        _: Option<Partner>,
+    ) -> Option<Episode> {
+        self.episode(run, focus)
     }
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {

@@ -1,0 +1,70 @@
+//! Keeps the example of a screen when a setting changes, and tells whether it shows the harm that the statement speaks of.
+
+use netsplit_analysis::internal::{Attribution, Profile};
+use netsplit_base::sort;
+use netsplit_base::time::Instant;
+use netsplit_replay::internal::{Example, drawing, occurrence};
+use netsplit_scenario::internal::cause::{Harm, Witness};
+
+use super::clip::Clip;
+use super::witness::{WitnessPicker, focus_of};
+
+/// The number of witnesses among which the figure must be able to draw one.
+const MAX_WITNESSES_TRIED: usize = 6;
+
+impl WitnessPicker<'_> {
+    /// The loop of an example that was chosen in another run.
+    pub(super) fn kept_clip(&self, example: Example) -> Clip {
+        self.timing.clip_for_example(example, occurrence(self.replay, self.figure, example))
+    }
+
+    /// Makes what a new loop shows its example.
+    pub(super) fn with_example(&self, mut clip: Clip) -> Clip {
+        if clip.example().is_some() {
+            return clip;
+        }
+        let still = Instant::from_secs(clip.still);
+        let figure = self.replay.figure(&clip.query(self.figure, clip.still, false), still);
+        let drawn = figure.and_then(|figure| drawing::of(&figure).example);
+        let mut example = drawn.unwrap_or(Example::at(still));
+        let episode = occurrence(self.replay, self.figure, example).map(|found| found.episode);
+        let shows_outcome = episode.is_some_and(|episode| {
+            let is_operation = episode.is_excerpt || episode.focus.request.is_some();
+            is_operation && !episode.pace.is_empty() && episode.still == still
+        });
+        example.moment = (!shows_outcome).then_some(still);
+        clip.focus = clip.focus.map(|focus| if drawn.is_some() { example.focus } else { focus });
+        clip.set_example(example, still);
+        clip
+    }
+
+    /// True if a loop shows an occurrence of a cause, or an operation that suffered from it before a cure.
+    pub(super) fn shows(
+        &self,
+        clip: &Clip,
+        cause: &Attribution,
+        profile: Option<&Profile>,
+    ) -> bool {
+        let harm = profile.filter(|_| !cause.is_before).zip(Harm::of(&cause.subject));
+        let parts = harm.into_iter().flat_map(|(profile, harm)| profile.parts(harm));
+        let alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
+        let request = clip.focus.and_then(|focus| focus.request).filter(|_| clip.is_excerpt());
+        let is_shown = |witness: &Witness| match request.zip(witness.request) {
+            Some((drawn, harmed)) => drawn == harmed,
+            None => (clip.range.0..=clip.range.1).contains(&witness.at.as_secs()),
+        };
+        cause.witnesses.iter().chain(alike.map(|part| &part.witness)).any(is_shown)
+    }
+
+    /// True if the figure can draw an occurrence of a cause.
+    pub(super) fn can_show(&self, cause: &Attribution) -> bool {
+        let mut witnesses = cause.witnesses.clone();
+        let moment = Instant::from_secs(self.timing.moment);
+        sort::by_key(&mut witnesses, |witness| witness.at.0.abs_diff(moment.0));
+        witnesses.iter().take(MAX_WITNESSES_TRIED).any(|witness| {
+            let focus = focus_of(self.replay.recording(), *witness, false);
+            self.timing.can_show((focus.at.as_secs(), witness.at.as_secs()))
+                && self.episode(focus).is_some()
+        })
+    }
+}
