@@ -5,9 +5,10 @@ use std::fmt::Write as _;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Summary;
 use netsplit_formats::block::Resolved;
+use netsplit_formats::internal::variant_document;
 use netsplit_model::link::Link;
 use netsplit_replay::figures;
-use netsplit_scenario::editing::{change, changed};
+use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{DIAGRAM, question, value_text};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::{Document, Scenario, Try};
@@ -72,9 +73,9 @@ impl Poster {
         };
         let mut runs = Vec::new();
         for variant in &block.variants {
-            let mut design = document.clone();
-            change(&mut design, &variant.settings)?;
-            runs.push((variant.name.as_str(), runner::run(&design, link.seed)?, design));
+            let design = variant_document(variant, &document)?;
+            let run = runner::run(&design, variant.seed.unwrap_or(link.seed))?;
+            runs.push((variant.name.as_str(), run, design));
         }
         if runs.is_empty() {
             runs.push(("", runner::run(&document, link.seed)?, document.clone()));

@@ -38,6 +38,9 @@ pub(crate) struct Compare {
     /// Prints JSON.
     #[arg(long)]
     pub(crate) json: bool,
+    /// Prints every metric and verdict.
+    #[arg(long)]
+    pub(crate) verbose: bool,
 }
 
 /// Runs a design with several values of a setting.

@@ -1,11 +1,15 @@
 //! `compare`: compares two designs on the same seeds.
 
+use netsplit_core::evaluation;
 use netsplit_core::experiment::seeds::{
     self, Design, Domain, Estimate, PairedComparison, RunResults,
 };
-use netsplit_core::internal::analysis::{ChangeStudy, LowerBounds, Scope};
-use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::analysis::{
+    ChangeStudy, LowerBounds, Scope, distinct, is_mean_lower_bound,
+};
+use netsplit_core::internal::base::{Caveat, names_verdict};
 use netsplit_core::internal::scenario::{bound_prefix, is_lab};
+use netsplit_core::internal::session::{Contest, DOES_NOT_APPLY, Differences, limited_metric};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::products;
 use netsplit_core::scenario::Document;
@@ -86,25 +90,51 @@ pub(super) fn compare(compare: &Compare) -> Result<CheckOutcome, Issues> {
                 .collect::<Vec<_>>(),
         )?;
     } else {
-        let explanation =
-            explain_difference([&link.document, &other_document], [a.clone(), b.clone()])?;
-        output::print(&output::sanitize(&format!(
-            "{}\nWhy: {explanation}\n",
-            format_comparison(&comparisons, &a, &b)
-        )))?;
+        let documents = [&link.document, &other_document];
+        let text = report(documents, [a.clone(), b.clone()], compare.verbose)?;
+        output::print(&output::sanitize(&text))?;
     }
     let runs = designs.iter().zip([&a, &b]);
     Ok(report_outcome(runs.flat_map(|(design, runs)| runs.iter().map(move |run| (design, run)))))
 }
 
-/// Explains why the means of design B differ from those of design A, giving the most weight to A's key metrics.
-fn explain_difference(
+/// The designs' names, their SLOs, the metrics that matter, the trade-off and its reason. `is_verbose` adds all other results.
+fn report(
     documents: [&Document; 2],
     runs: [Vec<RunResults>; 2],
+    is_verbose: bool,
 ) -> Result<String, Issues> {
-    let tiles = &documents[0].scenario()?.story.tiles;
+    let scenarios = [documents[0].scenario()?, documents[1].scenario()?];
+    let tiles = &scenarios[0].story.tiles;
     let key_metrics = &tiles[..tiles.len().min(2)];
-    Ok(ChangeStudy::explain(documents, Scope::Means(runs), key_metrics)?.says)
+    let trade_off =
+        Contest { runs: &runs, preferred: key_metrics, is_on_screen: false }.trade_off();
+    let slos = scenarios.iter().flat_map(|scenario| &scenario.objectives);
+    let slos: Vec<_> = slos.map(|slo| slo.want.as_str()).collect();
+    let first_runs = || runs.iter().filter_map(|runs| runs.first());
+    let mut metrics: Vec<_> =
+        first_runs().flat_map(|run| &run.metrics).map(|metric| &metric.id).collect();
+    metrics.retain(|id| {
+        let has_slo = |run| slos.iter().any(|slo| limited_metric(slo, run) == Some(id));
+        is_verbose
+            || *id == "availability"
+            || key_metrics.contains(id)
+            || trade_off.metrics.contains(id)
+            || first_runs().any(has_slo)
+    });
+    let names = Differences::of(&documents)?.names(2);
+    let seed_count = crate::report::counted(runs[0].len(), "seed");
+    let mut sections = vec![format!("A: {}\nB: {}\n", names[0], names[1])];
+    let failures = failure_table(&runs, &slos, is_verbose);
+    sections.extend(failures.map(|table| format!("Failed runs, out of {seed_count}\n{table}")));
+    let hint = if is_verbose { "" } else { " (--verbose lists every result)" };
+    let means = metric_table(&distinct(metrics), &runs);
+    sections
+        .push(format!("Means over {seed_count}, with 95 % confidence intervals{hint}\n{means}"));
+    let statement = trade_off.text(&["A", "B"].map(str::to_owned));
+    let reason = ChangeStudy::explain(documents, Scope::Means(runs), key_metrics)?.says;
+    sections.push(format!("Trade-off: {statement}\nWhy: {reason}\n"));
+    Ok(sections.join("\n"))
 }
 
 fn run_seeds(
@@ -133,10 +163,15 @@ fn comparison_json(comparison: &PairedComparison, bounds: LowerBounds) -> Compar
     }
 }
 
-fn format_comparison(rows: &[PairedComparison], a: &[RunResults], b: &[RunResults]) -> String {
+fn metric_table(ids: &[&String], [a, b]: &[Vec<RunResults>; 2]) -> String {
+    let rows = seeds::compare(a, b);
     let mut table = Table::new(1..4);
     table.add_row(&["", "A", "B", "B - A", ""]);
-    for row in rows {
+    for id in ids {
+        let Some(row) = rows.iter().find(|row| row.id == **id) else {
+            table.add_row(&[id, &unpaired_cell(id, a), &unpaired_cell(id, b), "", ""]);
+            continue;
+        };
         let bounds = LowerBounds::of(&row.id, [a, b]);
         let cell = |prefix: &str, domain, estimate| {
             prefix.to_owned() + &format_estimate(row.unit, domain, estimate)
@@ -157,32 +192,45 @@ fn format_comparison(rows: &[PairedComparison], a: &[RunResults], b: &[RunResult
             word,
         ]);
     }
-    let seed_count = crate::report::counted(a.len(), "seed");
-    format!(
-        "Means over {seed_count}, with 95 % confidence intervals\n{}\nFailed runs, out of {seed_count}\n{}",
-        table.text(),
-        failure_table(a, b)
-    )
+    table.text()
 }
 
-/// Counts the failed and inconclusive runs of each SLO and verdict, for both designs.
-fn failure_table(a: &[RunResults], b: &[RunResults]) -> String {
+/// The mean of a metric that has no paired values.
+fn unpaired_cell(id: &str, runs: &[RunResults]) -> String {
+    let metric = runs.iter().flat_map(|run| &run.metrics).find(|metric| metric.id == id);
+    match (metric, Estimate::of_metric(id, runs)) {
+        (None, _) => DOES_NOT_APPLY.to_owned(),
+        (_, None) => "not measured".to_owned(),
+        (Some(metric), Some(mean)) => {
+            let estimate = format_estimate(metric.unit, Domain::of(id, metric.unit), mean);
+            bound_prefix(is_mean_lower_bound(id, runs)).to_owned() + &estimate
+        }
+    }
+}
+
+/// Counts the failed and inconclusive runs of each SLO, and of each other verdict that fails; `None` if there are no such checks.
+fn failure_table(runs: &[Vec<RunResults>; 2], slos: &[&str], is_verbose: bool) -> Option<String> {
     let failure_cell = |runs: &[RunResults], name: &str| {
         let count_runs = |outcome| seeds::count(runs, name, outcome);
         match [CheckOutcome::Yes, CheckOutcome::No, CheckOutcome::Undecided].map(count_runs) {
-            [0, 0, 0] => "not checked".to_owned(),
+            [0, 0, 0] => DOES_NOT_APPLY.to_owned(),
             [_, failed, 0] => failed.to_string(),
             [_, failed, undecided] => format!("{failed} ({undecided} inconclusive)"),
         }
     };
-    let mut check_names = seeds::check_names(a);
-    let names_only_in_b =
-        seeds::check_names(b).into_iter().filter(|name| !check_names.contains(name));
-    check_names.extend(names_only_in_b.collect::<Vec<_>>());
+    let repeats_slo = |name: &str| {
+        let mut verdicts = evaluation::verdicts().filter(|verdict| verdict.name == name);
+        verdicts.any(|verdict| slos.iter().any(|slo| names_verdict(slo, verdict.id)))
+    };
+    let mut names = distinct(runs.iter().flat_map(|runs| seeds::check_names(runs)));
+    names.retain(|name| {
+        let fails = runs.iter().any(|runs| seeds::count(runs, name, CheckOutcome::No) > 0);
+        is_verbose || slos.contains(name) || fails && !repeats_slo(name)
+    });
     let mut table = Table::new(1..3);
     table.add_row(&["", "A", "B"]);
-    for name in check_names {
-        table.add_row(&[name, &failure_cell(a, name), &failure_cell(b, name)]);
+    for name in &names {
+        table.add_row(&[name, &failure_cell(&runs[0], name), &failure_cell(&runs[1], name)]);
     }
-    table.text()
+    (!names.is_empty()).then(|| table.text())
 }

@@ -6,6 +6,7 @@ pub mod yaml {
 }
 pub use crate::block::expectation::{page_truncation, run_case};
 pub use crate::block::poster::poster_name;
+pub use crate::block::race::{variant_document, variant_json};
 pub use crate::block::revision::{
     block_revisions, pinned_engine, resolve_adjusted, resolve_with_revisions, with_engine,
 };

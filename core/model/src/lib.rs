@@ -44,6 +44,7 @@ pub mod assumptions;
 #[doc(hidden)]
 pub mod internal;
 pub mod link;
+mod merge;
 mod path_control;
 pub mod planner;
 pub mod presets;

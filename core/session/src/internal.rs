@@ -12,6 +12,11 @@ pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
 pub use crate::message_fault::{MessageTiming, is_message_fault};
+pub use crate::race::differences::{Difference, Differences};
+pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition};
+pub use crate::race::numbers::{DOES_NOT_APPLY, differing_metric, is_noticeable, race_metrics};
+pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
+pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, home_edit, is_clear_change,
@@ -20,7 +25,6 @@ pub use crate::session::design::{control_name, is_lab_design};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::prefetch::CurveQuery;
-pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
     INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, introduction,

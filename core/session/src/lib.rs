@@ -11,4 +11,5 @@ mod finding;
 #[doc(hidden)]
 pub mod internal;
 mod message_fault;
+mod race;
 pub mod session;

@@ -147,18 +147,20 @@ fn check_case<'a>(
     seeds: u32,
     limits: RunLimits,
 ) -> Vec<ExpectationReport<'a>> {
-    let (first_run, mut notices, caveats) = run_case(case, block.link.seed, limits);
+    let variant = block.variants.iter().find(|variant| Some(&variant.name) == case.design.as_ref());
+    let first_seed = variant.and_then(|variant| variant.seed).unwrap_or(block.link.seed);
+    let (first_run, mut notices, caveats) = run_case(case, first_seed, limits);
     notices.retain(|caveat| caveat.slo.is_none());
-    notices.extend(default_caveats(&first_run, block.link.seed));
+    notices.extend(default_caveats(&first_run, first_seed));
     let first_summary = first_run.summary;
-    notices.extend(page_truncation(case, block.link.seed, &first_summary));
+    notices.extend(page_truncation(case, first_seed, &first_summary));
     let check_all = |summary: &Summary| -> Vec<_> {
         case.expectations.iter().map(|expectation| expectation.check(summary)).collect()
     };
     let mut runs = vec![(check_all(&first_summary), caveats)];
     if !case.expectations.is_empty() {
         let run_seed = |offset| {
-            let (run, _, caveats) = run_case(case, block.link.seed.wrapping_add(offset), limits);
+            let (run, _, caveats) = run_case(case, first_seed.wrapping_add(offset), limits);
             (check_all(&run.summary), caveats)
         };
         runs.par_extend((1..seeds).into_par_iter().map(run_seed));
@@ -175,7 +177,7 @@ fn check_case<'a>(
             outcome: results[worst_index].holds,
             seeds: results.len(),
             passed: results.iter().filter(|result| result.holds == CheckOutcome::Yes).count(),
-            seed: block.link.seed.wrapping_add(worst_index as u32),
+            seed: first_seed.wrapping_add(worst_index as u32),
             found: results[worst_index].says.clone(),
             caveats: match results[worst_index].holds {
                 CheckOutcome::Yes => {

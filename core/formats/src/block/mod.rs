@@ -14,7 +14,7 @@
 pub(crate) mod expectation;
 mod keys;
 pub(crate) mod poster;
-mod race;
+pub(crate) mod race;
 mod resolve;
 pub(crate) mod revision;
 #[cfg(test)]

@@ -4,9 +4,10 @@ use std::collections::BTreeMap;
 
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::sort;
+use netsplit_model::internal::merge;
 use netsplit_model::link::LONGEST_NAME;
 use netsplit_scenario::scenario::{Document, controls, global_controls};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::Block;
 use super::resolve::with_settings;
@@ -22,13 +23,63 @@ pub struct Variant {
     pub settings: Vec<(String, String)>,
     /// The names of the settings and controls that this design overrides.
     pub fixed: Vec<String>,
+    /// The design's own seed, if it does not use the block's.
+    pub seed: Option<u32>,
+    /// The block's scenario and the design's own `scenario`, as JSON, if it has one.
+    fork: Option<[String; 2]>,
+}
+
+/// The scenario of a compared design, given that of its block or step.
+///
+/// # Errors
+/// If the design is invalid with these settings.
+pub fn variant_document(variant: &Variant, document: &Document) -> Result<Document, Issues> {
+    variant.apply(document)
+}
+
+/// A compared design as an entry of the `designs` of `web/element/protocol.d.ts`.
+pub fn variant_json(variant: &Variant) -> Value {
+    json!([variant.name, variant.settings, variant.fixed, variant.seed, variant.fork])
 }
 
 impl Variant {
+    /// Reads one entry of `compare`. A control named `scenario` takes no object, so it keeps its meaning.
+    fn read(name: &str, keys: &BTreeMap<String, Value>, shared: &Document) -> Result<Self, Issues> {
+        let path = Path::root().child("compare").child(name);
+        let mut issues = Issues::default();
+        let mut set = keys.clone();
+        let mut seed = None;
+        if let Some(value) = set.remove("seed") {
+            seed = value.as_u64().and_then(|seed| u32::try_from(seed).ok());
+            if seed.is_none() {
+                let found = shorten(&value.to_string());
+                let problem = format!("expected an integer from 0 to {}, found {found}", u32::MAX);
+                issues.add(&path.child("seed"), problem);
+            }
+        }
+        let mut fork = None;
+        if let Some(scenario) = keys.get("scenario").filter(|value| value.is_object()) {
+            set.remove("scenario");
+            match Document::from_value(scenario.clone()) {
+                Ok(own) => fork = Some([shared.text(), own.text()]),
+                Err(errors) => issues.add(&path.child("scenario"), errors.to_string()),
+            }
+        }
+        let settings = as_settings(&set);
+        let fixed = set.keys().cloned().collect();
+        let mut variant = issues.or(Self { name: name.to_owned(), settings, fixed, seed, fork })?;
+        variant.fixed.extend(changed_controls(&variant.apply(shared)?, shared));
+        Ok(variant)
+    }
+
     /// Applies this design's settings. Issues are reported at the design's path in the block.
     pub(super) fn apply(&self, document: &Document) -> Result<Document, Issues> {
         let path = Path::root().child("compare").child(&self.name);
-        with_settings(document, &self.settings, &path)
+        let Some([base, own]) = &self.fork else {
+            return with_settings(document, &self.settings, &path);
+        };
+        let merged = merge(&Document::parse(base)?, &Document::parse(own)?, document, &|_| true);
+        with_settings(&merged.document, &self.settings, &path)
     }
 }
 
@@ -58,16 +109,10 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
             );
             issues.add(&path, problem);
         }
-        let mut variant = Variant {
-            name: name.clone(),
-            settings: as_settings(set),
-            fixed: set.keys().cloned().collect(),
-        };
-        match variant.apply(document) {
-            Ok(applied) => variant.fixed.extend(changed_controls(&applied, document)),
+        match Variant::read(name, set, document) {
+            Ok(variant) => variants.push(variant),
             Err(errors) => issues.0.extend(errors.0),
         }
-        variants.push(variant);
     }
     sort::by_key(&mut variants, |variant| block.source_map.key_position("compare", &variant.name));
     issues.or(variants)

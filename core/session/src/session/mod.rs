@@ -16,7 +16,6 @@ pub(crate) mod explainer;
 pub(crate) mod moves;
 mod outline;
 pub(crate) mod prefetch;
-pub(crate) mod race;
 mod replies;
 mod request;
 pub(crate) mod scale;

@@ -1,9 +1,24 @@
-//! Chooses the metric that best distinguishes the designs in a race (a side-by-side comparison).
+//! Chooses the metrics that best distinguish the designs in a race (a side-by-side comparison).
 
+use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
+use netsplit_scenario::internal::cause::Family;
 
-use super::checks::{Check, checks};
+use crate::finding::subjects::worst_run;
+use crate::session::checks::{Check, checks};
+use crate::session::simple_view::default_metrics;
+
+/// The text in place of a result that a design lacks.
+pub const DOES_NOT_APPLY: &str = "does not apply";
+
+/// The metrics of every design that a trade-off may be about.
+pub(super) const GENERAL_METRICS: [&str; 6] =
+    ["availability", "p99_success", "p50_success", "cost", "fallbacks", "amplification"];
+
+/// The metrics of what a protocol leaves behind and its alternative does not, each with its words.
+pub(super) const PROTOCOL_PRICES: [(&str, &str); 2] =
+    [("in_doubt", "transactions in doubt"), ("money_in_transit", "money in transit")];
 
 /// The smallest gap between ratios that is worth showing: half a percentage point.
 const MIN_RATIO_GAP: f64 = 0.005;
@@ -16,7 +31,42 @@ const MIN_RELATIVE_GAP: f64 = 0.1;
 /// Metrics are tried in this order: `preferred`, the metrics of SLOs whose outcomes differ, the metrics of other SLOs, availability, other ratios, p99
 /// and the rest. A metric that has no better direction is considered only if it is preferred or has an SLO.
 pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Option<&'a Metric> {
-    let (first_run, other_runs) = summaries.split_first()?;
+    differing_metrics(summaries, preferred).first().copied()
+}
+
+/// The ids of the metrics that every side shows: the first that differs, and then the other side of the trade-off. That is the price of each side's
+/// protocol, or else a metric that another side wins, or else one of another family.
+pub fn race_metrics(summaries: &[&Summary], preferred: &[String]) -> Vec<String> {
+    let differing = differing_metrics(summaries, preferred);
+    let mut ids = Vec::from_iter(differing.first().map(|metric| metric.id.as_str()));
+    for (id, _) in PROTOCOL_PRICES {
+        let count = summaries.iter().filter(|summary| summary.metric(id).is_some()).count();
+        ids.extend((0 < count && count < summaries.len()).then_some(id));
+    }
+    if let [headline] = ids[..] {
+        let loser = |id: &str| worst_run(summaries.iter().copied(), Some(&id.to_owned()));
+        let others = differing.iter().filter(|metric| {
+            (preferred.contains(&metric.id) || is_key_metric(&metric.id))
+                && Family::of(&metric.id) != Family::of(headline)
+        });
+        let mut others = others.map(|metric| metric.id.as_str());
+        ids.extend(others.clone().find(|id| loser(id) != loser(headline)).or(others.next()));
+    }
+    let count = ids.len().max(2);
+    let defaults = summaries.iter().flat_map(|summary| default_metrics(summary, preferred));
+    ids.extend(defaults.map(|metric| metric.id.as_str()));
+    distinct(ids).into_iter().take(count).map(str::to_owned).collect()
+}
+
+/// True for a metric that matters in any design.
+fn is_key_metric(id: &str) -> bool {
+    GENERAL_METRICS.contains(&id) || Family::of(id).is_about_data()
+}
+
+fn differing_metrics<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Vec<&'a Metric> {
+    let Some((first_run, other_runs)) = summaries.split_first() else {
+        return Vec::new();
+    };
     let slos = checks(first_run, &[]);
     let other_slos: Vec<_> = other_runs.iter().flat_map(|summary| checks(summary, &[])).collect();
     let outcome_differs = |slo: &&Check<'_>| {
@@ -33,10 +83,11 @@ pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> 
     ids.extend(ratio_metrics.map(|metric| metric.id.as_str()));
     ids.push("p99");
     ids.extend(directional_metrics.map(|metric| metric.id.as_str()));
-    let mut metrics = ids.into_iter().filter_map(|id| first_run.metric(id));
-    metrics.find(|metric| {
+    let metrics = ids.into_iter().filter_map(|id| first_run.metric(id));
+    let differing = metrics.filter(|metric| {
         decisive_ids.contains(&metric.id.as_str()) || differs_noticeably(metric, summaries)
-    })
+    });
+    differing.collect()
 }
 
 /// True if the metric differs between the runs by more than the minimum gap. False if any run lacks the metric.
@@ -48,9 +99,14 @@ fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
         };
         (min, max) = (min.min(value), max.max(value));
     }
+    is_noticeable(metric.unit, min, max)
+}
+
+/// True if two values differ by more than the minimum gap.
+pub fn is_noticeable(unit: Unit, a: f64, b: f64) -> bool {
     let min_gap =
-        if metric.unit == Unit::Share { MIN_RATIO_GAP } else { MIN_RELATIVE_GAP * max.abs() };
-    max - min > min_gap
+        if unit == Unit::Share { MIN_RATIO_GAP } else { MIN_RELATIVE_GAP * a.max(b).abs() };
+    (a - b).abs() > min_gap
 }
 
 #[cfg(test)]

@@ -1,0 +1,42 @@
+//! Tells a scenario's conditions, which the sides of a race share, from its design.
+
+use netsplit_scenario::scenario::{Control, Scenario};
+
+/// True if `path` is `ancestor`, or lies below it.
+pub(super) fn is_within(path: &str, ancestor: &str) -> bool {
+    path.strip_prefix(ancestor).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+}
+
+/// Every path that a control can set.
+pub(super) fn control_paths(control: &Control) -> impl Iterator<Item = &String> {
+    let option_paths = control.options.iter().flat_map(|option| option.set.keys());
+    control.path.iter().chain(&control.also).chain(option_paths)
+}
+
+/// True if the control can set this path, or a group that contains it.
+pub(super) fn sets(control: &Control, path: &str) -> bool {
+    control_paths(control).any(|own| is_within(path, own))
+}
+
+/// True if a canonical path describes what a design faces: latency, load, faults, the run's length or its SLOs.
+pub(super) fn is_condition(scenario: &Scenario, path: &str) -> bool {
+    let keys: Vec<_> = path.split('.').collect();
+    match keys[..] {
+        ["workload", _, "to" | "tokens", ..] | ["requests", _, "priority"] => false,
+        [
+            "faults" | "network" | "global" | "workload" | "requests" | "objectives" | "duration"
+            | "warm_up" | "cool_down",
+            ..,
+        ]
+        | ["nodes", _, "refuse"] => true,
+        _ => scenario
+            .controls
+            .iter()
+            .any(|control| control.replaces.is_some() && sets(control, path)),
+    }
+}
+
+/// True if a control changes the design.
+pub(super) fn is_design_control(scenario: &Scenario, control: &Control) -> bool {
+    control_paths(control).any(|path| !is_condition(scenario, path))
+}

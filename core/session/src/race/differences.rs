@@ -1,0 +1,230 @@
+//! The settings in which designs differ, and the names that follow from them.
+
+use netsplit_analysis::internal::distinct;
+use netsplit_base::params::{Field, Issues, capitalize};
+use netsplit_base::sort;
+use netsplit_model::link::LONGEST_NAME;
+use netsplit_scenario::internal::{input_text, standard_path, value_at};
+use netsplit_scenario::scenario::{Control, Document, controls};
+use serde::{Deserialize, Serialize};
+use serde_json::{Map, Value};
+
+use super::conditions::{control_paths, is_within, sets};
+use super::uncapitalize;
+
+/// The top-level keys that a run depends on.
+const SECTIONS: [&str; 10] = [
+    "nodes",
+    "calls",
+    "workload",
+    "requests",
+    "network",
+    "global",
+    "faults",
+    "duration",
+    "warm_up",
+    "cool_down",
+];
+
+const ON: &str = "on";
+const OFF: &str = "off";
+
+/// A setting whose value is not the same in all designs.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Difference {
+    /// The control's name, or the parameter's path.
+    pub name: String,
+    /// A short label, which omits the node or call of a parameter.
+    pub label: String,
+    /// The value in each design, as displayed.
+    pub values: Vec<String>,
+}
+
+/// The differences between designs.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Differences {
+    /// The controls that differ, followed by the parameters that those controls do not explain.
+    pub settings: Vec<Difference>,
+    /// Every control and path that differs, or that a design lacks.
+    unshared: Vec<String>,
+}
+
+impl Differences {
+    /// Compares designs.
+    ///
+    /// # Errors
+    /// If a design is invalid.
+    pub fn of(documents: &[&Document]) -> Result<Self, Issues> {
+        let mut differences = Self::default();
+        let mut written = Vec::new();
+        let mut declared = Vec::new();
+        for document in documents {
+            let scenario = document.scenario()?;
+            written.push(with_defaults(document, documents)?);
+            declared.extend_from_slice(&scenario.controls);
+        }
+        let explaining = differences.add_controls(documents, distinct(declared));
+        let mut paths = Vec::new();
+        for section in SECTIONS {
+            let values: Vec<_> = written.iter().map(|json| &json[section]).collect();
+            differing_paths(section, &values, &mut paths);
+        }
+        // A node that one design lacks explains the calls around it.
+        sort::by_key(&mut paths, |path| !is_node(path));
+        for path in paths {
+            if !explaining.iter().any(|control| sets(control, &path)) {
+                differences.settings.push(parameter_difference(&path, &written));
+            }
+            differences.unshared.extend([standard_path(&path), path]);
+        }
+        Ok(differences)
+    }
+
+    /// Adds the controls that differ, and returns those that it has listed.
+    fn add_controls(&mut self, documents: &[&Document], declared: Vec<Control>) -> Vec<Control> {
+        let states: Vec<_> =
+            documents.iter().map(|document| controls(document, document)).collect();
+        let mut listed: Vec<Control> = Vec::new();
+        for control in declared {
+            let mut values = Vec::new();
+            for state in states.iter().flatten().filter(|state| state.name == control.name) {
+                values.push(value_word(state.label_of(&state.text)));
+            }
+            let is_everywhere = values.len() == documents.len();
+            if is_everywhere && values.iter().all(|value| *value == values[0]) {
+                continue;
+            }
+            self.unshared.push(control.name.clone());
+            let is_implied =
+                control_paths(&control).all(|path| listed.iter().any(|other| sets(other, path)));
+            let is_expressed = values.iter().all(|value| !matches!(&**value, "" | "custom"));
+            if is_everywhere && is_expressed && !is_implied {
+                let label = control.label.clone();
+                self.settings.push(Difference { name: control.name.clone(), label, values });
+                listed.push(control);
+            }
+        }
+        listed
+    }
+
+    /// True if all designs have the control or parameter, with the same value.
+    pub fn is_shared(&self, name: &str) -> bool {
+        !self.unshared.iter().any(|unshared| is_within(name, unshared))
+    }
+
+    /// A distinct name for each of `count` designs. Letters stand in if the differences give none.
+    pub fn names(&self, count: usize) -> Vec<String> {
+        let node_count = self.settings.iter().filter(|setting| is_node(&setting.name)).count();
+        let mut settings: Vec<_> = self.settings.iter().collect();
+        settings.retain(|setting| node_count == 0 || is_node(&setting.name));
+        let named_by = |listed: usize| {
+            let name = |side| {
+                let mut parts = distinct(settings.iter().map(|setting| setting.side_name(side)));
+                let ellipsis = if parts.len() > listed { ", \u{2026}" } else { "" };
+                parts.truncate(listed);
+                parts.join(", ") + ellipsis
+            };
+            let names = distinct((0..count).map(name));
+            let fit = names.iter().all(|name| name.chars().count() <= LONGEST_NAME);
+            (fit && names.len() == count).then_some(names)
+        };
+        let letters = || ('A'..).take(count).map(|letter| format!("Design {letter}")).collect();
+        named_by(2).or_else(|| named_by(1)).unwrap_or_else(letters)
+    }
+}
+
+impl Difference {
+    fn side_name(&self, side: usize) -> String {
+        let label = &self.label;
+        let is_number = |value: &str| {
+            value.starts_with(|letter: char| letter.is_ascii_digit())
+                && !value.contains(char::is_uppercase)
+        };
+        // The options of a category, such as "Protocol", speak for themselves.
+        let is_category = label.split(' ').count() <= 2
+            && self.values.iter().all(|value| !is_number(value) && value != ON && value != OFF);
+        let symbol = label.strip_suffix(')').and_then(|rest| rest.rsplit_once('('));
+        let symbol = symbol.map(|(_, symbol)| symbol).filter(|symbol| symbol.len() == 1);
+        match self.values[side].as_str() {
+            ON => label.clone(),
+            OFF => format!("No {}", uncapitalize(label)),
+            value if is_number(value) => format!("{} = {value}", symbol.unwrap_or(label)),
+            value if is_category || label.len() + value.len() + 2 > LONGEST_NAME => {
+                capitalize(value)
+            }
+            value => format!("{label}: {value}"),
+        }
+    }
+}
+
+/// A design with all its defaults, including those of the calls that only the other designs list.
+fn with_defaults(document: &Document, all: &[&Document]) -> Result<Value, Issues> {
+    let mut completed = document.clone();
+    for call in all.iter().filter_map(|other| other.get("calls")?.as_object()).flat_map(Map::keys) {
+        if document.value()["calls"].get(call).is_none() {
+            completed.set(&format!("calls.{call}"), Map::new().into())?;
+        }
+    }
+    Ok(completed.scenario().or_else(|_| document.scenario())?.write())
+}
+
+fn is_node(path: &str) -> bool {
+    path.strip_prefix("nodes.").is_some_and(|name| !name.contains('.'))
+}
+
+fn value_word(text: &str) -> String {
+    let word = match text {
+        "true" => ON,
+        "false" | "none" | "null" => OFF,
+        text => text,
+    };
+    word.to_owned()
+}
+
+/// Collects the deepest paths at which the values differ. Positions and labels do not affect a run.
+fn differing_paths(path: &str, values: &[&Value], paths: &mut Vec<String>) {
+    if values.iter().all(|value| *value == values[0]) {
+        return;
+    }
+    let length = values[0].as_array().map(Vec::len);
+    let is_aligned = values.iter().all(|value| value.as_array().map(Vec::len) == length);
+    let keys = if values.iter().all(|value| value.is_object()) {
+        let differs = |tag: &&str| values.iter().any(|value| value[*tag] != values[0][*tag]);
+        let objects = values.iter().filter_map(|value| value.as_object());
+        match ["kind", "mode"].into_iter().find(differs) {
+            Some(tag) => vec![tag.to_owned()],
+            None => distinct(objects.flat_map(Map::keys).cloned()),
+        }
+    } else if let Some(length) = length.filter(|_| is_aligned) {
+        let key = |index: usize| {
+            let name = values[0][index]["name"].as_str().filter(|name| !name.is_empty());
+            name.map_or_else(|| index.to_string(), str::to_owned)
+        };
+        (0..length).map(key).collect()
+    } else {
+        return paths.push(path.to_owned());
+    };
+    for key in keys.iter().filter(|key| !(is_node(path) && matches!(&***key, "place" | "label"))) {
+        let mut children = Vec::new();
+        for value in values {
+            children.push(value.get(key).or(value_at(value, key)).unwrap_or(&Value::Null));
+        }
+        differing_paths(&format!("{path}.{key}"), &children, paths);
+    }
+}
+
+fn parameter_difference(path: &str, written: &[Value]) -> Difference {
+    let name = standard_path(path);
+    let mut keys: Vec<_> = name.trim_end_matches(".enabled").split('.').collect();
+    let has_owner = matches!(keys[0], "nodes" | "calls" | "workload" | "requests");
+    keys.drain(..if has_owner { 2.min(keys.len() - 1) } else { 0 });
+    keys.retain(|key| key.parse::<u32>().is_err());
+    let words = keys[keys.len().saturating_sub(2)..].join(" ").replace('_', " ");
+    let value = |json| match value_at(json, path) {
+        Some(Value::Object(_)) => ON.to_owned(),
+        Some(Value::Array(items)) => items.len().to_string(),
+        Some(value) => value_word(&input_text(value)),
+        None => OFF.to_owned(),
+    };
+    Difference { label: capitalize(&words), values: written.iter().map(value).collect(), name }
+}

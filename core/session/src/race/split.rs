@@ -1,0 +1,142 @@
+//! Chooses the two designs with which a race opens.
+
+use std::sync::Arc;
+
+use netsplit_analysis::experiment;
+use netsplit_analysis::internal::distinct;
+use netsplit_base::params::Issues;
+use netsplit_model::internal::merge;
+use netsplit_scenario::internal::input_text;
+use netsplit_scenario::scenario::{Document, Widget, controls};
+use serde::{Deserialize, Serialize};
+
+use super::conditions::{is_condition, is_design_control, sets};
+use super::differences::Differences;
+use super::lineup::design_of;
+use crate::session::{Design, Documents, EditCommand};
+
+/// More choices would not fit on one line.
+const MAX_CHOICES: usize = 5;
+
+/// A way to get two designs from the current one.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Split {
+    /// The design before and after its last change, given its earlier versions as JSON, newest first. Without such a change, the design faces the
+    /// first of its lab's choices, or else a copy of itself.
+    LastChange(Vec<String>),
+    /// The current design with each of two sets of overrides.
+    Overrides([Vec<(String, String)>; 2]),
+    /// Two whole scenarios, as JSON.
+    Documents([String; 2]),
+}
+
+/// Requests the designs of a [`Split`].
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct SplitRequest {
+    /// The way to split.
+    pub split: Split,
+    /// The current design, as JSON.
+    pub scenario: String,
+    /// The design before the reader's edits, as JSON.
+    pub original: String,
+}
+
+/// Another design that a lab offers.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Choice {
+    /// The name of its side.
+    pub name: String,
+    /// The control and the value that select it.
+    pub setting: (String, String),
+}
+
+/// The two sides with which a race opens.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct Pair {
+    /// The left and the right design.
+    pub designs: [Arc<Design>; 2],
+    /// The lab's choices, if the right design is the first of them.
+    pub choices: Vec<Choice>,
+}
+
+impl SplitRequest {
+    /// Builds both designs.
+    ///
+    /// # Errors
+    /// If either is invalid, or changes a setting that a challenge locks.
+    pub fn pair(&self, documents: &Documents) -> Result<Pair, Issues> {
+        let current = Arc::unwrap_or_clone(documents.read(&self.scenario)?);
+        let original = documents.read(&self.original)?;
+        let mut choices = Vec::new();
+        let sides = match &self.split {
+            Split::Documents([a, b]) => [Document::parse(a)?, Document::parse(b)?],
+            Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
+            Split::LastChange(versions) => {
+                let mut versions = versions.iter().filter_map(|text| documents.read(text).ok());
+                if let Some(before) = versions.find_map(|old| earlier_design(&old, &current)) {
+                    [before, current]
+                } else {
+                    choices = lab_choices(&current)?;
+                    let first = choices.first().map(|choice| choice.setting.clone());
+                    [current.clone(), overridden(&current, first.as_slice())?]
+                }
+            }
+        };
+        let [left, right] = sides.map(|document| {
+            experiment::plan(&document)?;
+            original.check_solution(&document)?;
+            design_of(document, &original)
+        });
+        Ok(Pair { designs: [left?, right?], choices })
+    }
+}
+
+fn overridden(document: &Document, settings: &[(String, String)]) -> Result<Document, Issues> {
+    EditCommand::Change(settings.to_vec()).apply_to(document)
+}
+
+/// An earlier version under the current conditions; `None` if it is invalid, or has the current design.
+fn earlier_design(earlier: &Document, current: &Document) -> Option<Document> {
+    let scenario = current.scenario().ok()?;
+    let changes = Differences::of(&[earlier, current]).ok()?;
+    // An option that changes the design keeps the conditions that it sets too.
+    let mut switched = Vec::from_iter(&scenario.controls);
+    switched.retain(|control| {
+        changes.settings.iter().any(|change| change.name == control.name)
+            && is_design_control(&scenario, control)
+    });
+    let is_shared = |path: &str| {
+        is_condition(&scenario, path) && !switched.iter().any(|control| sets(control, path))
+    };
+    let before = merge(earlier, earlier, current, &is_shared).document;
+    let differs = !Differences::of(&[&before, current]).ok()?.settings.is_empty();
+    (differs && experiment::plan(&before).is_ok()).then_some(before)
+}
+
+/// The changes of design that the lesson's steps make with one control, followed by the other positions of the lab's switches.
+fn lab_choices(document: &Document) -> Result<Vec<Choice>, Issues> {
+    let scenario = document.scenario()?;
+    let mut settings = Vec::new();
+    for step in scenario.story.tries.0.iter().filter(|step| step.set.len() == 1) {
+        settings.extend(step.set.iter().map(|(name, value)| (name.clone(), input_text(value))));
+    }
+    for control in controls(document, document) {
+        let values = match control.editor {
+            Widget::Choice { options } => options,
+            Widget::Flag => vec![(control.text != "true").to_string()],
+            _ => Vec::new(),
+        };
+        settings.extend(values.into_iter().map(|value| (control.name.clone(), value)));
+    }
+    let choice = |setting: (String, String)| {
+        let mut declared = scenario.controls.iter();
+        declared
+            .find(|control| control.name == setting.0 && is_design_control(&scenario, control))?;
+        let other = overridden(document, std::slice::from_ref(&setting)).ok()?;
+        experiment::plan(&other).and_then(|_| document.check_solution(&other)).ok()?;
+        let differences = Differences::of(&[document, &other]).ok()?;
+        let name = differences.names(2).pop().filter(|_| !differences.settings.is_empty())?;
+        Some(Choice { name, setting })
+    };
+    Ok(distinct(settings).into_iter().filter_map(choice).take(MAX_CHOICES).collect())
+}
