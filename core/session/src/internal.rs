@@ -28,6 +28,6 @@ pub use crate::session::prefetch::CurveQuery;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
     INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, introduction,
-    is_immune, is_slider, missing_sliders, named_controls, opening_controls, question,
-    raised_part_sliders, region_latencies, simple_figure, slider_paths,
+    is_immune, is_slider, named_controls, opening_controls, question, raised_part_sliders,
+    region_latencies, simple_figure, slider_paths,
 };

@@ -177,7 +177,7 @@ impl KeyPress {
         let has_ctrl_or_meta = event.ctrl_key() || event.meta_key();
         // Ctrl + Z still applies in sliders, checkboxes and menus, because only text fields have their own undo.
         let is_typing = is_inside(
-            "dialog, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])",
+            "dialog:modal, textarea, [contenteditable], input:not([type=range], [type=checkbox], [type=radio])",
         ) || !has_ctrl_or_meta && is_inside("input, select");
         let activates_button = event.key() == " " && is_inside("button, a, summary, [role=button]");
         let is_handled =

@@ -26,6 +26,9 @@ pub(crate) struct ControlProps {
     /// Whether this control is shown in the card of a lesson step.
     #[prop_or_default]
     pub in_step: bool,
+    /// A shorter text to show in place of the label, which remains the accessible name.
+    #[prop_or_default]
+    pub caption: Option<String>,
     /// The value that the lesson step asks the user to set.
     #[prop_or_default]
     pub target: Option<String>,
@@ -85,7 +88,10 @@ impl ControlProps {
         let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(sanitize).collect();
         let prefix = if self.in_step { "step" } else { "c" };
-        format!("{prefix}-{part}-{name}")
+        // A part's slider can be on the page twice, with different captions.
+        let caption: String =
+            self.caption.iter().flat_map(|text| text.chars()).map(sanitize).collect();
+        format!("{prefix}{caption}-{part}-{name}")
     }
 }
 
@@ -124,7 +130,8 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
             data-step-control={props.in_step.then(|| control.name.clone())}>
             <div class="row">
-                <span class="label" id={props.element_id("label")} title={control.help.clone()}>{ &control.label }</span>
+                <span class="label" id={props.caption.is_none().then(|| props.element_id("label"))} title={control.help.clone()}>{ props.caption.as_ref().unwrap_or(&control.label) }</span>
+                if props.caption.is_some() { <span id={props.element_id("label")} hidden=true>{ &control.label }</span> }
                 if is_changed {
                     <button type="button" class="reset" onclick={props.set_on_click(&control.original)}
                         title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
@@ -149,6 +156,7 @@ fn ValueField(props: &ControlProps) -> Html {
     let text = props.entry.as_ref().map_or(&control.text, |entry| &entry.text);
     let label = control.label_of(text);
     let value = (*draft).clone().unwrap_or_else(|| label.to_owned());
+    let style = format!("--chars:{}", value.chars().count());
     let size = (label != text).then(|| label.chars().count());
     let oninput = {
         let draft = draft.clone();
@@ -172,7 +180,7 @@ fn ValueField(props: &ControlProps) -> Html {
     let is_wide = matches!(props.control.editor, Widget::Text);
     let is_invalid = props.input_error().is_some();
     html! {
-        <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
+        <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {style} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
             spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
             aria-labelledby={props.element_id("label")}
             aria-invalid={is_invalid.then_some("true")}
@@ -234,7 +242,7 @@ fn Slider(props: &SliderProps) -> Html {
     let end_gesture = control.dispatch.callback(|_| Action::EndGesture);
     html! {
         <div class="slide">
-          <div class="rail">
+          <div class="rail" style={format!("--fill:{:.3}", f64::from(position) / f64::from(last_position.max(1)))}>
             { control.curve.as_ref().map(|(_, curve)| curve.clone()).unwrap_or_default() }
             { target_mark(control, *kind, scale) }
             <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}

@@ -77,16 +77,11 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
             likely_changes(state, limit.min(EXPLORE_POSITIONS))
         };
         changes.truncate(limit);
-        hint.changes = resolved(state, changes).into();
+        hint.changes = changes.into();
         state.design().text().clone_into(&mut hint.scenario);
         hint.seed = state.seed();
     }
     hint
-}
-
-fn resolved(state: &State, changes: Vec<EditCommand>) -> Vec<EditCommand> {
-    let resolve = |change| state.settings.resolve_fault_slider(&change).unwrap_or(change);
-    changes.into_iter().map(resolve).collect()
 }
 
 /// Returns the active slider's nearest positions, and after the user's first action the lesson step's target.
@@ -104,7 +99,7 @@ fn simple_changes(state: &State) -> Vec<EditCommand> {
 /// Returns the points that the simple view's one curve lacks, from coarse to fine; `None` in the Explore view.
 pub(crate) fn wanted_points(state: &State) -> Option<CurveQuery> {
     let run = state.view.is_simple().then_some(state.runs.newest_id())?;
-    Some(CurveQuery { run, changes: resolved(state, missing_points(state).unwrap_or_default()) })
+    Some(CurveQuery { run, changes: missing_points(state).unwrap_or_default() })
 }
 
 fn missing_points(state: &State) -> Option<Vec<EditCommand>> {

@@ -11,13 +11,12 @@ use netsplit_session::session::Design;
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use super::field::Control;
 use super::parameters::Parameters;
+use super::part::{self, PartSliders};
 use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
-use crate::playback::fault_buttons;
-use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput, PART_SLIDERS, Selection};
+use crate::store::{Action, Dispatch, DispatchExt, FieldInput, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::shared::Shared;
@@ -49,10 +48,9 @@ type Row = (String, String);
 
 #[component]
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
-    let duration = use_state(|| fault_buttons::DEFAULT_DURATION_INDEX);
+    let duration = use_state(|| part::DEFAULT_DURATION_INDEX);
     let node_ref = use_node_ref();
     let fault_options = use_fault_options(props);
-    let faults = use_memo(props.design.clone(), |design| FaultList::of(design));
     let scroll_dependencies = (node_ref.clone(), props.selection.clone());
     use_effect_with(scroll_dependencies, |(node_ref, ..)| {
         scroll_to_top(node_ref);
@@ -60,7 +58,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);
     let is_challenge = props.original.locks().is_some();
-    let sliders = (!is_challenge).then(|| fault_sliders(props, &fault_options.value, &faults));
+    let sliders = (!is_challenge).then(|| fault_sliders(props, &fault_options));
     let name = props.selection.name();
     let close = props.dispatch.callback(|_| Action::Select(None));
     let (label, rows) = match &props.selection {
@@ -117,26 +115,19 @@ fn selected_node_calls(props: &InspectorProps) -> Vec<(String, String)> {
 #[hook]
 fn use_fault_options(props: &InspectorProps) -> QueryResult<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
-    let query =
-        use_memo(part, |(part, _)| fault_buttons::options_query(part.name(), &props.design));
+    let query = use_memo(part, |(part, _)| part::options_query(part.name(), &props.design));
     use_query(Some((*query).clone()))
 }
 
 /// The latency slider of the selected part, and its error rate or packet loss slider.
-fn fault_sliders(
-    props: &InspectorProps,
-    fault_options: &[FaultOption],
-    faults: &FaultList,
-) -> Html {
-    let is_possible = |kind: &str| fault_options.iter().any(|option| option.kind == kind);
-    let available_sliders = PART_SLIDERS.iter().filter(|slider| is_possible(slider.fault));
-    let controls = available_sliders.take(2).map(|slider| {
-        let control = slider.control(props.selection.name(), faults);
-        let key = control.name.clone();
-        let entry = FieldInput::find(&props.entries, &control.name);
-        html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
-    });
-    html! { <div class="own" role="group" aria-labelledby="selected">{ for controls }</div> }
+fn fault_sliders(props: &InspectorProps, options: &QueryResult<Vec<FaultOption>>) -> Html {
+    let controls = part::sliders_of(
+        props.selection.name(),
+        &options.value,
+        &props.design,
+        &props.summary.topology,
+    );
+    html! { <PartSliders {controls} design={props.design.clone()} entries={props.entries.clone()} dispatch={props.dispatch.clone()} /> }
 }
 
 /// Scrolls the side panel to its top, where the inspector is.
@@ -277,10 +268,12 @@ fn fault_injection_buttons(
 ) -> Html {
     let on_action = props.dispatch.callback(|action| action);
     let options: Vec<_> = fault_options.value.iter().collect();
+    let buttons = part::fault_buttons(&options, fault_options.is_current, **duration, &on_action);
+    let buttons = html! { <div class="buttons" role="group" aria-labelledby="break">{ buttons }{ part::duration_field(duration) }</div> };
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>
-            { lock::disable_if_locked(&props.original, "faults", fault_buttons::draw(&options, fault_options.is_current, duration, &on_action)) }
+            { lock::disable_if_locked(&props.original, "faults", buttons) }
         </details>
     }
 }

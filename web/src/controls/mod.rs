@@ -7,6 +7,7 @@ pub(crate) mod hint;
 pub(crate) mod inspector;
 pub(crate) mod panel;
 pub(crate) mod parameters;
+pub(crate) mod part;
 pub(crate) mod prefetch;
 pub(crate) mod product_defaults;
 pub(crate) mod state_tables;

@@ -6,12 +6,12 @@ use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_picture::diagram::{Marks, Selected};
-use netsplit_picture::internal::{Diagram as Arranged, Sheet};
+use netsplit_picture::internal::{Diagram as Arranged, Sheet, with_tags};
 use netsplit_session::internal::region_latencies;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt, Selection};
+use crate::store::{Action, Dispatch, DispatchExt, FaultList, Selection};
 use crate::ui::focus::button_handlers;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
@@ -80,9 +80,13 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
 /// The arrangement of a topology, which is computed again only if that changes.
 #[hook]
 pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged> {
-    use_memo((topology.clone(), region_latencies(design).to_vec()), |(topology, latencies)| {
-        Arranged::new(topology.clone(), latencies.clone())
-    })
+    let tags = FaultList::of(design).tags(topology);
+    use_memo(
+        (topology.clone(), region_latencies(design).to_vec(), tags),
+        |(topology, latencies, tags)| {
+            with_tags(Arranged::new(topology.clone(), latencies.clone()), tags.clone())
+        },
+    )
 }
 
 /// Selects the part of the diagram that an event targets.

@@ -45,7 +45,7 @@ pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure
         Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} design={state.design().clone()} {run} goal={step_target} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} design={state.design().clone()} {run} goal={step_target} goal_setting={state.settings.clicked_setting()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -55,6 +55,8 @@ struct InteractiveProps {
     run: Option<DisplayedRun>,
     /// The part that the step asks the reader to click, and that step.
     goal: Option<(String, Step)>,
+    /// The setting that this click applies in place of the whole step.
+    goal_setting: Option<(String, String)>,
     dispatch: Dispatch,
 }
 
@@ -63,10 +65,11 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     let (open_menu, menu) = use_fault_menu(props.run.clone());
     let dispatch = props.dispatch.clone();
     let on_pick = use_callback(
-        (open_menu, props.goal.clone()),
-        move |target: MenuTarget, (open_menu, goal)| match goal {
+        (open_menu, props.goal.clone(), props.goal_setting.clone()),
+        move |target: MenuTarget, (open_menu, goal, setting)| match goal {
             Some((part, step)) if is_within(&target.part, part) => {
-                dispatch.dispatch(Action::Step(*step));
+                let change = setting.clone().map(|setting| Action::Change(vec![setting]));
+                dispatch.dispatch(change.unwrap_or(Action::Step(*step)));
             }
             _ => open_menu.emit(target),
         },
@@ -120,12 +123,9 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let onclick = move |event: MouseEvent| {
         let has_pointer = event.detail() > 0;
-        if let Some(mut target) =
+        if let Some(target) =
             pressed_target.take().filter(|_| has_pointer).or_else(|| menu_target(&event, &figure))
         {
-            if has_pointer {
-                target.anchor = (event.client_x().into(), event.client_y().into());
-            }
             on_pick.emit(target);
         }
     };
@@ -147,21 +147,14 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     }
 }
 
-/// The part or message that a DOM event targets, with the menu anchored below it.
+/// The part or message that a DOM event targets.
 fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
     let button = pointer::closest_element(event, ".figure .p-press")?;
-    let rect = button.get_bounding_client_rect();
     let key = button.get_attribute("data-message");
     let message = drawing::of(figure).all_messages().find(|message| Some(message.key()) == key);
-    Some(MenuTarget {
-        part: button
-            .get_attribute("data-part")
-            .or(button.get_attribute("data-lane"))
-            .or(message.map(|_| String::new()))?,
-        message: message.cloned(),
-        label: button.text_content()?,
-        anchor: (rect.x() + rect.width() / 2.0, rect.bottom()),
-    })
+    let part = button.get_attribute("data-part").or(button.get_attribute("data-lane"));
+    let part = part.or(message.map(|_| String::new()))?;
+    Some(MenuTarget { message: message.cloned(), ..MenuTarget::new(part, button, event) })
 }
 
 /// True if `part` is `goal`, or one of its processes.

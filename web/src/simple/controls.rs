@@ -3,18 +3,23 @@
 use js_sys::futures::spawn_local;
 use netsplit_base::params::Kind;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, StandardSlider, Widget};
+use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{Curve, Scale, coarse_scale, is_immune, is_slider, slider_paths};
 use netsplit_session::session::Design;
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::curve::{self, SliderSamples};
-use crate::browser::{address, download};
+use crate::browser::{self, address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
 use crate::store::target::Target;
 use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput, StateHandle};
+use crate::ui::icon::Icon;
 use crate::ui::lock;
+use crate::ui::popup::Popup;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::workers::reader::{self, queries::PathControls};
@@ -23,7 +28,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
-            in_use={state.slider_in_use()} extra={state.extra_sliders()} shows_extra={state.view.shows_extra_sliders()}
+            in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }
@@ -38,9 +43,12 @@ struct ControlsProps {
     target: Option<Target>,
     /// The name of the slider that shows its curve.
     in_use: Option<String>,
-    /// The sliders that a click adds. If `shows_extra`, they are also the last of `controls`.
-    extra: Vec<ControlState>,
-    shows_extra: bool,
+    /// The names of the sliders that a part's popover shows too.
+    open: Shared<Vec<String>>,
+    /// The names of the sliders that the reader has added.
+    added: Vec<String>,
+    /// The name and label of each control that can be added; `None` in an embed.
+    addable: Option<Vec<(String, String)>>,
     /// The current curves, and the curves from before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
     /// The metrics on display.
@@ -84,17 +92,42 @@ fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scal
     curve::draw([&current, &previous], &props.metrics, position, is_immune, ends)
 }
 
-/// The button that shows and hides the extra sliders.
-fn extra_button(props: &ControlsProps) -> Html {
-    let has = |slider| props.extra.iter().any(|control| control.standard == Some(slider));
-    let label = match (has(StandardSlider::Latency), has(StandardSlider::Loss)) {
-        (true, true) => "Latency and packet loss",
-        (true, false) => "Latency",
-        (false, _) => "Packet loss",
+/// The menu that adds a control to the row.
+fn add_menu(controls: &[(String, String)], dispatch: &Dispatch) -> Html {
+    let item = |(name, label): &(String, String)| {
+        let name = name.clone();
+        let onclick = dispatch.callback(move |_| Action::PinSlider(name.clone(), true));
+        html! { <button type="button" class="quiet" {onclick}>{ label }</button> }
     };
-    let is_shown = props.shows_extra;
-    let onclick = props.dispatch.callback(move |_| Action::ShowExtraSliders(!is_shown));
-    html! { <button key="+" type="button" class="c-extra" aria-expanded={is_shown.to_string()} {onclick}>{ label }</button> }
+    html! {
+        <Popup key="+" class="c-extra" is_open=false>
+            <summary aria-label="Add a slider">{ "Slider" }</summary>
+            <div>
+                { for controls.iter().map(item) }
+                <p>{ "Click a node or link for its own sliders, or pin any setting in Explore." }</p>
+            </div>
+        </Popup>
+    }
+}
+
+/// The button that removes an added slider. A part's slider also returns to zero, so that no hidden fault stays behind.
+fn remove_button(props: &ControlsProps, control: &ControlState) -> Option<Html> {
+    let name = control.name.clone();
+    let is_of_part = PartSlider::parse(&name).is_some();
+    let is_removable = props.added.contains(&name) || is_of_part && props.addable.is_some();
+    let resets = is_of_part && !lock::is_locked(&props.original, &name);
+    let dispatch = props.dispatch.clone();
+    let onclick = move |_: MouseEvent| {
+        if resets {
+            dispatch.dispatch(Action::Change(vec![(name.clone(), "0".to_owned())]));
+        }
+        dispatch.dispatch(Action::PinSlider(name.clone(), false));
+        if let Some(next) = browser::find(".c-extra > summary") {
+            // A summary can always take the focus.
+            let _ = next.unchecked_ref::<HtmlElement>().focus();
+        }
+    };
+    is_removable.then(|| html! { <button type="button" class="remove" aria-label={format!("Remove {}", control.label)} {onclick}>{ Icon::Close.draw() }</button> })
 }
 
 #[component]
@@ -110,16 +143,16 @@ fn Controls(props: &ControlsProps) -> Html {
             (scale, track)
         });
         let target = props.target.as_ref().and_then(|target| target.value_of(control));
+        let caption = props.open.contains(&control.name).then(|| control.label.clone());
+        let mut named = control.clone();
+        named.label.extend(caption.as_ref().map(|_| ", pinned"));
         let field = html! {
-            <Control control={control.clone()} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
+            <Control control={named} {caption} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
         };
-        html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }</div> }
+        html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }{ remove_button(props, control).unwrap_or_default() }</div> }
     });
     let mut fields: Vec<_> = fields.collect();
-    if !props.extra.is_empty() {
-        let own_count = fields.len() - if props.shows_extra { props.extra.len() } else { 0 };
-        fields.insert(own_count, extra_button(props));
-    }
+    fields.extend(props.addable.as_ref().map(|controls| add_menu(controls, &props.dispatch)));
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
 }
 

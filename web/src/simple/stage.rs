@@ -100,18 +100,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
 /// The node, process or call in the diagram that a DOM event targets.
 fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
     let part = selection_at_target(event, topology)?.name().to_owned();
-    let label = |name: &str| {
-        let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
-        let processes = topology.processes.iter().map(|process| (&process.name, &process.label));
-        nodes.chain(processes).find(|(id, _)| *id == name).map(|(_, label)| label.as_str())
-    };
-    let rect = pointer::closest_element(event, "g")?.get_bounding_client_rect();
-    Some(MenuTarget {
-        label: part.split("->").filter_map(label).collect::<Vec<_>>().join(" \u{2194} "),
-        part,
-        message: None,
-        anchor: (rect.x() + rect.width() / 2.0, rect.bottom()),
-    })
+    Some(MenuTarget::new(part, pointer::closest_element(event, ".p-press")?, event))
 }
 
 #[derive(Properties, PartialEq)]

@@ -59,8 +59,8 @@ pub enum Action {
     EnterSlider(ActiveSlider),
     /// The slider of this name is no longer in use.
     LeaveSlider(String),
-    /// Shows or hides the latency and failure-rate sliders that the simple view lacks.
-    ShowExtraSliders(bool),
+    /// The sliders of a part have appeared in its popover or inspector, or have gone.
+    OpenSliders(Vec<String>, bool),
     /// Adds the metric with this id to the stage (true), or removes it.
     PinNumber(String, bool),
     /// Adds the control, parameter or part slider of this name to the stage (true), or removes it.

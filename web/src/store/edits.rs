@@ -322,16 +322,13 @@ impl PendingEdits {
                 seed = *new_seed;
                 EditCommand::Change(Vec::new())
             }
-            PendingChange::Amend(intention, _) => {
-                settings.resolve_fault_slider(intention).unwrap_or_else(|| intention.clone())
-            }
             PendingChange::Write(_, Ok(json)) => EditCommand::Write(json.clone()),
             PendingChange::Approach(index) | PendingChange::Resume(index) => {
                 EditCommand::Try(*index)
             }
-            PendingChange::Prepare(_, _, intention) | PendingChange::CompareWith(intention) => {
-                intention.clone()
-            }
+            PendingChange::Amend(intention, _)
+            | PendingChange::Prepare(_, _, intention)
+            | PendingChange::CompareWith(intention) => intention.clone(),
             _ => return None,
         };
         let base = &settings.lesson_position().base;

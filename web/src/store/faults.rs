@@ -1,13 +1,14 @@
-//! The faults of a design as the page lists them, and the latency and failure sliders of a single node or call.
-//!
-//! Each of these sliders edits a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
+//! The faults of a design as the page lists them.
 
-use netsplit_base::params::{Kind, capitalize};
+use netsplit_base::params::capitalize;
 use netsplit_base::summary::{FaultSpan, Summary};
+use netsplit_base::topology::Topology;
 use netsplit_model::scenario::{ControlState, Widget, read_json};
+use netsplit_replay::internal::drawing::Tag;
+use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{is_message_fault, readers_fault};
-use netsplit_session::session::{Design, EditCommand};
-use serde_json::{Value, json};
+use netsplit_session::session::Design;
+use serde_json::Value;
 
 use super::State;
 
@@ -126,8 +127,23 @@ impl FaultList {
 
     /// True if the last fault was created by the slider of a node or call.
     pub fn ends_with_slider(&self) -> bool {
-        let name = self.0.last().and_then(|fault| fault["name"].as_str());
-        name.is_some_and(|name| name.starts_with(SLIDER_PREFIX))
+        self.0.last().and_then(PartSlider::of_fault).is_some()
+    }
+
+    /// True if the slider of a part has created this fault.
+    pub(crate) fn is_slider(&self, index: usize) -> bool {
+        self.0.get(index).and_then(PartSlider::of_fault).is_some()
+    }
+
+    /// The faults that no slider has created.
+    pub(super) fn without_sliders(mut self) -> Vec<Value> {
+        self.0.retain(|fault| PartSlider::of_fault(fault).is_none());
+        self.0
+    }
+
+    /// The values of the sliders, as a diagram shows them.
+    pub(crate) fn tags(&self, topology: &Topology) -> Vec<Tag> {
+        Tag::all(PartSlider::raised(&self.0), topology)
     }
 
     fn index_of(&self, name: &str) -> Option<usize> {
@@ -135,102 +151,13 @@ impl FaultList {
     }
 }
 
-/// A slider of one node, instance or call.
-#[derive(Debug)]
-pub struct PartSlider {
-    /// The kind of fault that it sets.
-    pub fault: &'static str,
-    key: &'static str,
-    label: &'static str,
-    kind: Kind,
-}
-
-/// The sliders for a single part: latency first, then the failure sliders in order of preference.
-pub static PART_SLIDERS: [PartSlider; 3] = [
-    PartSlider { fault: "latency", key: "add", label: "Added latency", kind: Kind::Time },
-    PartSlider { fault: "errors", key: "share", label: "Error rate", kind: Kind::Share },
-    PartSlider { fault: "loss", key: "share", label: "Packet loss", kind: Kind::Share },
-];
-
-/// The name prefix of the faults that sliders create.
-const SLIDER_PREFIX: &str = "added-";
-
-/// Maximum length of a name in a scenario.
-const MAX_NAME_LENGTH: usize = 40;
-
-/// The maximum of every slider: 500 ms or 50 %. Typed values may be larger.
-const SLIDER_MAX: f64 = 0.5;
-
-impl PartSlider {
-    /// Parses a control name such as `latency@app` into its slider and its part.
-    pub(crate) fn parse_control_name(name: &str) -> Option<(&'static Self, &str)> {
-        let (fault, part) = name.split_once('@')?;
-        let slider = PART_SLIDERS.iter().find(|slider| slider.fault == fault)?;
-        Some((slider, part))
-    }
-
-    fn fault_name(&self, part: &str) -> String {
-        let part = part.replace("->", "-to-").replace('/', "-");
-        let name = format!("{SLIDER_PREFIX}{}-{part}", self.fault);
-        if name.len() <= MAX_NAME_LENGTH {
-            return name;
-        }
-        // Append a checksum, so that truncated names stay distinct.
-        let hash_step = |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(u32::from(byte));
-        let prefix: String = name.chars().take(MAX_NAME_LENGTH - 9).collect();
-        format!("{prefix}-{:08x}", name.bytes().fold(0, hash_step))
-    }
-
-    /// The slider of a part with its current value.
-    pub fn control(&self, part: &str, faults: &FaultList) -> ControlState {
-        let index = faults.index_of(&self.fault_name(part));
-        let enabled_index = index.filter(|index| faults.is_enabled(*index));
-        let value = enabled_index.and_then(|index| self.kind.magnitude(&faults.0[index][self.key]));
-        let value = value.unwrap_or(0.0);
-        let editor = Widget::Slider {
-            kind: self.kind,
-            min: 0.0,
-            max: SLIDER_MAX,
-            magnitude: Some(value),
-            logarithmic: false,
-            step: None,
-        };
-        let name = format!("{}@{part}", self.fault);
-        ControlState {
-            help: format!("This fault affects only {part} and lasts for the whole run."),
-            original: self.kind.print(0.0),
-            ..plain_control(name, self.label, editor, self.kind.print(value))
-        }
-    }
-
-    /// The change that gives the slider a value: it adds, edits or removes the fault.
-    pub(crate) fn edit_for_value(&self, part: &str, text: &str, faults: &FaultList) -> EditCommand {
-        let name = self.fault_name(part);
-        let magnitude = self.kind.parse(text);
-        match (faults.index_of(&name), magnitude == Ok(0.0)) {
-            (None, true) => EditCommand::Change(Vec::new()),
-            (Some(index), true) => EditCommand::Remove(index as u32),
-            (Some(index), false) => {
-                let mut settings = vec![(format!("faults.{name}.{}", self.key), text.to_owned())];
-                if !faults.is_enabled(index) {
-                    settings.push((format!("faults.{name}.enabled"), "true".to_owned()));
-                }
-                EditCommand::Change(settings)
-            }
-            (None, false) => {
-                let mut fault = match part.split_once("->") {
-                    Some((from, to)) => json!({ "from": [from], "to": [to] }),
-                    None if self.fault == "errors" => json!({ "target": part }),
-                    None => json!({ "from": [part] }),
-                };
-                fault["fault"] = self.fault.into();
-                fault["name"] = name.into();
-                fault[self.key] =
-                    magnitude.map_or_else(|_| text.into(), |value| self.kind.value(value));
-                EditCommand::Intervene(fault.to_string(), 0.0)
-            }
-        }
-    }
+/// The slider of a part with its current value. A design lists only the sliders that it uses, so any other is at zero.
+pub(crate) fn part_control(
+    slider: &PartSlider,
+    design: &Design,
+    topology: &Topology,
+) -> ControlState {
+    design.control(&slider.name()).cloned().unwrap_or_else(|| slider.control(&[], &[], topology))
 }
 
 /// A control that the page defines itself.
@@ -246,19 +173,5 @@ pub fn plain_control(name: String, label: &str, editor: Widget, text: String) ->
         live: false,
         standard: None,
         labels: Vec::new(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn long_part_names_give_valid_and_distinct_fault_names() {
-        let [eu, us] = ["eu", "us"].map(|region| {
-            PART_SLIDERS[0].fault_name(&format!("order-service->payment-gateway-{region}"))
-        });
-        assert_ne!(eu, us);
-        assert!(netsplit_base::params::is_item_name(&eu), "{eu}");
     }
 }

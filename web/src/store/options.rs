@@ -3,12 +3,15 @@
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
+use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{
-    all_controls, default_controls, default_metrics, is_slider, named_controls, opening_controls,
+    all_controls, control_name, default_controls, default_metrics, is_slider, named_controls,
+    opening_controls, raised_part_sliders,
 };
 use netsplit_session::session::Design;
 
 use super::State;
+use super::slider_row::sort_part_sliders;
 
 /// The maximum number of the scenario's controls in a default row.
 const MAX_SCENARIO_CONTROLS: usize = 3;
@@ -36,22 +39,31 @@ impl State {
     pub(super) fn own_controls(&self) -> Vec<ControlState> {
         let options = self.view.options();
         let step_controls = self.settings.step_controls(2, &self.view);
+        let mut others = self.named_part_controls();
+        others.extend_from_slice(self.sliders.by_path());
         let mut row: Vec<_> = step_controls.iter().collect();
         if let Some(names) = &options.controls {
             if self.is_in_shared_step() {
                 row.retain(|control| names.contains(&control.name));
             }
-            self.add_named(&mut row, names);
+            self.add_named(&mut row, &others, names);
         } else {
-            self.add_named(&mut row, self.suggested_path().cloned().as_slice());
+            self.add_named(&mut row, &others, self.suggested_path().cloned().as_slice());
             row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
         }
-        self.add_named(&mut row, self.pins.added_sliders());
+        self.add_named(&mut row, &others, self.pins.added_sliders());
+        if options.controls.is_none() {
+            sort_part_sliders(&mut row);
+        }
+        // Undo can raise a slider that the reader has removed.
+        let raised = raised_part_sliders(self.design());
         let is_asked_for = |control: &ControlState| {
             self.settings.awaits_target_change() && step_controls.first() == Some(control)
         };
         row.retain(|control| {
-            is_asked_for(control) || !self.pins.removed_sliders().contains(&control.name)
+            is_asked_for(control)
+                || raised.contains(control)
+                || !self.pins.removed_sliders().contains(&control.name)
         });
         row.retain(|control| !self.race.overrides_control(control));
         row.into_iter().cloned().collect()
@@ -63,10 +75,15 @@ impl State {
         self.view.options().step == step
     }
 
-    fn add_named<'a>(&'a self, row: &mut Vec<&'a ControlState>, names: &[String]) {
+    fn add_named<'a>(
+        &'a self,
+        row: &mut Vec<&'a ControlState>,
+        others: &'a [ControlState],
+        names: &[String],
+    ) {
         for name in names.chunks(1) {
             let mut controls = named_controls(self.design(), name);
-            controls.extend(self.sliders.by_path().iter().find(|control| control.name == name[0]));
+            controls.extend(others.iter().find(|control| control.name == control_name(&name[0])));
             add_unique(row, controls, usize::MAX);
         }
     }
@@ -81,7 +98,8 @@ impl State {
     pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
         let listed = self.view.options().controls.iter().flatten();
         let names = listed.chain(self.suggested_path()).chain(self.pins.added_sliders());
-        names.filter(|name| self.design().control(name).is_none()).cloned().collect()
+        let paths = names.filter(|name| PartSlider::parse(name).is_none());
+        paths.filter(|name| self.design().control(name).is_none()).cloned().collect()
     }
 
     /// Completes the row of a link that lists no controls, and sets those in `changed`.
@@ -115,6 +133,8 @@ impl State {
         if is_custom_embed {
             row.truncate(MAX_SCENARIO_CONTROLS);
         }
+        add_unique(&mut row, raised_part_sliders(design), usize::MAX);
+        sort_part_sliders(&mut row);
         row
     }
 

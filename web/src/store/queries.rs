@@ -2,7 +2,6 @@
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::ControlState;
 use netsplit_session::internal::Move;
 use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
@@ -114,15 +113,6 @@ impl State {
         self.settings
             .pending_target()
             .filter(|_| !self.view.is_embed() || self.settings.awaits_target_change())
-    }
-
-    /// The controls of the simple view, with their current values.
-    pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
-        let mut controls = self.own_controls();
-        if self.view.shows_extra_sliders() {
-            controls.extend(self.extra_sliders());
-        }
-        controls
     }
 
     /// The summaries on display: one for each design in a race, or else the summary of the current run.

@@ -121,15 +121,13 @@ impl State {
                 enqueue(PendingChange::Amend(EditCommand::Open(source), mode))
             }
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
-            Action::Set { name, text, dragging } => {
-                enqueue(PendingChange::set(name, text, dragging))
-            }
+            Action::Set { name, text, dragging } => self.set_control(name, text, dragging),
             Action::Change(settings) => amend(EditCommand::Change(settings)),
             Action::ApplyFix(design) => amend(EditCommand::Write(design)),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
-            Action::ShowExtraSliders(is_shown) => effects![ViewMessage::ShowExtraSliders(is_shown)],
+            Action::OpenSliders(names, is_open) => effects![SlidersMessage::Open(names, is_open)],
             Action::PinNumber(id, is_pinned) => effects![PinsMessage::Number(id, is_pinned)],
             Action::PinSlider(name, is_pinned) => effects![PinsMessage::Slider(name, is_pinned)],
             Action::Title(title) => effects![PinsMessage::Title(title)],

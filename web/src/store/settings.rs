@@ -3,10 +3,9 @@
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_session::internal::is_lab_design;
-use netsplit_session::session::{Design, EditCommand, LabStep, LinkRequest, OpenedLink};
+use netsplit_session::session::{Design, LabStep, LinkRequest, OpenedLink};
 
 use super::change::TYPING_GESTURE;
-use super::faults::PartSlider;
 use super::history::{DesignOrigin, Snapshot, UndoHistory};
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, LessonMessage,
@@ -16,7 +15,7 @@ use super::opening::linked_run;
 use super::position::LessonPosition;
 use super::runs::Runs;
 use super::workspace::Workspace;
-use super::{FaultList, HistoryMode, Ownership, SourceText, Step};
+use super::{HistoryMode, Ownership, SourceText, Step};
 use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -333,15 +332,6 @@ impl Settings {
 
     pub(crate) fn invalid_draft(&self) -> Option<&SourceText> {
         self.source().filter(|source| !source.issues.0.is_empty())
-    }
-
-    /// Translates a value for the slider of a node or call into an edit of that slider's fault; `None` for any other command.
-    pub(crate) fn resolve_fault_slider(&self, intention: &EditCommand) -> Option<EditCommand> {
-        let EditCommand::Set(name, text) = intention else {
-            return None;
-        };
-        let (slider, part) = PartSlider::parse_control_name(name)?;
-        Some(slider.edit_for_value(part, text, &FaultList::of(self.design())))
     }
 
     /// The link request for the design, without a baseline.

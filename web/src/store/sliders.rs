@@ -3,9 +3,7 @@
 use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{
-    Curve, DefaultCurves, HOME_CURVES, Point, Scale, missing_sliders,
-};
+use netsplit_session::internal::{Curve, DefaultCurves, HOME_CURVES, Point, Scale};
 use netsplit_session::session::Design;
 
 use super::State;
@@ -24,6 +22,8 @@ pub(crate) struct Sliders {
     previous_curves: Shared<Vec<Curve>>,
     /// The controls of the parameters that are shown by their paths.
     by_path: Shared<Vec<ControlState>>,
+    /// The names of the sliders in a part's popover or inspector.
+    open: Shared<Vec<String>>,
     /// The first run with the current settings.
     first_valid_run: u32,
     /// The control that changed last, and the number of the first run since which no other setting has changed.
@@ -33,6 +33,8 @@ pub(crate) struct Sliders {
 pub(super) enum SlidersMessage {
     Enter(ActiveSlider),
     Leave(String),
+    /// The sliders of a part have appeared, or have gone.
+    Open(Vec<String>, bool),
     /// The settings have changed. `moved` names the control, if only one control changed.
     Outdate {
         moved: Option<String>,
@@ -59,6 +61,15 @@ impl Sliders {
         match message {
             SlidersMessage::Enter(slider) => self.active = Some(Shared::new(slider)),
             SlidersMessage::Leave(name) => drop(self.active.take_if(|slider| slider.name == name)),
+            SlidersMessage::Open(names, true) => self.open.change().extend(names),
+            SlidersMessage::Open(names, false) => {
+                // The popover and the inspector overlap for a moment, so each removes only its own entries.
+                for name in names {
+                    if let Some(index) = self.open.iter().position(|other| *other == name) {
+                        self.open.change().remove(index);
+                    }
+                }
+            }
             SlidersMessage::Outdate { moved, is_new_gesture } => {
                 self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture);
             }
@@ -111,6 +122,10 @@ impl Sliders {
 
     pub(crate) fn previous_curves(&self) -> &Shared<Vec<Curve>> {
         &self.previous_curves
+    }
+
+    pub(crate) fn open(&self) -> &Shared<Vec<String>> {
+        &self.open
     }
 
     pub(crate) fn by_path(&self) -> &[ControlState] {
@@ -177,15 +192,6 @@ impl State {
             Target::Part(_) => None,
         };
         active.or(self.sliders.last_moved()).map(str::to_owned).or_else(target)
-    }
-
-    /// The latency and failure-rate sliders that one click adds to the simple view. An embed, or a link that lists its controls, keeps its author's
-    /// choice.
-    pub(crate) fn extra_sliders(&self) -> Vec<ControlState> {
-        if self.view.is_embed() || self.view.options().controls.is_some() || self.race.is_active() {
-            return Vec::new();
-        }
-        missing_sliders(self.design(), &self.own_controls()).into_iter().cloned().collect()
     }
 }
 

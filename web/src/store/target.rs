@@ -1,6 +1,7 @@
 //! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
 
 use netsplit_model::scenario::{ControlState, Widget, read_json};
+use netsplit_session::internal::raised_part_sliders;
 use netsplit_session::session::{Design, EditCommand, TrySetting};
 
 use super::settings::Settings;
@@ -107,10 +108,30 @@ impl Settings {
 
     /// The target to highlight; `None` once the reader has made that change.
     pub(super) fn pending_target(&self) -> Option<Target> {
-        let is_pending = |target: &Target| {
-            !self.has_same_target_value(target, &self.lesson_position().described)
+        let position = self.lesson_position();
+        let is_pending = |target: &Target| match target {
+            Target::Part(_) if self.has_moved_part_slider() => {
+                let faults = |design: &Design| FaultList::of(design).without_sliders();
+                position.prepared.as_deref().map(faults) == Some(faults(self.design()))
+            }
+            _ => !self.has_same_target_value(target, &position.described),
         };
         self.step_target().filter(is_pending)
+    }
+
+    fn has_moved_part_slider(&self) -> bool {
+        raised_part_sliders(self.design()).iter().any(|control| control.is_changed())
+    }
+
+    /// The setting that a click on the target applies, if entering the whole step would discard the reader's sliders.
+    pub(crate) fn clicked_setting(&self) -> Option<(String, String)> {
+        let position = self.lesson_position();
+        self.has_moved_part_slider().then(|| {
+            match target_setting(&position.described, position.step) {
+                Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
+                None => ("faults.0.enabled".to_owned(), "true".to_owned()),
+            }
+        })
     }
 
     /// True until the reader has changed the target of a prepared step.

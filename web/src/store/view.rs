@@ -51,8 +51,6 @@ pub(crate) struct View {
     is_simple: bool,
     /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the simple view prefetches no runs.
     has_acted: bool,
-    /// True if the reader has asked for the latency and failure-rate sliders that the simple view lacks.
-    shows_extra_sliders: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
     options: Shared<internal::View>,
@@ -69,7 +67,6 @@ pub(super) enum ViewMessage {
     /// Opens Explore for something that the simple view cannot show.
     RequireExplore,
     Acted,
-    ShowExtraSliders(bool),
     ShowDialog(Option<Dialog>),
     Theme(Theme),
 }
@@ -84,7 +81,6 @@ impl View {
         Self {
             is_simple: options.is_embed,
             has_acted: options.shows_change() || !options.is_embed && is_changed,
-            shows_extra_sliders: false,
             dialog: None,
             preferences,
             options,
@@ -127,7 +123,6 @@ impl View {
                 }
             }
             ViewMessage::Acted => self.has_acted = true,
-            ViewMessage::ShowExtraSliders(is_shown) => self.shows_extra_sliders = is_shown,
             ViewMessage::ShowDialog(dialog) => self.dialog = dialog,
             ViewMessage::Theme(theme) => self.preferences.theme = theme,
         }
@@ -140,10 +135,6 @@ impl View {
 
     pub(crate) fn has_acted(&self) -> bool {
         self.has_acted
-    }
-
-    pub(crate) fn shows_extra_sliders(&self) -> bool {
-        self.shows_extra_sliders
     }
 
     pub(crate) fn dialog(&self) -> Option<Dialog> {

@@ -10,6 +10,7 @@ pub(crate) mod lock;
 pub(crate) mod modal;
 pub(crate) mod observer;
 pub(crate) mod pointer;
+pub(crate) mod popover;
 pub(crate) mod popup;
 pub(crate) mod scene;
 pub(crate) mod script;

@@ -32,6 +32,7 @@ mod ledger;
 mod limiter;
 mod locks;
 mod measured;
+mod part_sliders;
 mod planner;
 mod planner_balancing;
 mod planner_goals;

@@ -89,7 +89,7 @@ impl Design {
         };
         let faults = document.get("faults").and_then(Value::as_array);
         let controls = controls(document, original);
-        let global = global_controls(document, original);
+        let global = with_distinct_labels(global_controls(document, original), &controls);
         let mut control_paths = Vec::new();
         for control in &scenario.controls {
             for path in control.path.iter().chain(&control.also) {
@@ -162,6 +162,16 @@ impl Design {
     pub fn text(&self) -> &str {
         &self.text
     }
+}
+
+/// Extends the label of each standard slider that another control has too.
+fn with_distinct_labels(mut global: Vec<ControlState>, own: &[ControlState]) -> Vec<ControlState> {
+    for slider in &mut global {
+        if own.iter().any(|control| control.label == slider.label && control.name != slider.name) {
+            slider.label += " everywhere";
+        }
+    }
+    global
 }
 
 /// The one spelling of a control's name. A link's slider may name its ends in either order.

@@ -132,17 +132,6 @@ pub fn default_controls<'a>(
     controls
 }
 
-/// The sliders that `shown` needs in order to have both a latency and a failure rate.
-pub fn missing_sliders<'a>(design: &'a Design, shown: &[ControlState]) -> Vec<&'a ControlState> {
-    let is_shown = |slider| shown.iter().any(|control| control.standard == Some(slider));
-    let is_missing = |slider| match slider {
-        StandardSlider::Latency => !is_shown(slider),
-        StandardSlider::Loss => !is_shown(slider) && !is_shown(StandardSlider::Errors),
-        StandardSlider::Errors | StandardSlider::Load => false,
-    };
-    design.standard.iter().filter(|control| control.standard.is_some_and(is_missing)).collect()
-}
-
 /// Chooses two metrics of the run, in this order of priority: `preferred`, availability, p99, and any metric with a value.
 pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'a Metric> {
     let preferred = preferred.iter().map(String::as_str).chain(["availability", "p99"]);

@@ -4,7 +4,7 @@ use netsplit_session::session::EditCommand;
 
 use super::*;
 use crate::controls::hint::{prefetch_hint, wanted_points};
-use crate::store::{FaultList, PART_SLIDERS, Reveal};
+use crate::store::Reveal;
 
 /// The first lab with a story that opens on the queue figure.
 fn with_figure(query: &str) -> Rc<State> {
@@ -86,32 +86,6 @@ fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
     let state = state.after(set_control("rate", "200/s", false)).after(Action::Editor(false));
     let state = state.after(set_control("rate", "300/s", false));
     assert_eq!(control_text(&state.after(Action::Step(Step::Try(0))), "rate"), "200/s");
-}
-
-#[test]
-fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
-    let [latency, errors, loss] = &PART_SLIDERS;
-    for (slider, part, values) in [
-        (latency, "app", ["20ms", "2s", "0s"]),
-        (errors, "app/2", ["5%", "90%", "0%"]),
-        (loss, "app->db", ["5%", "10%", "0%"]),
-    ] {
-        let name = slider.control(part, &FaultList::default()).name;
-        let mut state = start_lab();
-        let initial_faults = state.design().faults;
-        for (value, added_faults) in values.into_iter().zip([1, 1, 0]) {
-            state = state.after(set_control(&name, value, true));
-            let control = slider.control(part, &FaultList::of(state.design()));
-            assert_eq!(state.design().faults, initial_faults + added_faults, "{name}={value}");
-            assert_eq!(control.is_changed(), added_faults == 1);
-            assert!(added_faults == 0 || control.text == value, "{}", control.text);
-            netsplit_analysis::experiment::plan(&document_of(state.design())).unwrap();
-        }
-        assert!(!state.settings.is_changed());
-        let after_refusal = state.after(set_control(&name, "much", false));
-        let entry = FieldInput::find(after_refusal.edits.field_inputs(), &name).unwrap();
-        assert!(entry.problem.unwrap().contains("much"));
-    }
 }
 
 fn run_with_slo(run: u32, want: &str) -> Action {

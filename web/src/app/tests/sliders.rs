@@ -1,13 +1,19 @@
 //! Tests of the simple view's sliders: the slider in use, and the latency and failure rate that every lab offers.
 
 use netsplit_analysis::experiment;
+use netsplit_analysis::internal::distinct;
 use netsplit_model::presets;
 use netsplit_model::scenario::{ControlState, StandardSlider, apply};
+use netsplit_scenario::internal::{PartSetting, PartSlider};
 use netsplit_session::internal::{coarse_scale, is_clear_change};
 
 use super::introduction::open_simple_view;
 use super::*;
-use crate::store::ActiveSlider;
+use crate::controls::part::caption;
+use crate::store::{ActiveSlider, part_control};
+
+/// The further instances and links of a large lab only have higher numbers.
+const MAX_PARTS: usize = 40;
 
 /// Without `NETSPLIT_FULL`, one lab in this many is simulated.
 const SAMPLE_STEP: usize = 8;
@@ -24,23 +30,107 @@ fn find_slider(controls: &[ControlState], kinds: &[StandardSlider]) -> Option<Co
     controls.iter().find(has_kind).cloned()
 }
 
+/// Adds every control of the row's menu.
+fn with_all_sliders(mut state: Rc<State>) -> Rc<State> {
+    for (name, _) in state.addable_controls().unwrap() {
+        state = state.after(Action::PinSlider(name, true));
+    }
+    state
+}
+
+fn assert_unique(labels: &[String], state: &State) {
+    for (index, label) in labels.iter().enumerate() {
+        let screen = (state.settings.lab(), state.settings.step_index());
+        assert!(!labels[..index].contains(label), "{screen:?} has \"{label}\" twice");
+    }
+}
+
+/// The labels and captions of the sliders of every node, instance and link.
+fn part_labels(design: &Design) -> Vec<String> {
+    let plan = experiment::plan(&document_of(design)).unwrap();
+    let topology = &plan.shape.topology;
+    let name = |process: u32| &topology.processes[process as usize].name;
+    let mut parts: Vec<_> = topology.nodes.iter().map(|node| node.name.clone()).collect();
+    parts.extend(topology.processes.iter().take(MAX_PARTS).map(|process| process.name.clone()));
+    parts.extend(topology.routes.iter().map(|route| route.name.clone()));
+    let links = topology.links.iter().take(MAX_PARTS);
+    parts.extend(links.map(|link| format!("{}->{}", name(link.from), name(link.to))));
+    let sliders = parts
+        .iter()
+        .flat_map(|part| PartSetting::ALL.map(|setting| PartSlider::new(setting, part)));
+    let controls: Vec<_> =
+        distinct(sliders).iter().map(|slider| part_control(slider, design, topology)).collect();
+    let captions = distinct(controls.iter().filter_map(caption));
+    controls
+        .into_iter()
+        .map(|control| control.label)
+        .chain(captions.into_iter().map(str::to_owned))
+        .collect()
+}
+
 #[test]
-fn one_click_adds_latency_and_failure_rate_to_the_controls_of_every_lab() {
+fn every_screen_of_every_lab_offers_latency_and_failure_rate_under_unique_labels() {
     for opening in open_labs(1) {
-        let last_step = Step::Try(opening.outline().tries.len() as u32 - 1);
-        for state in [Rc::clone(&opening).after(Action::Step(last_step)), opening] {
+        let parts = part_labels(opening.design());
+        assert_unique(&parts, &opening);
+        let steps = (0..opening.outline().tries.len() as u32).map(Step::Try);
+        let screens = steps.map(|step| Rc::clone(&opening).after(Action::Step(step)));
+        for state in screens.chain([Rc::clone(&opening)]) {
+            let mut labels: Vec<_> =
+                state.shown_controls().into_iter().map(|control| control.label).collect();
+            labels.extend(state.addable_controls().unwrap().into_iter().map(|(_, label)| label));
+            assert_unique(&labels, &state);
+            let all = with_all_sliders(Rc::clone(&state)).shown_controls();
             let lab = state.settings.lab();
-            let own = state.shown_controls();
-            let all = Rc::clone(&state).after(Action::ShowExtraSliders(true)).shown_controls();
-            let kinds = [LATENCY, FAILURE_RATE];
-            let missing = kinds.iter().filter(|kinds| find_slider(&own, kinds).is_none()).count();
-            assert!(all.starts_with(&own) && all.len() == own.len() + missing, "{lab:?}");
-            assert!(kinds.iter().all(|kinds| find_slider(&all, kinds).is_some()), "{lab:?}");
-            let is_unique = |control: &ControlState| {
-                all.iter().filter(|other| other.name == control.name).count() == 1
-            };
-            assert!(all.iter().all(is_unique), "{lab:?}");
+            assert!(
+                [LATENCY, FAILURE_RATE].iter().all(|kinds| find_slider(&all, kinds).is_some()),
+                "{lab:?}"
+            );
+            let shared: Vec<_> = labels.iter().filter(|label| parts.contains(label)).collect();
+            assert!(shared.is_empty(), "{lab:?}: {shared:?}");
         }
+    }
+}
+
+fn text_in_row(state: &State, name: &str) -> Option<String> {
+    state
+        .shown_controls()
+        .into_iter()
+        .find(|control| control.name == name)
+        .map(|control| control.text)
+}
+
+#[test]
+fn the_slider_of_a_part_edits_one_fault_and_stays_in_the_row_at_zero() {
+    for (name, values) in [
+        ("latency@app", ["20ms", "2s", "0s"]),
+        ("errors@app/2", ["5%", "90%", "0%"]),
+        ("loss@app/1->db", ["5%", "10%", "0%"]),
+    ] {
+        let mut state = open_simple_view("lab=start");
+        for (value, faults) in values.into_iter().zip([2, 2, 1]) {
+            state = state.after(set_control(name, value, true));
+            assert_eq!(state.design().faults, faults, "{name}={value}");
+            assert_eq!(text_in_row(&state, name).as_deref(), Some(value));
+        }
+        assert!(!state.settings.is_changed());
+        let state = state.after(set_control(name, "much", false));
+        let entry = FieldInput::find(state.edits.field_inputs(), name).unwrap();
+        assert!(entry.problem.unwrap().contains("much"));
+        assert_eq!(
+            text_in_row(&state.after(Action::PinSlider(name.to_owned(), false)), name),
+            None
+        );
+    }
+}
+
+#[test]
+fn a_link_puts_the_sliders_that_it_sets_or_lists_in_the_row() {
+    for (query, value) in [("latency@db->app/1=27ms", "27ms"), ("controls=latency@db->app/1", "0s")]
+    {
+        let state = open_simple_view(&format!("lab=start&embed=1&{query}"));
+        assert_eq!(text_in_row(&state, "latency@app/1->db").as_deref(), Some(value));
+        assert_eq!(state.addable_controls(), None);
     }
 }
 
@@ -63,7 +153,7 @@ fn changes_a_metric(design: &Design, slider: &ControlState) -> bool {
 fn latency_and_failure_rate_change_the_run_of_every_lab() {
     let step = if std::env::var_os("NETSPLIT_FULL").is_some() { 1 } else { SAMPLE_STEP };
     let mut ineffective = Vec::new();
-    for state in open_labs(step).map(|state| state.after(Action::ShowExtraSliders(true))) {
+    for state in open_labs(step).map(with_all_sliders) {
         for kinds in [LATENCY, FAILURE_RATE] {
             let slider = find_slider(&state.shown_controls(), kinds).expect("every lab has it");
             if !changes_a_metric(state.design(), &slider) {
@@ -72,14 +162,6 @@ fn latency_and_failure_rate_change_the_run_of_every_lab() {
         }
     }
     assert!(ineffective.is_empty(), "{ineffective:?}");
-}
-
-#[test]
-fn an_author_keeps_the_choice_of_controls() {
-    assert_eq!(open_simple_view("lab=autoscaling").extra_sliders().len(), 2);
-    for query in ["lab=autoscaling&embed=1", "lab=autoscaling&controls=target"] {
-        assert!(open_simple_view(query).extra_sliders().is_empty(), "{query}");
-    }
 }
 
 #[test]

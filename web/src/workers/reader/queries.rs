@@ -4,7 +4,7 @@ use netsplit_analysis::experiment::applicable_faults;
 use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_model::internal::path_control;
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
-use netsplit_scenario::internal::inactive_parameters;
+use netsplit_scenario::internal::{PartSetting, PartSlider, inactive_parameters, part_controls};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     OperationChoice, fault_domains, operation_choices, trigger_and_cause,
@@ -176,7 +176,14 @@ impl Query for FaultOptions {
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
         let is_call = self.part.contains("->");
+        let document = documents.read(&self.scenario)?;
+        let sliders = PartSetting::ALL.map(|setting| PartSlider::new(setting, &self.part));
+        let valid = part_controls(&sliders, &document, &document);
         let option = |fault: Value| FaultOption {
+            has_slider: sliders.iter().any(|slider| {
+                fault["fault"] == slider.setting.word()
+                    && valid.iter().any(|control| control.name == slider.name())
+            }),
             kind: fault["fault"].as_str().unwrap_or_default().to_owned(),
             name: match fault["fault"].as_str().unwrap_or_default() {
                 "restart" if fault["wipe_disk"] == true => "Restart with an empty disk".to_owned(),
@@ -191,7 +198,6 @@ impl Query for FaultOptions {
                 .map(|duration| with_duration(&fault, duration.as_deref()))
                 .collect(),
         };
-        let document = documents.read(&self.scenario)?;
         let mut faults = applicable_faults(&document, &self.part);
         if let Some(index) = faults.iter().position(|fault| fault["fault"] == "restart") {
             let mut wipe = faults[index].clone();
@@ -211,6 +217,8 @@ impl Query for FaultOptions {
 pub struct FaultOption {
     /// The value of the `fault` key, such as `crash`.
     pub kind: String,
+    /// True if the part also has a slider for this fault.
+    pub has_slider: bool,
     /// The display name.
     pub name: String,
     /// The fault with each of the durations, as JSON.

@@ -1,0 +1,73 @@
+//! The slider row: its labels, the sliders of single parts in it, and the controls that can be added.
+
+use netsplit_base::sort;
+use netsplit_base::topology::Topology;
+use netsplit_model::scenario::ControlState;
+use netsplit_scenario::internal::PartSlider;
+use netsplit_session::internal::{all_controls, control_name, slider_paths};
+
+use super::change::PendingChange;
+use super::message::{EditsMessage, Effects, PinsMessage, effects};
+use super::{State, part_control};
+use crate::ui::lock::is_locked;
+use crate::ui::setting_name::setting_name;
+
+/// Puts the sliders of parts last and in the order of their names, so that none changes its place when it reaches zero.
+pub(super) fn sort_part_sliders(row: &mut [&ControlState]) {
+    sort::by_key(row, |control| PartSlider::parse(&control.name).map(|_| control.name.clone()));
+}
+
+impl State {
+    /// The controls of the row, with their current values. A control whose label is taken is named after its parameter.
+    pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
+        let design = self.design();
+        let declared = all_controls(design);
+        let mut row: Vec<ControlState> = Vec::new();
+        for mut control in self.own_controls() {
+            let earlier = declared.iter().copied().take_while(|other| other.name != control.name);
+            if earlier.chain(&row).any(|other| other.label == control.label) {
+                control.label = setting_name(design, slider_paths(design, &control.name)[0]);
+            }
+            row.push(control);
+        }
+        row
+    }
+
+    /// The name and label of each of the design's controls that the row lacks; `None` in an embed, which keeps its author's choice.
+    pub(crate) fn addable_controls(&self) -> Option<Vec<(String, String)>> {
+        let row = (!self.view.is_embed()).then(|| self.own_controls())?;
+        let mut controls = all_controls(self.design());
+        controls.retain(|control| {
+            row.iter().all(|shown| shown.name != control.name)
+                && !is_locked(self.design(), &control.name)
+                && !self.race.overrides_control(control)
+        });
+        Some(controls.iter().map(|control| (control.name.clone(), control.label.clone())).collect())
+    }
+
+    /// The sliders of parts that the link lists or the reader has moved, unless their nodes are gone.
+    pub(super) fn named_part_controls(&self) -> Vec<ControlState> {
+        let design = self.design();
+        let unknown = Topology::default();
+        let summaries = self.shown_summaries();
+        let topology = summaries.last().map_or(&unknown, |summary| &summary.topology);
+        let has_node =
+            |end: &str| design.nodes.iter().any(|(name, _)| end.split('/').next() == Some(name));
+        let names = self.view.options().controls.iter().flatten().chain(self.pins.added_sliders());
+        names
+            .filter_map(|name| PartSlider::parse(name).filter(|slider| slider.ends().all(has_node)))
+            .map(|slider| part_control(&slider, design, topology))
+            .collect()
+    }
+
+    /// Sets a control. The slider of a part also joins the row.
+    pub(super) fn set_control(&self, name: String, text: String, is_dragging: bool) -> Effects {
+        let mut listed = self.view.options().controls.iter().flatten();
+        let is_authors = self.view.is_embed() && listed.any(|other| control_name(other) == name);
+        let joining = PartSlider::parse(&name).filter(|_| !is_authors);
+        let mut effects =
+            effects![EditsMessage::Enqueue(PendingChange::set(name, text, is_dragging))];
+        effects.extend(joining.map(|slider| PinsMessage::Slider(slider.name(), true).into()));
+        effects
+    }
+}
