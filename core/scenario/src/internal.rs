@@ -1,5 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::badge::Badge;
 pub use crate::censoring::{
     bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
 };
@@ -12,7 +13,8 @@ pub use crate::evaluation::fault_free::skip_fault_free_run;
 pub use crate::evaluation::incident::{Incident, is_incident_metric, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
-pub use crate::planner::fault_label::{MESSAGE_LOSS, NOT_STARTED};
+pub use crate::node_kinds::saga::observer::torn::{StepDefect, TornStep, torn_steps};
+pub use crate::planner::fault_label::NOT_STARTED;
 pub use crate::results::{Declaration, DurationKind, Precondition, ResultKind};
 pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
@@ -25,7 +27,7 @@ pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
-pub use crate::scenario::fault_sentence::fault_sentence;
+pub use crate::scenario::fault_sentence::{MESSAGE_LOSS, fault_sentence};
 pub use crate::scenario::introduction::{Introduction, IntroductionPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;

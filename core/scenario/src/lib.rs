@@ -12,6 +12,7 @@
 //! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
 //! | `results` | the family, harm and kind of each metric and verdict |
 //! | `cause` | the typed cause of a harm |
+//! | `badge` | the letters that mark processes and calls in a frame |
 //! | `violations` | the number of violations that each check finds |
 //! | `censoring` | durations that the end of a run cuts off |
 //! | [`scenario`] | the JSON document and its typed form, which includes the `params` of those folders |
@@ -24,6 +25,7 @@ mod deprecated;
 
 #[doc(hidden)]
 pub mod assumptions;
+mod badge;
 mod cause;
 mod censoring;
 mod challenge;

@@ -6,6 +6,7 @@ use netsplit_engine::observer::{RunSnapshot, TimeAxis};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::MessageKind;
+use netsplit_scenario::internal::Badge;
 
 /// Whether a call's additional attempts are retries or hedges.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -103,6 +104,6 @@ impl RetryWindow {
         } else {
             ("retrying", Tone::Plain)
         };
-        Some(Mark { letter: "R".to_owned(), says: says.to_owned(), tone })
+        Some(Mark { letter: Badge::Retrying.letter().into(), says: says.to_owned(), tone })
     }
 }

@@ -168,6 +168,8 @@ pub enum Delay {
     Retransmission,
     /// A message is blocked by a network partition.
     Partition,
+    /// A fault loses one message.
+    LostMessage,
     /// Waiting for a call policy to admit an attempt.
     Admission,
     /// Waiting for a connection to open or to become free.
@@ -364,7 +366,7 @@ pub enum Mechanism {
     LateStep,
     /// A compensation undoes more than its step has done.
     ExtraCompensation,
-    /// A node uses all its cores. Like the next six mechanisms, it is only a link in a chain of causes.
+    /// A node uses all its cores. Like the next nine mechanisms, it is only a link in a chain of causes.
     CpuSaturated,
     /// A node's threads are occupied by the node itself.
     BusyThreads,
@@ -378,6 +380,12 @@ pub enum Mechanism {
     RetryDenied,
     /// Retries return to an instance that is down, although an untried instance is up.
     RevisitedHost,
+    /// A route's load balancing sends far more than an equal share of its calls to the one replica that is in trouble.
+    SkewedBalancing,
+    /// A route's load balancing ignores load, so a slow replica keeps its full share of the calls.
+    BlindBalancing,
+    /// A token bucket rejects calls although their mean rate is below its limit.
+    SmallBurst,
     /// The recording does not show the mechanism.
     Unknown,
 }

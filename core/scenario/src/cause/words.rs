@@ -90,6 +90,15 @@ pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) 
     text
 }
 
+/// Restricts a phrase about the threads, CPU or queue of a node to `count` of its replicas.
+pub fn of_replicas(phrase: &str, count: usize) -> String {
+    if count == 1 {
+        return phrase.replace('@', "#");
+    }
+    let phrase = phrase.replace("@'s queue", "the queue at @").replace("@ runs", "@ run");
+    phrase.replace('@', &format!("{count} replicas of @"))
+}
+
 /// The phrase for a delay, which follows "requests spend longer" or "requests time out".
 pub fn activity(delay: Delay) -> String {
     let phrase = match delay {
@@ -101,6 +110,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::Network => "on the network between ^",
         Delay::Retransmission => "waiting for lost packets between ^",
         Delay::Partition => "waiting on a network partition between ^",
+        Delay::LostMessage => "waiting for a lost message between ^",
         Delay::Admission => "waiting for a call policy to admit a call to @",
         Delay::Connection => "waiting for a connection to @",
         Delay::Backoff => "in backoff between retries of calls to @",
@@ -254,6 +264,7 @@ fn delay_state(delay: Delay) -> &'static str {
         Delay::Network => "the network between ^ is|was too slow",
         Delay::Retransmission => "the network loses|lost packets between ^",
         Delay::Partition => "a network partition blocks|blocked messages between ^",
+        Delay::LostMessage => "a message between ^ is|was lost",
         Delay::Admission => "a call policy holds|held back calls to @",
         Delay::Connection => "calls wait|waited for a connection to @",
         Delay::Backoff => "retries of calls to @ wait|waited in backoff",
@@ -352,6 +363,9 @@ fn mechanism_state(mechanism: Mechanism) -> Option<&'static str> {
         M::BusyThreads => "all threads of @ are|were busy",
         M::HeldThreads => "calls to @ hold|held the threads of <",
         M::RetryLoad => "retries make|made up most of the load on @",
+        M::SkewedBalancing => "load balancing favours|favoured one replica of @",
+        M::BlindBalancing => "load balancing ignores|ignored the load on the replicas of @",
+        M::SmallBurst => "the limit ~ allows|allowed too small a burst: the mean load is|was below its rate",
         M::CallTimeout => "calls from < time|timed out",
         M::RetryDenied => "the retry limit on calls to @ denies|denied the retry",
         M::RevisitedHost => "retries return|returned to a failed replica of @ although another is|was up",

@@ -14,6 +14,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{DeploymentChange, Observed, ReportName, Status};
 
 use super::replica_counts::{ReplicaCounts, StepSeries};
+use crate::badge::Badge;
 use crate::censoring::censoring_time;
 
 /// Services whose replicas change during the run.
@@ -302,7 +303,7 @@ fn log_line(_: &EvaluationContext<'_>, observation: &Observation) -> Option<(Str
 fn version_mark(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let version = moment.report(process, ReportName::Version)?;
     (version > 1 && moment.status(process) != Status::Absent).then(|| Mark {
-        letter: "N".to_owned(),
+        letter: Badge::NewVersion.letter().into(),
         says: format!("new version (version {version})"),
         tone: Tone::Plain,
     })

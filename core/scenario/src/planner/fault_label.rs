@@ -5,14 +5,12 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::deployments::strategy_name;
+use crate::scenario::fault_sentence::MESSAGE_LOSS;
 use crate::scenario::part_slider::{FAULT_PREFIX, PartSlider};
 use crate::scenario::{Crash, Fault, FaultKind, Restart, Scenario, Scope};
 
 /// The label for a process that is crashed from time zero.
 pub const NOT_STARTED: &str = "not started";
-
-/// The duration of a one-way network partition that represents the loss of a single message.
-pub const MESSAGE_LOSS: Span = Span(2000);
 
 /// A short label for a fault.
 pub(super) fn label(fault: &Fault, hits_disk: bool, scenario: &Scenario, shape: &Shape) -> String {

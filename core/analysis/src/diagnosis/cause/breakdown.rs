@@ -11,7 +11,9 @@ pub(super) fn category(delay: Delay) -> LatencyCategory {
     match delay {
         Delay::Queue => LatencyCategory::Queue,
         Delay::Work | Delay::Throttled => LatencyCategory::Work,
-        Delay::Network | Delay::Retransmission | Delay::Partition => LatencyCategory::Travel,
+        Delay::Network | Delay::Retransmission | Delay::Partition | Delay::LostMessage => {
+            LatencyCategory::Travel
+        }
         Delay::Admission | Delay::Connection => LatencyCategory::Gate,
         Delay::Backoff => LatencyCategory::Backoff,
         Delay::FailedAttempt | Delay::HedgeDelay => LatencyCategory::InVain,
@@ -47,6 +49,7 @@ pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
         (
             Delay::Retransmission
             | Delay::Partition
+            | Delay::LostMessage
             | Delay::Pause
             | Delay::Connection
             | Delay::Throttled

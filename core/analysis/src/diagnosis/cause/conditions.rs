@@ -15,8 +15,8 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
 use netsplit_machines::consensus::paxos;
 use netsplit_machines::replication::quorum::Regions;
-use netsplit_scenario::internal::CoordinatorSettings;
 use netsplit_scenario::internal::cause::{Delay, vacancies};
+use netsplit_scenario::internal::{CoordinatorSettings, MESSAGE_LOSS};
 
 use super::Place;
 use super::call_tree::{CallTree, Outage, outages};
@@ -87,8 +87,11 @@ impl<'a> RunConditions<'a> {
         faults.filter(move |fault| fault.0 <= to && from < fault.1).map(|fault| fault.2)
     }
 
+    /// True if a link is cut for longer than it takes to lose a single message.
     pub(super) fn is_partitioned(&self, link: u32, from: Instant, to: Instant) -> bool {
-        self.link_fault_effects(link, from, to).any(|effect| effect == Effect::Cut)
+        self.link_faults.get(&link).into_iter().flatten().any(|&(start, end, effect)| {
+            effect == Effect::Cut && start <= to && from < end && end.since(start) != MESSAGE_LOSS
+        })
     }
 
     /// The link that carries requests between two processes.
@@ -107,7 +110,8 @@ impl<'a> RunConditions<'a> {
         let mut added_latency = Span::ZERO;
         for effect in self.link_fault_effects(link, from, to) {
             match effect {
-                Effect::Cut => return Delay::Partition,
+                Effect::Cut if self.is_partitioned(link, from, to) => return Delay::Partition,
+                Effect::Cut => return Delay::LostMessage,
                 Effect::Loss { share, .. } => loss += share,
                 Effect::Latency(extra) => added_latency = added_latency + extra,
                 _ => {}

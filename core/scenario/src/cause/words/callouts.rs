@@ -44,6 +44,7 @@ pub fn condition(mechanism: Mechanism) -> Option<String> {
         (_, Some(Delay::Leaderless(_))) if !mechanism.lacks_replicas() => "@ has no working leader",
         (M::Failed(Outcome::BreakerOpen), _) => "calls to @ stop at the breaker",
         (M::LaggingReplica | M::LaggingProjection, _) => "* lags",
+        (M::SmallBurst, _) => "the rate limit's burst is too small",
         (M::DisjointQuorums, _) => "the read set misses the write set",
         (M::Unflushed, _) => "@ had not made the write durable",
         _ => &state(mechanism)?,

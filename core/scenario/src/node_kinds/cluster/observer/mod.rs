@@ -16,6 +16,7 @@ use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{Observed, ReportName};
 
 use super::plan::Settings;
+use crate::badge::Badge;
 use crate::censoring::censoring_time;
 use fold::{Crash, DetectionHistories, MemberState};
 
@@ -300,7 +301,7 @@ fn leader_badge(moment: &RunSnapshot<'_>, process: u32) -> Option<Mark> {
     let leader = moment.report(process, ReportName::Leader)?;
     let is_up = moment.condition(process).is_running();
     (is_up && leader == u64::from(replica) + 1).then(|| Mark {
-        letter: "L".to_owned(),
+        letter: Badge::Leader.letter().into(),
         says: "acts as leader".to_owned(),
         tone: Tone::Good,
     })

@@ -11,6 +11,7 @@ mod nested;
 mod reachability;
 mod required_writes;
 mod table;
+pub(crate) mod torn;
 mod transactions;
 mod untracked;
 

@@ -4,6 +4,7 @@
 pub(crate) mod rules;
 mod timeline;
 
+use crate::badge::Badge;
 use netsplit_base::frame::Row;
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_engine::observer::{
@@ -54,13 +55,15 @@ fn route_badge(moment: &RunSnapshot<'_>, route: u32) -> Option<Mark> {
     match (open, half_open) {
         (0, 0) => None,
         (0, half_open) => Some(Mark {
-            letter: "H".to_owned(),
+            letter: Badge::BreakerHalfOpen.letter().into(),
             says: describe(half_open, "half-open"),
             tone: Tone::Busy,
         }),
-        (open, _) => {
-            Some(Mark { letter: "O".to_owned(), says: describe(open, "open"), tone: Tone::Bad })
-        }
+        (open, _) => Some(Mark {
+            letter: Badge::BreakerOpen.letter().into(),
+            says: describe(open, "open"),
+            tone: Tone::Bad,
+        }),
     }
 }
 
