@@ -18,3 +18,4 @@ mod labs;
 mod links;
 mod release;
 mod revisions;
+mod views;

@@ -4,6 +4,7 @@
 //! and in base64url. Opening a broken link reports its problems and loads its valid parts.
 
 pub(crate) mod baseline;
+pub(crate) mod changes;
 pub(crate) mod focus;
 mod origin;
 mod packed;
@@ -15,8 +16,8 @@ pub(crate) mod view;
 use netsplit_base::params::{Issue, Issues, shorten};
 use netsplit_base::time::Span;
 use netsplit_scenario::editing::apply;
-use netsplit_scenario::internal::{as_lab, inherit_lab, moves_since};
-use netsplit_scenario::scenario::{ControlState, Document, POSITIONS, controls, differences};
+use netsplit_scenario::internal::{as_lab, inherit_lab};
+use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use crate::presets;
@@ -47,9 +48,6 @@ pub struct Link {
     /// The errors in the link. Its valid parts are still loaded.
     pub problems: Vec<Issue>,
 }
-
-/// The control values, parameter values and injected faults that differ from the original scenario.
-type Changes = (Vec<(String, String)>, Vec<Value>);
 
 /// The seed to use if a link does not specify one.
 pub const DEFAULT_SEED: u32 = 1;
@@ -213,6 +211,11 @@ impl Link {
                 .err()
                 .map(|_| "a time such as 12.43s"),
             "e" => return self.read_engine(value),
+            changes::WITHOUT_FAULTS => {
+                return self
+                    .problems
+                    .extend(changes::remove_faults(&mut self.document, value).err());
+            }
             "x" => return self.add_injected_faults(value),
             _ if view::is_view_name(name) => {
                 self.read_view_setting(name, value);
@@ -264,37 +267,6 @@ impl Link {
     /// Formats the link as `?...` or `?...#s1=...`, including the playback position and view settings.
     pub fn address(&self) -> String {
         self.stem().address(self.seed, self.at, &[])
-    }
-
-    /// Returns the changed controls, parameters and positions, and the injected faults. Returns `None` if anything else
-    /// differs from the original.
-    fn changes_from_original(&self) -> Option<Changes> {
-        if self.document.get("challenge") != self.original.get("challenge") {
-            return None;
-        }
-        let control_states = controls(&self.document, &self.original);
-        let position_changes = moves_since(&self.document, &self.original);
-        let mut settings: Vec<_> = control_states
-            .into_iter()
-            .filter(ControlState::is_changed)
-            .map(|state| (state.name, state.text))
-            .chain(position_changes.map(|moves| (POSITIONS.to_owned(), moves)))
-            .collect();
-        let faults = |document: &Document| match document.get("faults") {
-            Some(Value::Array(faults)) => faults.clone(),
-            _ => Vec::new(),
-        };
-        let original_fault_count = faults(&self.original).len();
-        let injected_faults = faults(&self.document)
-            .split_off(original_fault_count.min(faults(&self.document).len()));
-        let mut rebuilt = self.original.clone();
-        // A choice matches none of its options once a slider has changed one of their values. The other settings then carry its effect.
-        settings.retain(|(name, text)| apply(&mut rebuilt, name, text).is_ok());
-        for fault in &injected_faults {
-            rebuilt.intervene(fault.clone());
-        }
-        let other_settings = differences(&rebuilt, &self.document)?;
-        Some(([settings, other_settings].concat(), injected_faults))
     }
 }
 
@@ -495,6 +467,9 @@ mod tests {
             ("lab=start&t=soon", "", "a time such as"),
             ("lab=start&e=999", "", "a newer Netsplit"),
             ("lab=start&x=AAAA", "", "damaged"),
+            ("lab=start&x=.AAAA", "", "damaged"),
+            ("lab=start&without.faults=1", "", "a fault index below 1, found 1"),
+            ("lab=start&without.faults=all", "", "indexes such as 0,2"),
             ("lab=start&seed=1&seed=2", "", "found it twice"),
             ("lab=start&lab=quorum", "", "found it twice"),
             ("", "s1=%%%", "damaged"),

@@ -2,6 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_replay::internal::Focus;
+use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::Tab;
 
 use crate::link::DEFAULT_SEED;
@@ -112,7 +113,10 @@ impl View {
         let time = |name| value(name)?.parse().ok();
         let list = |name| {
             let items = value(name)?.split(',').filter(|item| !item.is_empty());
-            Some(items.map(str::to_owned).collect())
+            let canonical = |item: &str| {
+                PartSlider::parse(item).map_or_else(|| item.to_owned(), |slider| slider.name())
+            };
+            Some(items.map(canonical).collect())
         };
         let step = |name, is_applied| {
             Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })

@@ -18,6 +18,7 @@ fn check_frozen_block(frozen: &Value) {
     };
     let resolved = block.resolve(source).unwrap_or_else(|errors| panic!("{text}: {errors:?}"));
     let link = &resolved.link;
+    super::views::assert_round_trip(link);
     let expectations: Vec<_> = resolved.cases.iter().map(|case| case.expectations.len()).collect();
     let designs = resolved.variants.iter();
     let designs: Vec<_> = designs.map(|design| (&design.name, &design.settings)).collect();

@@ -71,7 +71,7 @@ fn frame_height(view: &View, state: &State) -> usize {
 /// The inner link is the fallback where scripts do not run. An unchanged lab has its poster there.
 fn element(view: &View, state: &State, title: &str) -> String {
     let home = address::base();
-    let link = View { is_embed: false, title: None, ..view.clone() }.address();
+    let link = View { is_embed: false, ..view.clone() }.address();
     let fallback =
         match state.settings.unchanged_lab(&state.runs).filter(|_| view.baseline.is_none()) {
             Some(lab) => {

@@ -1,6 +1,7 @@
 //! The reader's changes to the stage: pinned numbers and sliders, and the title of an embed.
 
 use netsplit_model::internal::View;
+use netsplit_scenario::internal::PartSlider;
 use netsplit_session::session::OpenedLink;
 
 use super::opening::linked_run;
@@ -58,7 +59,10 @@ impl Pins {
     pub(super) fn update(&mut self, message: PinsMessage) {
         match message {
             PinsMessage::Number(id, is_pinned) => self.numbers.change().pin(id, is_pinned),
-            PinsMessage::Slider(name, is_pinned) => self.sliders.change().pin(name, is_pinned),
+            PinsMessage::Slider(name, is_pinned) => {
+                let name = PartSlider::parse(&name).map_or(name, |slider| slider.name());
+                self.sliders.change().pin(name, is_pinned);
+            }
             PinsMessage::Title(title) => self.title = Shared::new(title),
         }
     }

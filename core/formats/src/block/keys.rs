@@ -13,6 +13,10 @@ use super::Source;
 /// The maximum number of steps or expectations. There is a limit because each item is checked against the whole scenario.
 const MAX_ITEMS: usize = 100;
 
+/// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
+pub(super) const SCREEN_PARAMETERS: [&str; 9] =
+    ["in-step", "changed-from", "example", "follow", "acted", "tab", "stretch", "proof", "select"];
+
 declare! {
     /// The keys that a block adds to a scenario.
     pub(super) struct Keys {
@@ -24,13 +28,19 @@ declare! {
         src: Option<String> = None;
         /// Settings, keyed by control name or parameter path.
         set: BTreeMap<String, Value> = BTreeMap::new();
+        /// Faults to add to those of the lab or file.
+        faults: Vec<Value> = Vec::new();
+        /// The indexes of the scenario's faults to remove.
+        without_faults: Vec<u32> = Vec::new();
+        /// The link parameters for the rest of a shared screen.
+        screen: BTreeMap<String, Value> = BTreeMap::new();
         /// Statements about the run that the block opens with.
         expect: Value = Value::Null;
         /// The designs of a race: settings on top of `set`, by name.
         compare: Option<BTreeMap<String, BTreeMap<String, Value>>> = None;
         /// A list of steps, or a boolean that shows or hides the scenario's own.
         steps: Value = Value::Null;
-        /// The accessible name.
+        /// The title, which is also the accessible name.
         title: Option<String> = None;
         /// The minimum height in pixels.
         height: Option<u32> = None, in 1.0..=10_000.0;
@@ -136,7 +146,7 @@ fn block_key_names() -> Vec<&'static str> {
 /// lists their names.
 fn is_block_key(key: &str, value: &Value) -> bool {
     match (key, value) {
-        ("title", _) => false,
+        ("title" | "faults", _) => false,
         ("controls", Value::Array(items)) => !items.iter().any(Value::is_object),
         _ => block_key_names().contains(&key),
     }

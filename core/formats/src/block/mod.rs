@@ -11,6 +11,7 @@
 //! assert!(resolved.link.address().starts_with("?lab=start&attempts=2"));
 //! ```
 
+mod edits;
 pub(crate) mod expectation;
 mod keys;
 pub(crate) mod poster;

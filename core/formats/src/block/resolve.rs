@@ -4,7 +4,7 @@ use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
-use netsplit_model::internal::path_control;
+use netsplit_model::internal::{Changes, path_control};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::change;
@@ -14,9 +14,9 @@ use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_co
 use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
 
-use super::keys::{self, Keys, Step};
+use super::keys::{self, Keys, SCREEN_PARAMETERS, Step};
 use super::race::{self, as_settings, check_not_overridden};
-use super::{Block, Case, Resolved, Source, Variant};
+use super::{Block, Case, Resolved, Source, Variant, edits};
 use crate::input;
 
 /// The parts of an embedded simulation that `hide` can remove.
@@ -33,7 +33,7 @@ pub(super) fn resolve(
     let root = Path::root();
     let listed_steps = keys.listed_steps()?;
     let original = load_revision(block, source, revision)?;
-    let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
+    let mut document = edits::apply(&original, &edits::of_keys(keys))?;
     adjust(&mut document, keys.seed.unwrap_or(DEFAULT_SEED));
     inherit_lab(&original, &mut document);
     if let Some(steps) = &listed_steps {
@@ -255,6 +255,9 @@ fn check_options(
         }
         check_not_overridden(variants, name, &root.child(key), issues);
     }
+    for name in keys.screen.keys().filter(|name| !SCREEN_PARAMETERS.contains(&name.as_str())) {
+        issues.add(&root.child("screen"), unknown("parameter", name, SCREEN_PARAMETERS));
+    }
     for part in keys.hide.iter().filter(|part| !HIDEABLE_PARTS.contains(&part.as_str())) {
         issues.add(&root.child("hide"), unknown("part", part, HIDEABLE_PARTS));
     }
@@ -321,7 +324,7 @@ fn build_link(
     if is_current_lab && !needs_full_scenario {
         link.lab.clone_from(&keys.lab);
         link.original = original.clone();
-    } else if !keys.set.is_empty() {
+    } else if edits::of_keys(keys) != Changes::default() {
         // These annotations describe the original run, and would mislead for the changed scenario.
         link.document.set("story.cues", Value::Null)?;
         if keys.lab.is_some() {
@@ -340,11 +343,18 @@ fn build_link(
         ("view", keys.view.clone()),
         ("chart", keys.chart.clone()),
         ("step", keys.step.map(|step| step.to_string())),
+        ("title", keys.title.clone()),
         ("theme", keys.theme.clone()),
         ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
     ];
     let entry_if_set = |(name, value): (&str, Option<String>)| Some((name.to_owned(), value?));
     link.view = options.into_iter().filter_map(entry_if_set).collect();
-    Link::follow_with(&link.address(), |_| Ok(original.clone()))?;
+    link.view.extend(as_settings(&keys.screen));
+    Link::follow_with(&link.address(), |_| Ok(original.clone())).map_err(|mut issues| {
+        for issue in issues.0.iter_mut().filter(|issue| keys.screen.contains_key(&issue.path)) {
+            issue.path.insert_str(0, "screen.");
+        }
+        issues
+    })?;
     Ok(link)
 }

@@ -77,7 +77,7 @@ fn a_poster_name_ignores_only_layout() {
 fn a_written_block_runs_the_design_of_its_link() {
     let lab = Link::follow("?lab=start&attempts=2&rate=200/s&seed=7&controls=rate").unwrap();
     let text = write::block_text(&lab);
-    let settings = "set:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n";
+    let settings = "set: { rate: 200/s, attempts: 2 }\nseed: 7\ncontrols: [rate]\n";
     assert_eq!(text, format!("lab: start\ne: {}\n{settings}", netsplit_engine::ENGINE));
     let mut link_with_crash = lab.clone();
     link_with_crash

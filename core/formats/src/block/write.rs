@@ -1,64 +1,124 @@
-//! Writes a link as a block.
+//! Writes a link and its view as a block.
 
+use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
+use netsplit_model::internal::{Changes, View, reference_run, relative_run};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
 
-use crate::input::print_map;
+use super::edits;
+use super::keys::SCREEN_PARAMETERS;
+use crate::input::{print_line, print_map};
 
-/// The view settings that are also keys of a block.
-const VIEW_OPTIONS: [&str; 10] =
-    ["t", "step", "figure", "view", "chart", "controls", "tiles", "theme", "autoplay", "height"];
-
-/// Returns the YAML for a block that reproduces the run of `link`. The block names a lab and its settings if possible, and otherwise contains the
-/// whole scenario. A baseline is written as `compare`.
+/// Returns the YAML of a block that shows the screen of `link`. It names a lab and its changes if possible, and otherwise contains the whole scenario.
 pub fn block_text(link: &Link) -> String {
-    let lab_and_diff = link.lab.as_ref().zip(settings_diff(&link.original, &link.document));
-    let base = if lab_and_diff.is_some() { &link.original } else { &link.document };
+    let mut view = View::read(&link.view);
     let baseline = link.baseline();
-    let same_seed_baseline = baseline.as_ref().filter(|(_, seed)| *seed == link.seed);
-    let baseline_diff = same_seed_baseline.and_then(|(document, _)| settings_diff(base, document));
-    let is_comparison = baseline_diff.is_some();
-    let (mut text, mut block_settings) = match &lab_and_diff {
-        Some((id, set)) => {
-            let engine = link.revision().map_or_else(|| parse_scalar(ENGINE), Value::from);
-            (yaml_entry("lab", id.as_str()) + &yaml_entry("e", engine), set.clone())
-        }
-        None => (scenario_yaml(link, !is_comparison), Map::new()),
+    let shared = baseline.as_ref().and_then(|(first, _)| shared_design(link, first));
+    let shared = shared.as_ref().unwrap_or(&link.document);
+    let lab = link.lab.as_ref().and_then(|id| Some((id, edits::between(&link.original, shared)?)));
+    let title = view.title.take();
+    let mut text = if let Some((id, changes)) = &lab {
+        let engine = link.revision().map_or_else(|| parse_scalar(ENGINE), Value::from);
+        let title = title.map(|title| entry("title", title)).unwrap_or_default();
+        [entry("lab", id.as_str()), entry("e", engine), title, changes_yaml(changes)].concat()
+    } else {
+        let (mut scenario, mut steps) = split_scenario(shared, link.lab.is_some());
+        scenario.extend(title.map(|title| ("title".to_owned(), title.into())));
+        steps = steps.filter(|_| baseline.is_none());
+        view.step = view.step.filter(|_| steps.is_some());
+        print_map(&scenario.into()) + &steps.map(|steps| entry("steps", steps)).unwrap_or_default()
     };
-    if let Some(pinned) = baseline_diff {
-        text += "compare:\n";
-        let names =
-            [("name-a", "A"), ("name-b", "B")].map(|(key, name)| link.shown(key).unwrap_or(name));
-        let names = if names[0] == names[1] { ["A", "B"] } else { names };
-        for (name, set) in names.into_iter().zip([pinned, std::mem::take(&mut block_settings)]) {
-            text.extend(yaml_entry(name, set).lines().flat_map(|line| ["  ", line, "\n"]));
-        }
-    } else if baseline.is_some() {
-        text += "# The pinned run is left out: `compare` needs designs that differ only in settings, on one seed.\n";
-    }
-    if !block_settings.is_empty() {
-        text += &yaml_entry("set", block_settings);
+    if let Some((first, seed)) = &baseline {
+        text += &compare_yaml(link, shared, [(first, *seed), (&link.document, link.seed)], &view);
     }
     if link.seed != DEFAULT_SEED {
-        text += &yaml_entry("seed", link.seed);
+        text += &entry("seed", link.seed);
     }
-    for (key, value) in VIEW_OPTIONS.iter().filter_map(|key| Some((*key, link.shown(key)?))) {
-        let as_list = || value.split(',').filter(|name| !name.is_empty()).collect::<Value>();
-        text += &match key {
-            // A comparison always shows the controls that its designs share.
-            "controls" if is_comparison => continue,
-            "controls" if lab_and_diff.is_none() => yaml_entry("sliders", as_list()),
-            "controls" | "tiles" => yaml_entry(key, as_list()),
-            "autoplay" => yaml_entry(key, value == "1"),
-            _ => yaml_entry(key, parse_scalar(value)),
-        };
+    text.extend(link.at.map(|at| entry("t", Span::from_secs(at).to_string())));
+    // The link of a block need not name the lab, so the earlier run cannot refer to it.
+    let earlier = reference_run(link).filter(|_| baseline.is_none());
+    view.earlier =
+        earlier.and_then(|(document, seed)| relative_run(&link.document, &document, seed));
+    text + &view_yaml(&view, if lab.is_some() { "controls" } else { "sliders" })
+}
+
+fn view_yaml(view: &View, controls_key: &str) -> String {
+    let mut text = String::new();
+    let mut screen = Map::new();
+    for (name, value) in view.parameters() {
+        let list = || value.split(',').filter(|item| !item.is_empty()).collect::<Value>();
+        match name.as_str() {
+            "embed" | "explore" | "baseline" | "name-a" | "name-b" => {}
+            "controls" => text += &print_line(controls_key, &list()),
+            "tiles" => text += &print_line(&name, &list()),
+            "autoplay" => text += &entry(&name, value == "1"),
+            key if SCREEN_PARAMETERS.contains(&key) => {
+                _ = screen.insert(name, parse_scalar(&value))
+            }
+            key => text += &entry(key, parse_scalar(&value)),
+        }
+    }
+    text.extend((!screen.is_empty()).then(|| print_line("screen", &screen.into())));
+    text
+}
+
+fn changes_yaml(changes: &Changes) -> String {
+    let Changes { removed, settings, added } = changes;
+    let lines = [
+        (!removed.is_empty()).then(|| print_line("without_faults", &removed.as_slice().into())),
+        (!settings.is_empty()).then(|| print_line("set", &set_map(settings))),
+        (!added.is_empty()).then(|| print_line("faults", &added.as_slice().into())),
+    ];
+    lines.into_iter().flatten().collect()
+}
+
+/// The lab with the changes that both sides of a comparison have.
+fn shared_design(link: &Link, first: &Document) -> Option<Document> {
+    link.lab.as_ref()?;
+    let mut changes = edits::between(&link.original, first)?;
+    if let Some(second) = edits::between(&link.original, &link.document) {
+        changes.settings.retain(|setting| second.settings.contains(setting));
+    }
+    edits::apply(&link.original, &changes).ok()
+}
+
+/// Each side has its settings, or else a whole scenario.
+fn compare_yaml(
+    link: &Link,
+    shared: &Document,
+    sides: [(&Document, u32); 2],
+    view: &View,
+) -> String {
+    let names = [view.names[0].as_deref().unwrap_or("A"), view.names[1].as_deref().unwrap_or("B")];
+    let names = if names[0] == names[1] { ["A", "B"] } else { names };
+    let mut text = "compare:\n".to_owned();
+    for (name, (document, seed)) in names.into_iter().zip(sides) {
+        let changes = edits::between(shared, document)
+            .filter(|changes| changes.added.is_empty() && changes.removed.is_empty());
+        let mut side = changes.as_ref().map_or_else(
+            || json!({ "scenario": split_scenario(document, link.lab.is_some()).0 }),
+            |changes| set_map(&changes.settings),
+        );
+        if seed != link.seed {
+            side["seed"] = seed.into();
+        }
+        let yaml = if changes.is_some() { print_line(name, &side) } else { entry(name, side) };
+        text.extend(yaml.lines().flat_map(|line| ["  ", line, "\n"]));
     }
     text
 }
 
-fn yaml_entry(key: &str, value: impl Into<Value>) -> String {
+fn set_map(settings: &[(String, String)]) -> Value {
+    let mut map = Map::new();
+    for (name, text) in settings {
+        map.insert(name.clone(), parse_scalar(text));
+    }
+    map.into()
+}
+
+fn entry(key: &str, value: impl Into<Value>) -> String {
     print_map(&json!({ key: value.into() }))
 }
 
@@ -69,29 +129,12 @@ fn parse_scalar(text: &str) -> Value {
     integer.map(Value::from).or(flag.map(Value::from)).unwrap_or_else(|| text.into())
 }
 
-/// Returns the `set` map that turns `base` into `document`, or `None` if settings cannot express the difference.
-fn settings_diff(base: &Document, document: &Document) -> Option<Map<String, Value>> {
-    let link =
-        Link { lab: Some(String::new()), original: base.clone(), ..Link::to(document.clone()) };
-    let address = link.address();
-    let (query, fragment) = Link::parts(&address);
-    let mut set = Map::new();
-    for (name, value) in form_urlencoded::parse(query.as_bytes()) {
-        match &*name {
-            "lab" | "e" => {}
-            "x" => return None,
-            name => _ = set.insert(name.to_owned(), parse_scalar(&value)),
-        }
-    }
-    fragment.is_empty().then_some(set)
-}
-
-/// Prints the whole scenario, followed by its steps. A lab's prose is omitted, because it describes the lab's own runs.
-fn scenario_yaml(link: &Link, has_steps: bool) -> String {
-    let mut keys = link.document.value().as_object().cloned().unwrap_or_default();
+/// Splits a scenario into its keys and the steps of a block. A lab's prose is omitted, because it describes the lab's own runs.
+fn split_scenario(document: &Document, is_lab: bool) -> (Map<String, Value>, Option<Value>) {
+    let mut keys = document.value().as_object().cloned().unwrap_or_default();
     let mut story =
         keys.remove("story").and_then(|story| story.as_object().cloned()).unwrap_or_default();
-    if link.lab.is_some() {
+    if is_lab {
         keys.retain(|key, _| {
             !["id", "family", "claims", "introduction", "question"].contains(&key.as_str())
         });
@@ -99,8 +142,8 @@ fn scenario_yaml(link: &Link, has_steps: bool) -> String {
             ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
         });
     }
-    let story_steps = story.remove("tries").filter(|_| has_steps);
-    let mut steps = story_steps.and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
+    let mut steps =
+        story.remove("tries").and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
     for step in steps.iter_mut().filter_map(Value::as_object_mut) {
         let text = step.remove("says").unwrap_or_default();
         step.insert("text".to_owned(), text);
@@ -110,6 +153,5 @@ fn scenario_yaml(link: &Link, has_steps: bool) -> String {
     if !story.is_empty() {
         keys.insert("story".to_owned(), story.into());
     }
-    let steps = (!steps.is_empty()).then(|| yaml_entry("steps", steps));
-    print_map(&keys.into()) + &steps.unwrap_or_default()
+    (keys, (!steps.is_empty()).then(|| steps.into()))
 }

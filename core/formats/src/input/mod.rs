@@ -11,8 +11,8 @@ pub(crate) mod yaml;
 pub use decode::{Decoder, decode};
 pub use error::{Choice, InputError};
 pub use scenario::{scenario, scenario_json};
-pub(crate) use source::print_map;
 pub use source::{locate_paths, print_source, update_source};
+pub(crate) use source::{print_line, print_map};
 
 #[doc(hidden)]
 pub use crate::deprecated::renamed::input::*;

@@ -1,12 +1,13 @@
 //! The baseline run that a link compares with, encoded as a nested link with its own overrides.
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_scenario::internal::Origin;
+use netsplit_scenario::internal::{Origin, fault_values};
 use netsplit_scenario::scenario::Document;
-use serde_json::Value;
 
+use super::changes::{Changes, with_sorted_sliders};
 use super::packed::pack_scenario;
-use super::{DEFAULT_SEED, Link, pack, preset_document, query_parameter};
+use super::prefix::readable;
+use super::{DEFAULT_SEED, Link, preset_document, query_parameter};
 
 /// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
 pub const CHANGED_FROM: &str = "changed-from";
@@ -20,13 +21,41 @@ pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
     link.decode_baseline(link.shown("baseline").or(link.shown(CHANGED_FROM))?).ok()
 }
 
-fn faults(document: &Document) -> &[Value] {
-    document.get("faults").and_then(Value::as_array).map_or(&[], Vec::as_slice)
+/// Starts a nested link whose overrides apply to the link's own run, and not to its lab.
+const RELATIVE_MARK: char = '.';
+
+/// Encodes a run as its difference from `own`, for `baseline` or [`CHANGED_FROM`].
+pub fn relative_run(own: &Document, document: &Document, seed: u32) -> Option<String> {
+    let document = with_sorted_sliders(document);
+    let changes = Changes::between(&with_sorted_sliders(own), &document)?;
+    let mut query = form_urlencoded::Serializer::new(String::new());
+    // Chat apps drop a full stop at the end of a link.
+    let needs_seed = seed != DEFAULT_SEED || changes == Changes::default();
+    query.extend_pairs(changes.into_parameters(&document));
+    if needs_seed {
+        query.append_pair("seed", &seed.to_string());
+    }
+    Some(format!("{RELATIVE_MARK}{}", readable(query.finish())))
+}
+
+/// Like [`Link::compared_with`], without repeating the changes that both runs have. The link's scenario must not change afterwards.
+pub fn with_short_baseline(link: Link, document: &Document, seed: u32) -> Link {
+    /// No encoding of this length is worth a second comparison of the scenarios.
+    const SHORT: usize = 24;
+    let mut link = link.compared_with(document, seed);
+    if let Some((_, encoded)) = link.view.last_mut()
+        && encoded.len() > SHORT
+        && let Some(relative) = relative_run(&link.document, document, seed)
+        && relative.len() < encoded.len()
+    {
+        *encoded = relative;
+    }
+    link
 }
 
 /// A copy of the document with only its first `count` faults; `None` if that would remove no fault.
 fn with_first_faults(document: &Document, count: usize) -> Option<Document> {
-    let kept_faults = faults(document).split_last()?.1.get(..count)?;
+    let kept_faults = fault_values(document).split_last()?.1.get(..count)?;
     let mut truncated = document.clone();
     truncated.set("faults", kept_faults.into()).ok()?;
     Some(truncated)
@@ -36,7 +65,7 @@ impl Link {
     /// Adds a baseline run, given by its scenario and seed, for the playground to compare this link's run with.
     #[must_use]
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
-        let fault_count = faults(document).len();
+        let fault_count = fault_values(document).len();
         let truncated_base = with_first_faults(self.base_document(), fault_count);
         let prefix =
             truncated_base.is_some().then(|| (FIRST_FAULTS_PARAMETER, fault_count.to_string()));
@@ -68,6 +97,9 @@ impl Link {
             let (packed, seed_query) =
                 packed_and_seed.split_once('&').unwrap_or((packed_and_seed, ""));
             Self::open_unchecked(seed_query, &format!("s1={packed}"), preset_document)
+        } else if let Some(settings) = settings.strip_prefix(RELATIVE_MARK) {
+            let own = with_sorted_sliders(&self.document);
+            Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(own))
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
             let count = query_parameter(first_pair, FIRST_FAULTS_PARAMETER)
@@ -103,18 +135,14 @@ impl Link {
 
     /// The differences from the original scenario as query pairs; `None` if anything but controls, parameters and injected faults differs.
     pub(super) fn override_pairs(&self) -> Option<Vec<(String, String)>> {
-        let (mut settings, interventions) = self.changes_from_original()?;
-        if !interventions.is_empty() {
-            settings.push(("x".to_owned(), pack(&Value::from(interventions))));
-        }
-        Some(settings)
+        Some(Changes::between(&self.original, &self.document)?.into_parameters(&self.document))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use serde_json::{Value, json};
 
     fn round_trip(link: &Link) -> Link {
         Link::follow(&link.address()).expect("it opens")

@@ -2,6 +2,9 @@
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD as BASE64;
+use miniz_oxide::deflate::core::{
+    CompressorOxide, TDEFLFlush, compress, create_comp_flags_from_zip_params,
+};
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 use netsplit_base::params::{Issue, Issues};
@@ -14,6 +17,39 @@ const MAX_UNPACKED_BYTES: usize = 1_000_000;
 
 const DAMAGED_LINK: &str =
     "this part of the link is damaged or truncated; copy the whole link again";
+
+/// Marks data that is compressed with [`FAULT_DICTIONARY`]. It is no character of base64url.
+const DICTIONARY_MARK: char = '.';
+
+/// The preset DEFLATE dictionary for lists of faults. Released links depend on every byte of it.
+const FAULT_DICTIONARY: &str = concat!(
+    r#""enabled":false,"wipe_disk":true,"scope":"process","scope":"host",coordinator/orders/payments/users/service/cache/"#,
+    r#"{"at":"0s","fault":"errors","name":"added-errors-","share":"50%","target":""},"#,
+    r#"{"at":"0s","fault":"loss","from":[""],"name":"added-loss-","share":"10%","to":[""]},"#,
+    r#"{"add":"100ms","at":"0s","fault":"latency","from":["app/1"],"name":"added-latency-app-1-to-db","to":["db"]},"#,
+    r#"{"at":"s","factor":10,"fault":"slow","lasts":"5s","target":"app/"},"#,
+    r#"{"at":"ms","fault":"pause","lasts":"5s","target":"db/"},{"at":"ms","fault":"isolate","lasts":"10s","#,
+    r#"[{"at":"ms","fault":"crash","lasts":"5s","target":"db/1"},"#,
+    r#"{"at":"ms","fault":"cut","from":["db/1"],"lasts":"2us","name":"lose-any--0","one_way":true,"to":["db/2"]},{"at":""#,
+);
+
+/// Up to this length, faults keep the encoding that every release reads.
+const MAX_PLAIN_FAULTS: usize = 100;
+
+/// Like [`pack`], but shorter for a list of faults.
+pub(super) fn pack_faults(faults: &[Value]) -> String {
+    let text = Value::from(faults).to_string();
+    let plain = pack_text(&text);
+    if plain.len() <= MAX_PLAIN_FAULTS {
+        return plain;
+    }
+    let mut compressor = CompressorOxide::new(create_comp_flags_from_zip_params(9, 0, 0));
+    let mut bytes = vec![0; 2 * (text.len() + FAULT_DICTIONARY.len())];
+    // The flush ends the dictionary's output on a byte boundary, so the rest is a stream of its own.
+    compress(&mut compressor, FAULT_DICTIONARY.as_bytes(), &mut bytes, TDEFLFlush::Sync);
+    let (.., length) = compress(&mut compressor, text.as_bytes(), &mut bytes, TDEFLFlush::Finish);
+    format!("{DICTIONARY_MARK}{}", BASE64.encode(&bytes[..length]))
+}
 
 /// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
@@ -44,18 +80,21 @@ pub(super) fn unpack_scenario(packed: &str) -> Result<Document, Issues> {
 }
 
 fn unpack_bytes(packed: &str) -> Result<Vec<u8>, Issue> {
+    let (dictionary, packed) =
+        packed.strip_prefix(DICTIONARY_MARK).map_or(("", packed), |rest| (FAULT_DICTIONARY, rest));
     let bytes =
         BASE64.decode(packed.trim_end_matches('=')).map_err(|_| Issue::whole(DAMAGED_LINK))?;
-    inflate_bounded(&bytes).map_err(Issue::whole)
+    inflate_bounded(&bytes, dictionary.as_bytes()).map_err(Issue::whole)
 }
 
 /// Decompresses the data, rejecting truncated input and trailing bytes.
-fn inflate_bounded(bytes: &[u8]) -> Result<Vec<u8>, String> {
+fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, String> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut inflater = Box::<DecompressorOxide>::default();
-    let mut text = vec![0; bytes.len().saturating_mul(4).clamp(64, MAX_UNPACKED_BYTES)];
+    let mut text = dictionary.to_vec();
+    text.resize(bytes.len().saturating_mul(4).clamp(dictionary.len() + 64, MAX_UNPACKED_BYTES), 0);
     let mut bytes_read = 0;
-    let mut bytes_written = 0;
+    let mut bytes_written = dictionary.len();
     loop {
         let rest = bytes.get(bytes_read..).unwrap_or_default();
         let (status, consumed, produced) =
@@ -70,7 +109,7 @@ fn inflate_bounded(bytes: &[u8]) -> Result<Vec<u8>, String> {
             }
             TINFLStatus::Done => {
                 text.truncate(bytes_written);
-                return Ok(text);
+                return Ok(text.split_off(dictionary.len()));
             }
             TINFLStatus::HasMoreOutput if text.len() < MAX_UNPACKED_BYTES => {
                 text.resize(text.len().saturating_mul(2).min(MAX_UNPACKED_BYTES), 0);

@@ -60,10 +60,12 @@ impl LinkPrefix {
             None => query.append_pair("e", ENGINE),
         };
         query.extend_pairs(view.iter().chain(&self.view));
-        // These characters need no escape in a query, and links should be readable.
-        let needless_escapes = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();
-        let query = needless_escapes
-            .fold(query.finish(), |query, (escaped, character)| query.replace(escaped, character));
-        format!("?{query}{}", self.fragment)
+        format!("?{}{}", readable(query.finish()), self.fragment)
     }
+}
+
+/// Unescapes the characters that need no escape in a query.
+pub(super) fn readable(query: String) -> String {
+    let escapes = [("%2F", "/"), ("%3A", ":"), ("%2C", ","), ("%40", "@")];
+    escapes.iter().fold(query, |query, (escaped, character)| query.replace(escaped, character))
 }

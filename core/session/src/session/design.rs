@@ -362,7 +362,11 @@ impl LinkRequest {
             ..Link::to(read_document(&self.scenario)?)
         };
         if let Some((baseline, seed)) = &self.baseline {
-            link = link.compared_with(&read_document(baseline)?, *seed);
+            link = netsplit_model::internal::with_short_baseline(
+                link,
+                &read_document(baseline)?,
+                *seed,
+            );
         }
         Ok(link)
     }

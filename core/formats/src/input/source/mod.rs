@@ -62,6 +62,11 @@ pub(crate) fn print_map(map: &Value) -> String {
     Style::default().print_document(map)
 }
 
+/// Prints a map entry on one line, however long.
+pub(crate) fn print_line(key: &str, value: &Value) -> String {
+    Style::default().print_inline_entry(Some(key), value) + "\n"
+}
+
 /// Parses `text` without normalizing its keys.
 fn parse_raw(text: &str) -> Result<Value, InputError> {
     let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
