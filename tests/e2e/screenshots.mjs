@@ -93,8 +93,8 @@ function animate(frames) {
 /** @param {Page} page */
 async function shareDialog(page) {
   await button(page, BUTTON.share).click();
-  await dialog(page).frameLocator("iframe").locator('html[data-state="ready"]').waitFor();
-  await page.waitForTimeout(3000);
+  await button(dialog(page), "Embed").click();
+  await dialog(page).getByLabel("Title").waitFor();
   await still(dialog(page), "share");
   await page.keyboard.press("Escape");
 }

@@ -7,7 +7,8 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { FULL, RELEASE, SITE } from "../harness.mjs";
-import { BUTTON, afterRun, button, cursor, metrics, share, small, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, cursor, metrics, small, violations } from "../page.mjs";
+import { shareAsFile } from "../share.mjs";
 import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } from "../post.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
@@ -74,15 +75,7 @@ if (FULL) legible.minutes = 12;
 const downloaded = (link, check) => async (world) => {
   const page = await world.open(link);
   const expected = await metrics(page);
-  await share(page, "Link", { more: true });
-  // The driver of Firefox does not report downloads.
-  await page.evaluate(() => {
-    const { createObjectURL } = URL;
-    URL.createObjectURL = (blob) => createObjectURL((self.saved = blob));
-    HTMLAnchorElement.prototype.click = () => {};
-  });
-  await button(page, "Download as HTML").click();
-  const html = await (await page.waitForFunction(() => self.saved)).evaluate((blob) => blob.text());
+  const html = await shareAsFile(page);
   if (RELEASE) assert.ok(Buffer.byteLength(html) <= 4_000_000, `the file has ${Buffer.byteLength(html)} bytes`);
   const folder = mkdtempSync(path.join(tmpdir(), "netsplit-file-"));
   try {

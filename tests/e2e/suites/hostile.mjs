@@ -1,7 +1,7 @@
 // What is opened as a file: whatever is wrong with it is said where it stands, and the page goes on with what it had.
 
 import assert from "node:assert/strict";
-import { BUTTON, CONTROL, LAB, afterRun, alert, button, calling, dialog, metrics, settled, slider, small, state } from "../page.mjs";
+import { CONTROL, LAB, afterRun, alert, calling, dialog, metrics, settled, slider, small, state, share } from "../page.mjs";
 
 /** A scenario that is fine but for what is changed. */
 function scenario(change) {
@@ -49,7 +49,7 @@ const FILES = {
 
 /** Opens a file by the dialog that offers it. */
 async function open(page, content) {
-  await button(page, BUTTON.share).click();
+  await share(page, "File");
   const file = { name: "mine.json", mimeType: "application/json", buffer: Buffer.from(content) };
   await dialog(page).locator('input[type="file"]').setInputFiles(file);
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PREFIX } from "../harness.mjs";
-import { BUTTON, afterRun, alert, button, dialog, inspector, node, small, typed, violations } from "../page.mjs";
+import { afterRun, alert, button, dialog, inspector, node, small, typed, violations, share } from "../page.mjs";
 import { replaceText } from "../workspace.mjs";
 
 /** The scenario of `small()`. */
@@ -39,7 +39,7 @@ const file = (name, content) => ({ name, mimeType: "", buffer: Buffer.from(conte
  * @param {string | Buffer} content
  */
 async function openFile(page, content) {
-  await button(page, BUTTON.share).click();
+  await share(page, "File");
   await dialog(page).locator('input[type="file"]').setInputFiles(file("mine.yaml", content));
 }
 

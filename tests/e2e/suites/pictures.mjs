@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
 import { BUTTON, CONTROL, LAB, afterRun, analyse, button, metrics, settled, share, slider, violations } from "../page.mjs";
+import { shareAs } from "../share.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
 
@@ -81,33 +82,18 @@ export const tests = {
     await dialog(page).getByText(/^Saved: \d+ KB/).waitFor();
   },
 
-  "an embed shows what its writer chose": async (world) => {
-    const page = await world.open(`?lab=${LAB}`);
-    await share(page, "Embed", { more: true });
-    await dialog(page).getByRole("combobox", { name: "View" }).selectOption({ label: "Diagram" });
-    for (const name of ["Network latency", "Packet loss", "Error rate"]) await dialog(page).getByRole("group", { name: "Controls" }).getByLabel(name).uncheck();
-    await dialog(page).getByRole("group", { name: "Controls" }).getByLabel("App servers").check();
-    await dialog(page).getByRole("group", { name: "Metrics" }).getByLabel("p99 latency", { exact: true }).uncheck();
-    const text = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
-    assert.match(text, /view=diagram/);
-    assert.match(text, /controls=/);
-    await page.locator("iframe[title=Preview]").scrollIntoViewIfNeeded();
-    const frame = page.frameLocator("iframe[title=Preview]");
-    await frame.locator('html[data-state="ready"] [data-diagram]').waitFor();
-    assert.deepEqual(Object.keys(await metrics(page.frames()[1])), ["availability"], "one tile is left out");
-    assert.equal(await frame.locator(".panel, [data-chart]").count(), 0, "there are no charts");
-    assert.deepEqual(await frame.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["dies", CONTROL.name]);
-    assert.deepEqual(await violations(page), []);
-  },
-
   "an embed of a changed lab is a block and a short snippet, without the picture of another run": async (world) => {
     const page = await world.open("?lab=start&attempts=2&seed=7");
-    await share(page, "Embed");
-    assert.equal(await dialog(page).getByLabel("Block", { exact: true }).inputValue(), "```netsplit\nlab: start\ne: 7\nset:\n  attempts: 2\nseed: 7\n```\n");
-    const text = await dialog(page).getByLabel("Web component", { exact: true }).inputValue();
+    assert.match(await shareAs(page, "block"), /^```netsplit\nlab: start\ne: \d+\nset: \{ attempts: 2 \}\nseed: 7\n/);
+    const text = await shareAs(page, "element");
     assert.ok(text.length < 800 && !text.includes("<img"), text);
     for (const name of ["link", "href"]) assert.match(text, new RegExp(` ${name}="[^"]*attempts=2`));
-    assert.equal(await dialog(page).getByRole("checkbox").count(), 0, "the options are under More");
+    await share(page, "Link");
+    for (const name of ["Link", "Embed", "Picture", "File"]) {
+      await dialog(page).getByRole("button", { name, exact: true }).click();
+      assert.equal(await dialog(page).getByRole("checkbox").count(), 0, name);
+      assert.deepEqual(await violations(page, "dialog[open]"), [], name);
+    }
   },
 
   "words of the field explain themselves": async (world) => {

@@ -6,7 +6,8 @@ import path from "node:path";
 import ghost from "@tryghost/kg-markdown-html-renderer";
 import { BASE, EXAMPLE, GENERATORS, build, execute } from "../generators/recipes.mjs";
 import { FULL, RESULTS, Skipped, host } from "../harness.mjs";
-import { afterRun, dialog, metrics, share, slider, typed, violations } from "../page.mjs";
+import { afterRun, metrics, slider, typed, violations } from "../page.mjs";
+import { shareAs } from "../share.mjs";
 
 /** Has what a generator might damage: indentation, an empty line, quotes, braces and markup. */
 const SCENARIO = `v: 1
@@ -37,11 +38,9 @@ const PAGES = {
 /** A post with the frame and the element of a lab that was changed. */
 async function written(world) {
   const page = await world.open("?lab=start&attempts=2");
-  await share(page, "Embed");
-  const text = (name) => dialog(page).getByLabel(name, { exact: true }).inputValue();
-  const element = await text("Web component");
+  const element = await shareAs(page, "element");
   assert.ok(element.length < 800, `the snippet has ${element.length} characters`);
-  const post = `Before.\n\n${await text("iframe")}\n\n${element}\n\nAfter.\n`;
+  const post = `Before.\n\n${await shareAs(page, "iframe")}\n\n${element}\n\nAfter.\n`;
   await page.goto("about:blank");
   return post;
 }

@@ -63,6 +63,7 @@ const QUESTIONS = {
     const page = await world.open("?lab=start", options);
     await press(button(page, /^share$/i));
     await press(button(dialog(page), /^Embed$/));
+    await dialog(page).getByRole("combobox", { name: "Format" }).selectOption("iframe");
     const frame = await dialog(page).getByLabel("iframe", { exact: true }).inputValue();
     const [, address] = frame.match(/src="([^"]+)"/);
     const embedded = await world.open(address.replaceAll("&amp;", "&"), options);

@@ -67,6 +67,7 @@ async function worksAtOnce(world) {
 
   await button(page, "Share").click();
   await dialog(page).getByText("These links open only on this machine").waitFor();
+  await button(page, "Send a file").click();
   const [download] = await Promise.all([page.waitForEvent("download"), button(page, "Download as HTML").click()]);
   const file = path.join(server.folder, "shared.html");
   await download.saveAs(file);
