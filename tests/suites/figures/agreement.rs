@@ -63,6 +63,7 @@ fn a_failed_witness_leaves_with_its_cause() {
             id: "system",
             is_playing: true,
             focus: Focus::request(&run.recording, id as u32),
+            example: None,
         };
         for step in 0..10 {
             let drawing =
@@ -150,6 +151,7 @@ fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
         id: "request",
         is_playing: true,
         focus: Focus::request(&run.recording, request as u32),
+        example: None,
     };
     let figure = replay.figure(&query.to_string(), Instant::from_secs(10.0)).unwrap();
     let scene = netsplit_picture::figure::draw(&figure, 840.0, 380.0);

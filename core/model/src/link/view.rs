@@ -2,6 +2,7 @@
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Span;
+use netsplit_replay::internal::Example;
 use netsplit_scenario::editing::apply;
 use netsplit_scenario::internal::{control_names, hosting};
 use netsplit_scenario::scenario::Tab;
@@ -111,6 +112,9 @@ impl Link {
                 .then(|| "a request's arrival time and number, such as 5.82s,37".to_owned()),
             ACTED => read_acted(value).is_none().then(|| {
                 "a time and an optional request, such as 5.85s or 5.85s,5.82s,37".to_owned()
+            }),
+            "example" => Example::parse(value).is_none().then(|| {
+                "an example from a shared link, such as 5820000000-n37-k5e1f0a".to_owned()
             }),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),

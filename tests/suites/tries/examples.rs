@@ -1,0 +1,303 @@
+//! A drag moves the example of a screen, and never swaps it.
+
+use std::rc::Rc;
+use std::sync::Arc;
+
+use netsplit_core::experiment::Run;
+use netsplit_core::figures::Figure;
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
+use netsplit_core::internal::replay::{Continuity, FinalState, Gesture, Occurrence, occurrence};
+use netsplit_core::internal::session::{
+    Finder, Finding, FindingOptions, all_controls, coarse_scale, default_controls, opening_controls,
+};
+use netsplit_core::link::Link;
+use netsplit_core::presets;
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::{Document, apply};
+use netsplit_core::session::{Design, OpenedLink};
+use netsplit_core::time::Instant;
+use netsplit_picture::geometry::Rect;
+use netsplit_picture::scene::{Element, Shape};
+use netsplit_tests::labs;
+use rayon::prelude::*;
+
+/// A design with the finding that it opens with.
+struct Opening {
+    document: Document,
+    design: Arc<Design>,
+    finding: Finding,
+    still: Still,
+}
+
+/// The opening example in one run.
+struct Still {
+    run: Run,
+    figure: Rc<Figure>,
+    found: Occurrence,
+}
+
+impl Still {
+    /// Draws what the page asks for during a drag.
+    fn of(run: Run, Finding { clip, figure: id, .. }: &Finding) -> Self {
+        let replay = Replay::new(run.plan.clone(), run.recording.clone());
+        let figure =
+            replay.figure(&clip.query(id, clip.still, false), Instant::from_secs(clip.still));
+        let found = occurrence(&replay, id, clip.example().expect("an example")).expect("a figure");
+        Self { run, figure: Rc::new(figure.expect("a figure")), found }
+    }
+
+    fn drawing(&self) -> &Drawing {
+        drawing::of(&self.figure)
+    }
+
+    fn duration(&self) -> f64 {
+        self.drawing().time_map.as_ref().expect("an operation").duration
+    }
+
+    fn is_harmed(&self) -> bool {
+        self.drawing().callout.style == Style::Bad
+    }
+}
+
+impl Opening {
+    fn of(lab: &str) -> Self {
+        let document = presets::find(lab).expect("a lab").document();
+        let design = OpenedLink::of(&Link::to(document.clone())).expect("valid").first.0;
+        let run = labs::run(&document, 1);
+        let finding = Finding::of(&document, &run, &FindingOptions::default()).expect("valid");
+        Self { still: Still::of(run, &finding), document, design, finding }
+    }
+
+    fn with(&self, control: &str, value: &str) -> Document {
+        let mut document = self.document.clone();
+        apply(&mut document, control, value).expect("a control");
+        document
+    }
+
+    fn drag(&self, control: &str, value: &str) -> Still {
+        Still::of(labs::run(&self.with(control, value), 1), &self.finding)
+    }
+
+    fn keeping(&self) -> FindingOptions {
+        FindingOptions { example: self.finding.clip.example(), ..FindingOptions::default() }
+    }
+
+    /// The picture during a drag, or after it.
+    fn steady(&self, moved: &Still, is_active: bool) -> Figure {
+        let mut continuity = Continuity::default();
+        continuity.steady(&self.still.figure, Gesture::default());
+        let gesture = Gesture { count: 1, is_active, is_playing: false };
+        continuity.steady(&moved.figure, gesture).expect("a gesture")
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_read_of_quorum_turns_from_fresh_to_stale_exactly_once() {
+    let opening = Opening::of("quorum");
+    let mut controls = all_controls(&opening.design).into_iter();
+    let slider = controls.find(|control| control.name == "latency").unwrap();
+    let (kind, scale) = coarse_scale(&opening.design, slider).unwrap();
+    let mut outcomes = Vec::new();
+    for position in 0..=scale.last() {
+        let value = kind.print(scale.value(position));
+        let moved = opening.drag("latency", &value);
+        assert_eq!(moved.drawing().example, opening.still.drawing().example, "{value}");
+        println!("{value}: {}", moved.drawing().callout.text);
+        outcomes.push(moved.is_harmed());
+    }
+    outcomes.dedup();
+    assert_eq!(outcomes, [false, true]);
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn every_figure_of_an_operation_draws_the_same_request_longer() {
+    let labs = [
+        "quorum",
+        "multi-leader",
+        "saga-orchestration",
+        "saga-choreography",
+        "two-phase-commit",
+        "paxos",
+        "chatty-services",
+    ];
+    labs.par_iter().for_each(|lab| {
+        let opening = Opening::of(lab);
+        let before = &opening.still;
+        let moved = opening.drag("global.latency", "1ms");
+        assert_eq!(moved.drawing().focus, before.drawing().focus, "{lab}");
+        assert!(moved.drawing().now >= 1.0 || before.drawing().now < 1.0, "{lab} is unfinished");
+        assert!(
+            moved.duration() > before.duration(),
+            "{lab}: {} after {}",
+            moved.duration(),
+            before.duration()
+        );
+        let map = before.drawing().time_map.as_ref().unwrap();
+        let [held, released] = [true, false].map(|is_active| opening.steady(&moved, is_active));
+        let held = drawing::of(&held);
+        assert_eq!(held.earlier_end, Some(map.position(before.duration())), "{lab}");
+        let ends = held.lanes[0].bars.iter().map(|bar| bar.to);
+        let mut positions = ends.chain(held.ticks.iter().map(|tick| tick.0));
+        assert!(positions.any(|x| (x - map.position(moved.duration())).abs() < 1e-6), "{lab}");
+        assert_eq!(drawing::of(&released).ticks, moved.drawing().ticks, "{lab}");
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_operation_has_the_duration_and_outcome_of_the_new_run() {
+    let saga = Opening::of("saga-orchestration");
+    for (rejected, expected) in [("0%", FinalState::Completed), ("80%", FinalState::RolledBack)] {
+        let moved = saga.drag("fails", rejected);
+        let (state, duration) = moved.found.episode.transaction.unwrap().result.unwrap();
+        assert_eq!(moved.drawing().focus, saga.still.drawing().focus);
+        assert_eq!((state, duration.as_secs()), (expected, moved.duration()));
+    }
+    let waterfall = Opening::of("chatty-services");
+    let id = waterfall.still.drawing().focus.unwrap().request.unwrap();
+    for (control, value, fails) in
+        [("global.latency", "1ms", false), ("global.errors", "50%", true)]
+    {
+        let moved = waterfall.drag(control, value);
+        let request = &moved.run.recording.operations[id as usize];
+        assert!((request.latency().unwrap().as_secs() - moved.duration()).abs() < 1e-6);
+        assert_eq!([!request.is_success(), moved.is_harmed()], [fails; 2], "{control}");
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_missing_operation_gives_way_to_the_nearest_of_its_kind() {
+    let opening = Opening::of("quorum");
+    let moved = opening.drag("rate", "130/s");
+    let [original, substitute] = [&opening.still, &moved].map(|still| {
+        still.run.recording.operations[still.drawing().focus.unwrap().request.unwrap() as usize]
+    });
+    assert!(moved.found.is_substitute && substitute.kind == original.kind);
+    assert!((substitute.arrived.as_secs() - original.arrived.as_secs()).abs() < 0.05);
+    let finding = Finding::of(&opening.with("rate", "130/s"), &moved.run, &opening.keeping());
+    assert_eq!(finding.unwrap().clip.example(), opening.finding.clip.example());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_election_stays_with_the_crash_that_starts_it() {
+    let moved = Opening::of("raft-election").drag("timeout", "700ms");
+    assert!((5.6..5.8).contains(&moved.found.still.as_secs()), "{:?}", moved.found.still);
+    assert!(moved.drawing().cards.iter().any(|card| card.tag.text == "candidate"));
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_harm_that_the_example_lacks_is_shown_on_request() {
+    let opening = Opening::of("quorum");
+    let document = opening.with("latency", "30ms");
+    let before = opening.with("latency", "0.5ms");
+    let run = labs::run(&document, 1);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    measure_causes(&replay, &run);
+    let mut finder = Finder::default();
+    let [kept, shown] = [false, true].map(|wants_harm| {
+        let brief = FindingOptions { wants_harm, ..opening.keeping() };
+        let Finding { clip, figure, hides_harm, says, .. } =
+            finder.find(&document, &run, Some(&before), &brief).unwrap();
+        let still =
+            replay.figure(&clip.query(&figure, clip.still, false), Instant::from_secs(clip.still));
+        let is_stale = drawing::of(&still.unwrap()).callout.style == Style::Bad;
+        assert_eq!((hides_harm, is_stale), (!wants_harm, wants_harm), "{says}");
+        says
+    });
+    assert_eq!(kept, shown);
+}
+
+/// The name and the box of the button of each node.
+fn node_boxes(elements: &[Element], boxes: &mut Vec<(String, Rect)>) {
+    for element in elements {
+        let Shape::Group(group) = &element.shape else { continue };
+        if let Some(("data-part", id)) = &group.data {
+            boxes.extend(group.children.iter().filter_map(|child| match child.shape {
+                Shape::Rect { rect, .. } => Some((id.clone(), rect)),
+                _ => None,
+            }));
+        }
+        node_boxes(&group.children, boxes);
+    }
+}
+
+/// The nodes of both figures that are not in the same place.
+fn moved_nodes(figures: [&Figure; 2]) -> Vec<String> {
+    let [before, after] = figures.map(|figure| {
+        let mut boxes = Vec::new();
+        node_boxes(
+            &netsplit_picture::figure::draw_interactive(figure, 1100.0, 440.0).elements,
+            &mut boxes,
+        );
+        boxes
+    });
+    let has_moved = |(id, old): &&(String, Rect)| {
+        let mut places = after.iter().filter(|(other, _)| other == id).peekable();
+        places.peek().is_some()
+            && places.all(|(_, new)| {
+                let shifts =
+                    [new.x - old.x, new.y - old.y, new.width - old.width, new.height - old.height];
+                shifts.iter().any(|shift| shift.abs() > 4.0)
+            })
+    };
+    before.iter().filter(has_moved).map(|(id, _)| id.clone()).collect()
+}
+
+/// Moves each latency or failure slider of a lab's opening screen by a third. Prints the drags after which the operation does not exist.
+fn unsteady_drags(lab: &str) -> Vec<String> {
+    let opening = Opening::of(lab);
+    let Opening { design, document, still, .. } = &opening;
+    let mut problems = Vec::new();
+    let back = Finding::of(document, &still.run, &opening.keeping()).expect("valid");
+    if Still::of(still.run.clone(), &back).figure != still.figure {
+        problems.push(format!("{lab}: there and back is another picture"));
+    }
+    for control in default_controls(design, opening_controls(design, 1)) {
+        let words = ["latency", "delay", "loss", "error", "fail", "slow"];
+        let is_condition = words.iter().any(|word| control.label.to_lowercase().contains(word));
+        let Some((kind, scale)) = coarse_scale(design, control).filter(|_| is_condition) else {
+            continue;
+        };
+        let start = scale.position(kind.parse(&control.text).unwrap_or_default());
+        let third = scale.last().div_ceil(3);
+        let position = if 2 * start < scale.last() { start + third } else { start - third };
+        let value = kind.print(scale.value(position));
+        let drag = format!("{lab}, {}={value}", control.name);
+        let moved = opening.drag(&control.name, &value);
+        if still.drawing().time_map.is_some() {
+            if moved.found.is_substitute {
+                println!("{drag}: the operation does not exist");
+                continue;
+            }
+            let [from, to] = [still, &moved].map(|still| still.found.episode.pace[0].0.as_secs());
+            if moved.drawing().focus != still.drawing().focus || (from - to).abs() > 0.3 {
+                problems.push(format!("{drag}: the operation starts at {to}, not at {from}"));
+            }
+        }
+        let nodes = moved_nodes([&still.figure, &opening.steady(&moved, false)]);
+        if !nodes.is_empty() {
+            let [from, to] = [still, &moved].map(|still| &still.figure.description);
+            problems.push(format!("{drag}: {nodes:?} move, between\n  {from}\n  {to}"));
+        }
+    }
+    problems
+}
+
+/// Takes a lab for each kind of layout, or all labs under `--full`.
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_drag_keeps_the_example_and_the_places_of_the_nodes() {
+    let sample = ["start", "own-architecture", "saga-orchestration", "raft-election", "outbox"];
+    let problems: Vec<_> = crate::claims::selected_labs()
+        .par_iter()
+        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
+        .flat_map(|lab| unsteady_drags(lab.id))
+        .collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
