@@ -6,10 +6,11 @@ pub use crate::diagnosis::answer::{
 };
 pub use crate::diagnosis::cause::callouts::measure_causes;
 pub use crate::diagnosis::cause::change::{
-    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, Profile, Profiler, Scope,
+    Attribution, CauseChain, Change, ChangeStudy, FocusedProfiler, MAX_SEEDS, Profile, Profiler,
+    Scope,
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
-pub use crate::diagnosis::trigger::find_triggers;
+pub use crate::diagnosis::trigger::{Triggers, find_triggers};
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;

@@ -122,9 +122,14 @@ impl Diagnosis {
     }
 
     /// The cause of a check that failed, or of the worst symptom if the check is inconclusive.
-    pub(super) fn cause_of(&self, check: &Check, summary: &Summary) -> Option<CauseChain> {
+    pub(super) fn cause_of(
+        &self,
+        check: &Check,
+        summary: &Summary,
+        cleared: &[u32],
+    ) -> Option<CauseChain> {
         if check.outcome(summary) == Some(CheckOutcome::No) {
-            self.profile.as_ref()?.explain(check.id())
+            self.profile.as_ref()?.explain_without(check.id(), cleared)
         } else {
             self.answers.first()?.cause.clone()
         }
@@ -156,7 +161,12 @@ impl Diagnosis {
             let search =
                 TriggerSearch { check, document, summary: &run.summary, seed, rerun: &rerun };
             match search.run() {
-                Some(triggers) => answer.triggers = triggers,
+                Some(triggers) => {
+                    let profile = self.profile.as_ref();
+                    answer.cause = profile
+                        .and_then(|profile| profile.explain_without(check.id(), &triggers.cleared));
+                    answer.triggers = triggers;
+                }
                 None => answer.stopped_early = true,
             }
         }

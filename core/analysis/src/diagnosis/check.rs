@@ -2,9 +2,11 @@
 
 use super::Failure;
 use crate::guidance::simulator::{Sample, check_results};
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
+use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
 use netsplit_scenario::internal::{Declaration, value_text};
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
@@ -96,14 +98,17 @@ impl Check {
             Some(gain) if outcome == Some(CheckOutcome::Yes) => gain >= CLEAR_GAIN_WITH_PASS,
             Some(gain) => gain >= CLEAR_GAIN,
             None if self.outcome(other) == Some(CheckOutcome::No) => {
-                outcome != Some(CheckOutcome::No)
+                // Without any fault, a verdict on resilience has nothing to check, however bad the run still is.
+                let is_vacuous = outcome != Some(CheckOutcome::Yes)
+                    && Family::of(self.id()) == Family::Resilience;
+                outcome != Some(CheckOutcome::No) && (!is_vacuous || serves_better(run, other))
             }
             None => outcome == Some(CheckOutcome::Yes),
         }
     }
 
     /// The fraction of the metric's harm in `other` that is gone in `run`; `None` for a verdict or a missing value.
-    fn gain(&self, run: &Summary, other: &Summary) -> Option<f64> {
+    pub(super) fn gain(&self, run: &Summary, other: &Summary) -> Option<f64> {
         let Slo::Metric { id, comparison, .. } = &self.goal else {
             return None;
         };
@@ -131,12 +136,19 @@ impl Check {
 
     /// The check's result in a run, as a clause such as `p99 is 48.0 ms`.
     pub(super) fn result_clause(&self, run: &Summary) -> String {
-        let value = run.metric(self.id()).and_then(value_text);
-        match (value, self.outcome(run)) {
-            (Some(value), _) => format!("{} is {value}", self.id()),
-            (None, Some(CheckOutcome::Yes)) => format!("{} passes", self.name),
-            (None, _) => format!("{} does not fail", self.name),
+        if let Some(metric) = run.metric(self.id())
+            && let Some(value) = value_text(metric)
+        {
+            return match split_metric_id(&metric.id).0 {
+                base if base == "availability" || is_latency(base) && !base.contains('_') => {
+                    format!("{} is {value}", metric.id)
+                }
+                _ => format!("\u{201c}{}\u{201d} is {value}", metric.name),
+            };
         }
+        let name = run.verdict(self.id()).map_or(&self.name, |verdict| &verdict.name);
+        let passes = self.outcome(run) == Some(CheckOutcome::Yes);
+        format!("\u{201c}{name}\u{201d} {}", if passes { "passes" } else { "does not fail" })
     }
 
     /// The distance of a run from passing: 0 if it passes.
@@ -203,4 +215,16 @@ impl Check {
             no_cure: None,
         }
     }
+}
+
+/// True if `run` has clearly fewer failures, or clearly less of another harm to its users, than `other`.
+fn serves_better(run: &Summary, other: &Summary) -> bool {
+    let harms = [Harm::Failures, Harm::Fallbacks, Harm::Leaderless, Harm::Backlog];
+    harms.into_iter().filter_map(Harm::metric).chain(["p99"]).any(|id| {
+        let [new, old] = [run, other].map(|run| {
+            let value = run.metric(id)?.value?;
+            Some(if Harm::of(id) == Some(Harm::Failures) { 1.0 - value } else { value })
+        });
+        new.zip(old).is_some_and(|(new, old)| new < (1.0 - CLEAR_GAIN) * old)
+    })
 }

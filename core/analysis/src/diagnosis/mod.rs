@@ -72,7 +72,7 @@ impl Failure {
             TriggerSearch { check, document: &baseline.document, summary, seed, rerun: &rerun };
         let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
         let triggers: Triggers = triggers.unwrap_or_default();
-        let cause = diagnosis.cause_of(check, summary);
+        let cause = diagnosis.cause_of(check, summary, &triggers.cleared);
         let without_full_stop = |text: &String| text.trim_end_matches('.').to_owned();
         self.trigger = triggers.text.as_ref().map(without_full_stop);
         self.causes = cause.iter().map(|chain| without_full_stop(&chain.text)).collect();

@@ -1,14 +1,21 @@
 //! Finds the faults and load changes that a failure needs, by repeating the run without them.
 
+mod suspects;
+
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::fault_sentence;
-use netsplit_scenario::scenario::{Document, Open, Workload};
-use serde_json::Value;
+use netsplit_scenario::scenario::Document;
 
 use super::check::Check;
-use crate::guidance::advisor::system::parameter_path;
 use crate::guidance::advisor::with_settings;
+use suspects::Suspect;
+
+/// A trigger is only one part of the failure if its removal leaves more of the harm than this, alone or beside other triggers.
+const MAX_REMAINDER_ALONE: f64 = 0.55;
+const MAX_REMAINDER_OF_SEVERAL: f64 = 0.3;
+
+/// A suspect belongs to a joint trigger if it does this fraction of an equal share of the harm.
+const MIN_SHARE: f64 = 0.3;
 
 /// A larger group of suspects is removed as a whole first, which clears all its members in one run.
 const MAX_UNGROUPED: usize = 3;
@@ -26,15 +33,14 @@ pub struct Triggers {
     pub paths: Vec<String>,
     /// The sentences that describe them and the result without them; `None` if there is no trigger.
     pub text: Option<String>,
+    /// The time ranges in which they are active, in seconds.
+    pub periods: Vec<(f64, f64)>,
+    /// The indices of the scenario's faults that the reruns have shown to be no trigger.
+    pub cleared: Vec<u32>,
 }
 
-/// A fault or a load change.
-struct Suspect {
-    path: String,
-    sentence: String,
-    /// The setting that switches it off.
-    removal: (String, Value),
-}
+/// Suspects that are only removed together.
+type Unit<'a> = Vec<&'a Suspect>;
 
 /// The suspects that were removed together, and the run without them.
 type Removal<'a> = (Vec<&'a Suspect>, Summary);
@@ -62,64 +68,115 @@ pub fn find_triggers(
 impl TriggerSearch<'_> {
     /// Returns `None` if a necessary rerun is unavailable.
     pub(super) fn run(&self) -> Option<Triggers> {
-        let suspects = suspects(self.document, self.summary)?;
-        let suspects: Vec<_> = suspects.iter().collect();
+        let suspects = suspects::of(self.document, self.summary)?;
+        let units = self.units(&suspects)?;
         let mut removals = Vec::new();
-        self.remove_singly(&suspects, &mut removals)?;
+        self.remove_singly(&units, &mut removals)?;
+        if units.len() > 1 && self.are_partial(&removals) {
+            let joint = self.remove_jointly(&units, &removals)?;
+            if !joint.is_empty() {
+                removals = joint;
+            }
+        }
         removals.retain(|(removed, _)| self.is_reproducible(removed));
-        if removals.is_empty() && suspects.len() > 1 {
-            self.remove_jointly(suspects, &mut removals)?;
+        if units.len() > 1 && removals.is_empty() {
+            removals = self.remove_jointly(&units, &[])?;
             removals.retain(|(removed, _)| self.is_reproducible(removed));
         }
-        let removed = removals.iter().flat_map(|(removed, _)| removed);
         let sentences: Vec<_> = removals.iter().map(|removal| self.describe(removal)).collect();
-        Some(Triggers {
-            paths: removed.map(|suspect| suspect.path.clone()).collect(),
-            text: (!sentences.is_empty()).then(|| sentences.join(" ")),
-        })
+        let text = (!sentences.is_empty()).then(|| sentences.join(" "));
+        let mut triggers = Triggers { text, ..Triggers::default() };
+        for suspect in &suspects {
+            if includes(&removals, suspect) {
+                triggers.paths.push(suspect.path.clone());
+                triggers.periods.extend(&suspect.periods);
+            } else {
+                triggers.cleared.extend(suspect.fault);
+            }
+        }
+        Some(triggers)
     }
 
-    /// Adds each suspect whose removal alone helps.
-    fn remove_singly<'s>(&self, group: &[&'s Suspect], found: &mut Vec<Removal<'s>>) -> Option<()> {
+    /// The sets of suspects that are removed as one. A long series of equal faults is one set, unless its harm comes from one half.
+    fn units<'s>(&self, suspects: &'s [Suspect]) -> Option<Vec<Unit<'s>>> {
+        let mut units: Vec<Unit<'s>> = Vec::new();
+        for (index, suspect) in suspects.iter().enumerate() {
+            let series: Vec<_> = suspects.iter().filter(|other| other.equals(suspect)).collect();
+            let is_first = !suspects[..index].iter().any(|other| other.equals(suspect));
+            if is_first && series.len() > MAX_UNGROUPED && self.is_even(&series)? {
+                units.push(series);
+            } else if !units.iter().any(|unit| unit.len() > 1 && unit[0].equals(suspect)) {
+                units.push(vec![suspect]);
+            }
+        }
+        Some(units)
+    }
+
+    /// True if both halves of a series do harm, or neither does.
+    fn is_even(&self, series: &[&Suspect]) -> Option<bool> {
+        let without_all = self.run_without(series, self.seed)?;
+        let (left, right) = series.split_at(series.len() / 2);
+        let suffices = |half: &[&Suspect]| {
+            Some(self.is_as_good(&self.run_without(half, self.seed)?, &without_all, 2))
+        };
+        Some(!(self.helps(&without_all) && (suffices(left)? || suffices(right)?)))
+    }
+
+    /// Adds each unit whose removal alone helps.
+    fn remove_singly<'s>(&self, group: &[Unit<'s>], found: &mut Vec<Removal<'s>>) -> Option<()> {
         if group.len() > MAX_UNGROUPED {
-            if self.helps(&self.run_without(group, self.seed)?) {
+            if self.helps(&self.run_without(&group.concat(), self.seed)?) {
                 let (left, right) = group.split_at(group.len() / 2);
                 self.remove_singly(left, found)?;
                 self.remove_singly(right, found)?;
             }
             return Some(());
         }
-        for suspect in group {
-            let rerun = self.run_without(&[suspect], self.seed)?;
-            found.extend(self.helps(&rerun).then(|| (vec![*suspect], rerun)));
+        for unit in group {
+            let rerun = self.run_without(unit, self.seed)?;
+            found.extend(self.helps(&rerun).then(|| (unit.clone(), rerun)));
         }
         Some(())
     }
 
-    /// Adds a minimal set whose removal helps, if removing all suspects does.
+    /// True if there are removals, and each leaves much of the harm.
+    fn are_partial(&self, removals: &[Removal<'_>]) -> bool {
+        let max = if removals.len() > 1 { MAX_REMAINDER_OF_SEVERAL } else { MAX_REMAINDER_ALONE };
+        let mut gains = removals.iter().map(|(_, rerun)| self.check.gain(rerun, self.summary));
+        !removals.is_empty() && gains.all(|gain| gain.is_some_and(|gain| 1.0 - gain > max))
+    }
+
+    /// The one removal of every unit that has a share in the harm, including those of `known`. There is none if removing all units does not help.
     fn remove_jointly<'s>(
         &self,
-        mut removed: Vec<&'s Suspect>,
-        found: &mut Vec<Removal<'s>>,
-    ) -> Option<()> {
-        let mut result = self.run_without(&removed, self.seed)?;
+        units: &[Unit<'s>],
+        known: &[Removal<'s>],
+    ) -> Option<Vec<Removal<'s>>> {
+        let mut removed = units.to_vec();
+        let mut result = self.run_without(&removed.concat(), self.seed)?;
         if !self.helps(&result) {
-            return Some(());
+            return Some(Vec::new());
         }
-        for index in (0..removed.len()).rev() {
+        for index in (0..units.len()).rev().filter(|index| !includes(known, units[*index][0])) {
             let mut fewer = removed.clone();
             fewer.remove(index);
             if fewer.is_empty() {
                 break;
             }
-            let rerun = self.run_without(&fewer, self.seed)?;
-            if self.helps(&rerun) {
+            let rerun = self.run_without(&fewer.concat(), self.seed)?;
+            if self.is_as_good(&rerun, &result, units.len()) {
                 removed = fewer;
                 result = rerun;
             }
         }
-        found.push((removed, result));
-        Some(())
+        Some(vec![(removed.concat(), result)])
+    }
+
+    /// True if `rerun`, which keeps one of `part_count` parts, helps about as much as `best`, which lacks it.
+    fn is_as_good(&self, rerun: &Summary, best: &Summary, part_count: usize) -> bool {
+        let [gain, best_gain] = [rerun, best].map(|run| self.check.gain(run, self.summary));
+        let min_ratio = 1.0 - MIN_SHARE / part_count as f64;
+        self.helps(rerun) && gain.zip(best_gain).is_none_or(|(gain, best)| gain >= min_ratio * best)
     }
 
     /// False if the check also fails on other seeds, and the removal helps on none of them.
@@ -146,52 +203,19 @@ impl TriggerSearch<'_> {
     }
 
     fn describe(&self, (removed, rerun): &Removal<'_>) -> String {
-        let sentences: Vec<_> = removed.iter().map(|suspect| suspect.sentence.as_str()).collect();
         let object = match removed.len() {
             1 => "that",
             2 => "both",
             _ => "all of these",
         };
-        format!("{}. Without {object}, {}.", sentences.join(". "), self.check.result_clause(rerun))
+        format!(
+            "{}. Without {object}, {}.",
+            suspects::describe(removed),
+            self.check.result_clause(rerun)
+        )
     }
 }
 
-/// The faults that were active in a run, and the changes of load.
-fn suspects(document: &Document, summary: &Summary) -> Option<Vec<Suspect>> {
-    let scenario = document.scenario().ok()?;
-    let mut suspects = Vec::new();
-    for (index, fault) in scenario.faults.iter().enumerate() {
-        let mut spans = summary.faults.iter();
-        if spans.any(|span| span.origin as usize == index && span.is_ever_active()) {
-            suspects.push(Suspect {
-                path: fault.path(index).as_str().to_owned(),
-                sentence: fault_sentence(&scenario, index).replacen("at", "At", 1),
-                removal: (format!("faults.{index}.enabled"), false.into()),
-            });
-        }
-    }
-    for (client, workload) in &scenario.workload {
-        if let Workload::Open(open) = workload {
-            suspects.extend(load_changes(client, open));
-        }
-    }
-    Some(suspects)
-}
-
-fn load_changes(client: &str, open: &Open) -> impl Iterator<Item = Suspect> {
-    let spike = open.spike.iter().map(|spike| {
-        let change = format!("spikes to {} for {} s", spike.rate, spike.lasts.as_secs());
-        ("spike", spike.at, change)
-    });
-    let ramp = open.ramp.iter().map(|ramp| {
-        ("ramp", ramp.at, format!("ramps to {} over {} s", ramp.to, ramp.over.as_secs()))
-    });
-    spike.chain(ramp).map(move |(key, at, change)| {
-        let path = parameter_path("workload", client, key);
-        Suspect {
-            sentence: format!("At {} s the load from {client} {change}", at.as_secs()),
-            removal: (path.clone(), Value::Null),
-            path,
-        }
-    })
+fn includes(removals: &[Removal<'_>], suspect: &Suspect) -> bool {
+    removals.iter().flat_map(|(removed, _)| removed).any(|other| other.path == suspect.path)
 }

@@ -94,6 +94,14 @@ impl<'a> RunConditions<'a> {
         })
     }
 
+    /// True if a fault loses a single message of a route in a time range.
+    pub(super) fn loses_message(&self, route: u16, from: Instant, to: Instant) -> bool {
+        self.link_faults.iter().any(|(link, _)| {
+            self.plan.shape.topology.links[*link as usize].route == u32::from(route)
+                && self.classify_transit(*link, from, to) == Delay::LostMessage
+        })
+    }
+
     /// The link that carries requests between two processes.
     pub(super) fn request_link(&self, route: u16, caller: u32, callee: u32) -> u32 {
         let [from, to] =
@@ -186,6 +194,20 @@ impl<'a> RunConditions<'a> {
                 && settings.regions == Regions::default()
                 && cut + down + settings.read.max(settings.write) <= settings.replicas
         })
+    }
+
+    /// The outages of a process, after the time in which it is a spare that has yet to start.
+    pub(super) fn absences(&self, recording: &Recording, process: u32) -> Vec<Outage> {
+        let mut outages = self.outages[process as usize].clone();
+        if self.plan.absent_processes().any(|spare| spare == process) {
+            let bins = &recording.processes[process as usize].bins;
+            let first_use = bins.iter().position(|bin| bin.busy_area > 0);
+            let used =
+                first_use.map_or(Instant::NEVER, |bin| Instant(recording.bin.0 * bin as u64));
+            let to = outages.first().map_or(used, |first| first.from.min(used));
+            outages.insert(0, Outage { from: Instant::ZERO, to, status: Status::Absent });
+        }
+        outages
     }
 
     /// The reason why a process does not run at an instant.

@@ -77,6 +77,9 @@ impl TracedRun<'_> {
                 self.wait_chain(other, call, self.first_caller(route), at, depth)
                     .filter(|chain| !matches!(chain[..], [only] if is_ordinary(only)))
             }
+            (Mechanism::Failed(Outcome::TooManyRequests), _, place) => self
+                .is_below_rate_limit(place, journey.calls.first()?.from)?
+                .then(|| vec![Cause { mechanism: Mechanism::SmallBurst, place }]),
             (Mechanism::UncompensatedStep, _, Place::Call(route)) => {
                 let cause =
                     self.rollback_cause(journey.request, journey, self.first_caller(route))?;

@@ -18,6 +18,7 @@ mod groups;
 mod index;
 mod lag;
 mod links;
+mod policies;
 #[cfg(test)]
 mod tests;
 mod waits;

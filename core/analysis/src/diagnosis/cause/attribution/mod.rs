@@ -239,6 +239,17 @@ impl TracedRun<'_> {
         parts.collect()
     }
 
+    /// The progress of a request's saga or transaction at a coordinator, without that of an inner or outer one.
+    fn progress_at(&self, request: u32, coordinator: u32) -> Option<Vec<&Observation>> {
+        let node = u64::from(self.plan.shape.processes[coordinator as usize].node);
+        let is_own = |seen: &&Observation| matches!(seen.what, Observed::Saga { saga: id, .. } | Observed::Commitment { transaction: id, .. } if id >> 32 == node);
+        let mut progress = self.observation_index.progress.get(&request)?.clone();
+        if progress.iter().any(is_own) {
+            progress.retain(is_own);
+        }
+        Some(progress)
+    }
+
     /// The failure of the step that made a coordinator compensate or abort.
     pub(super) fn rollback_cause(
         &self,
@@ -247,7 +258,7 @@ impl TracedRun<'_> {
         coordinator: u32,
     ) -> Option<Cause> {
         let plan = self.plan;
-        let progress = self.observation_index.progress.get(&request)?;
+        let progress = &self.progress_at(request, coordinator)?;
         let mut awaited = None;
         for event in progress {
             match event.what {
@@ -356,6 +367,9 @@ impl TracedRun<'_> {
                 awaited.iter().find(|route| self.is_locked(request, **route, from, to));
             match (locked_route, awaited.first()) {
                 (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
+                (None, Some(route)) if circumstances.loses_message(*route, from, to) => {
+                    (Delay::LostMessage, Place::Call(*route))
+                }
                 (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
                 (None, None) => (Delay::Timer, Place::Process(coordinator)),
             }

@@ -1,25 +1,27 @@
 //! Explains one result of one run: its main cause, and the links that most of that cause's occurrences share.
 
+mod text;
+
 use netsplit_base::internal::{SortedMap, split_metric_id};
-use netsplit_base::params::capitalize;
-use netsplit_base::unit::Unit;
-use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::words::Extent;
-use netsplit_scenario::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Witness};
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
+use netsplit_scenario::internal::cause::{Cause, Factor, Harm, Mechanism, Witness};
 
-use super::super::conditions::outage_delay;
 use super::super::critical_path::TracedRun;
 use super::super::groups::stratified_sample;
-use super::super::links::{has_traced_root, is_ordinary};
+use super::super::links::has_traced_root;
 use super::super::{Place, words};
 use super::Attribution;
-use super::harms::{DOMINANT_RATIO, main_growth, victims_phrase};
+use super::harms::main_growth;
 use super::latency::{self, LatencyBand};
 use super::profile::Profile;
 use super::tally::{CauseGrowth, CauseTotals};
+
+/// The fraction of a metric that must remain, without the parts of cleared faults, to explain it.
+const MIN_REMAINING_RATIO: f64 = 0.15;
+
+/// The fewest occurrences that single out one replica.
+const MIN_WITNESSES: usize = 10;
 
 /// The number of occurrences of a main cause that are followed to their roots.
 const MAX_FOLLOWED: usize = 21;
@@ -33,6 +35,14 @@ pub struct CauseChain {
     pub causes: Vec<Cause>,
     /// The causes and their effect, in whole sentences.
     pub text: String,
+    /// The root and its effect in one short sentence, for a figure.
+    pub headline: String,
+    /// The harm; `None` for a latency.
+    pub harm: Option<Harm>,
+    /// The cause that has the largest part of the result, with its occurrences.
+    pub main: Attribution,
+    /// The main cause at the other places where it is about as large.
+    pub equals: Vec<Cause>,
 }
 
 /// A cause, and whether all its occurrences are at the same process.
@@ -42,6 +52,8 @@ type Link = (Cause, bool);
 #[derive(Clone, Default, Debug)]
 pub(super) struct Links {
     before: Vec<Link>,
+    /// The load balancing that exposes requests to one replica, and its sentence.
+    balancing: Option<(Cause, String)>,
     after: Vec<Link>,
     /// True if most victims get a response, so that a timeout is not the client's.
     is_answered: bool,
@@ -52,6 +64,8 @@ struct MainCause {
     /// `None` for a latency.
     harm: Option<Harm>,
     part: CauseGrowth,
+    /// The parts of about the same size that differ only in their place.
+    equals: Vec<(Cause, f64)>,
     totals: CauseTotals,
     witnesses: Vec<Witness>,
 }
@@ -59,36 +73,54 @@ struct MainCause {
 impl Profile {
     /// The chain of causes of a metric or a failed verdict; `None` if it is unknown.
     pub fn explain(&self, id: &str) -> Option<CauseChain> {
-        let main = self.largest_part(id)?;
-        let of_harm = || self.links.get(main.harm?.metric()?);
-        let links = self.links.get(id).or_else(of_harm).cloned().unwrap_or_default();
-        let causes = [&links.before[..], &[(main.part.cause, true)], &links.after].concat();
+        self.explain_without(id, &[])
+    }
+
+    /// Like [`Self::explain`], but blames none of the scenario's faults with the indices `cleared`.
+    pub fn explain_without(&self, id: &str, cleared: &[u32]) -> Option<CauseChain> {
+        let main = self.largest_part(id, cleared)?;
+        let cause = main.part.cause;
+        let links_of = |id: &str| self.links.iter().find(|known| known.0 == id && known.1 == cause);
+        let known = links_of(id).or_else(|| links_of(main.harm?.metric()?));
+        let mut links = known.map(|(.., links)| links.clone()).unwrap_or_default();
+        if links.before.iter().any(|(link, _)| self.is_cleared(*link, &main.witnesses, cleared)) {
+            links.before.clear();
+        }
+        let mut causes: Vec<_> = links.before.iter().map(|(cause, _)| *cause).collect();
+        causes.push(cause);
+        causes.extend(links.balancing.iter().map(|(cause, _)| *cause));
+        causes.extend(links.after.iter().map(|(cause, _)| *cause));
         Some(CauseChain {
             subject: id.to_owned(),
-            causes: causes.iter().map(|(cause, _)| *cause).collect(),
+            causes,
             text: self.describe(id, &main, &links),
+            headline: self.headline(id, &main, &links).unwrap_or_default(),
+            harm: main.harm,
+            equals: main.equals.iter().map(|(cause, _)| *cause).collect(),
+            main: Attribution {
+                subject: id.to_owned(),
+                cause,
+                witnesses: main.witnesses,
+                is_before: false,
+            },
         })
     }
 
     /// The main cause of a metric's harm or of a verdict's violation, and the sentences that explain it.
     pub fn attribution(&self, id: &str) -> Option<(Attribution, String)> {
-        let MainCause { part, witnesses, .. } = self.largest_part(id)?;
-        let attribution =
-            Attribution { subject: id.to_owned(), cause: part.cause, witnesses, is_before: false };
-        Some((attribution, self.explain(id)?.text))
+        self.explain(id).map(|chain| (chain.main, chain.text))
     }
 
     /// The main cause of a metric or verdict, a factor that contributes to it, and their text without its final full stop.
     pub(crate) fn diagnose(&self, id: &str) -> Option<(Cause, Option<Factor>, String)> {
-        let main = self.largest_part(id)?.part.cause;
-        let CauseChain { causes, mut text, .. } = self.explain(id)?;
+        let CauseChain { causes, mut text, main, .. } = self.explain(id)?;
         text.pop();
         let factor = causes.windows(2).find_map(|pair| match (pair[1].mechanism, pair[1].place) {
             (Mechanism::HeldThreads, _) => Some(Factor::HeldThreads(pair[0])),
             (Mechanism::RevisitedHost, Place::Call(route)) => Some(Factor::RevisitedHost(route)),
             _ => None,
         });
-        Some((main, self.duplicate_write(id).or(factor), text))
+        Some((main.cause, self.duplicate_write(id).or(factor), text))
     }
 
     /// A write of the counterexample to linearizability that was executed more than once.
@@ -101,7 +133,8 @@ impl Profile {
         Some(Factor::DuplicateWrite(write.cause.place.node(&self.plan.shape)))
     }
 
-    fn largest_part(&self, id: &str) -> Option<MainCause> {
+    /// The largest part of a result that blames no `cleared` fault.
+    fn largest_part(&self, id: &str, cleared: &[u32]) -> Option<MainCause> {
         let (base, kind) = split_metric_id(id);
         let harm = self.harm_of(id);
         let traces = match harm {
@@ -110,22 +143,50 @@ impl Profile {
                 LatencyBand::of(base, kind)?.representative_traces(self, self.metric_value(id)?)
             }
         };
-        let totals = harm.map_or_else(
+        let mut totals = harm.map_or_else(
             || latency::mean_time_by_cause(self, &traces),
             |harm| self.totals_by_cause(harm, kind),
         );
-        let part = main_growth(&CauseTotals::default(), &totals)?
-            .with_retries(&self.retries, &self.plan.shape);
-        let witnesses = harm.map_or_else(
-            || latency::witnesses(&traces, part.cause),
-            |harm| self.witnesses(harm, kind, part.cause),
-        );
-        Some(MainCause { harm, part, totals, witnesses })
+        let witnesses_of = |cause| {
+            harm.map_or_else(
+                || latency::witnesses(&traces, cause),
+                |harm| self.witnesses(harm, kind, cause),
+            )
+        };
+        // A single occurrence fails a verdict.
+        let min_total =
+            totals.total() * MIN_REMAINING_RATIO * f64::from(self.summary.verdict(id).is_none());
+        while totals.total() >= min_total {
+            let part = main_growth(&CauseTotals::default(), &totals)?
+                .with_retries(&self.retries, &self.plan.shape);
+            let witnesses = witnesses_of(part.cause);
+            if !self.is_cleared(part.cause, &witnesses, cleared) {
+                let mut equals = totals.equals_of(&part);
+                equals
+                    .retain(|(cause, _)| !self.is_cleared(*cause, &witnesses_of(*cause), cleared));
+                return Some(MainCause { harm, part, equals, totals, witnesses });
+            }
+            totals.remove(&part);
+        }
+        None
     }
 
-    /// Follows a sample of the occurrences of a result's main cause, and keeps each link that most of them share.
-    pub(super) fn find_links(&self, run: &TracedRun<'_>, id: &str) -> Option<Links> {
-        let MainCause { harm, part, mut witnesses, .. } = self.largest_part(id)?;
+    /// Follows the main cause of a result, and the cause that takes its place if the reruns clear its faults.
+    pub(super) fn add_links(&mut self, run: &TracedRun<'_>, id: &str) {
+        let is_new = self.links.iter().all(|(known, ..)| known != id);
+        let Some(main) = is_new.then(|| self.largest_part(id, &[])).flatten() else {
+            return;
+        };
+        let faults = self.faults_behind(main.part.cause, &main.witnesses);
+        let substitute = (!faults.is_empty()).then(|| self.largest_part(id, &faults)).flatten();
+        for main in [main].into_iter().chain(substitute) {
+            self.links.push((id.to_owned(), main.part.cause, self.find_links(run, main)));
+        }
+    }
+
+    /// Follows a sample of the occurrences of a main cause, and keeps each link that most of them share.
+    fn find_links(&self, run: &TracedRun<'_>, main: MainCause) -> Links {
+        let MainCause { harm, part, mut witnesses, .. } = main;
         let is_traced =
             |witness: &Witness| witness.request.is_some_and(|id| run.request_trace(id).is_some());
         if has_traced_root(part.cause.mechanism) {
@@ -147,111 +208,21 @@ impl Profile {
             .filter_map(|witness| run.recording.operations.get(witness.request? as usize));
         let answered =
             requests.filter(|request| !matches!(request.outcome, None | Some(Outcome::Timeout)));
-        Some(Links { before, after, is_answered: 2 * answered.count() > sample.len() })
-    }
-
-    fn describe(&self, id: &str, main: &MainCause, links: &Links) -> String {
-        let (base, kind) = split_metric_id(id);
-        let shape = &self.plan.shape;
-        let Cause { mechanism, place } = main.part.cause;
-        let metric = main.harm.and_then(Harm::metric).unwrap_or(id);
-        let prefix = bound_prefix(has_lower_bound(&self.summary.metrics, metric));
-        let time = prefix.to_owned() + &Unit::Seconds.print(main.part.high_amount);
-        let duration = match (main.harm, LatencyBand::of(base, kind).zip(mechanism.delay())) {
-            (Some(harm), _) => words::duration(harm, mechanism, &time, None),
-            (None, latency) => latency.map(|(band, delay)| {
-                format!("{} spend {time} {}", band.requests_phrase(&[self]), words::activity(delay))
-            }),
+        let is_at_one_replica = |(cause, is_exact): &Link| {
+            *is_exact
+                && witnesses.len() >= MIN_WITNESSES
+                && (!cause.mechanism.is_queueing() || self.saturated_replicas(*cause).is_some())
         };
-        let mut chain = links.before.clone();
-        // The sentence for held threads already names the callee whose ordinary work holds them.
-        if matches!(chain[..], [(root, _), (next, _), ..]
-            if is_ordinary(root) && next.mechanism == Mechanism::HeldThreads && root.place.node(shape) == next.place.node(shape))
-        {
-            chain.remove(0);
-        }
-        if duration.is_none() || mechanism.lacks_replicas() || mechanism.vacancy().is_some() {
-            chain.push((main.part.cause, main.part.is_exact));
-        }
-        chain.extend(&links.after);
-        // A client's own timeout is the effect itself.
-        let client_timeout = chain.pop_if(|(cause, _)| match (cause.mechanism, cause.place) {
-            (Mechanism::CallTimeout, Place::Call(route)) => {
-                shape.traits[usize::from(shape.routes[usize::from(route)].from)].sends
-                    && main.harm == Some(Harm::Failures)
-            }
-            _ => false,
-        });
-        // The effect mentions a timeout only if no sentence has, and the victims see it.
-        let is_plain = chain.iter().any(|(cause, _)| cause.mechanism == Mechanism::CallTimeout)
-            || main.harm == Some(Harm::Failures) && links.is_answered;
-        let states = chain.iter().filter_map(|link| self.state_sentence(*link, &main.witnesses));
-        let mut sentences: Vec<_> = states.collect();
-        // A call that waits for a pool is held up by another that waits for the same pool.
-        sentences.dedup();
-        if let Some(phrase) = duration {
-            sentences.push(words::sentence(&phrase, place, main.part.is_exact, shape));
-        } else if let Some(harm) = main.harm {
-            let (_, fate) =
-                words::effect(harm, if is_plain { Mechanism::Unknown } else { mechanism });
-            let victims = victims_phrase(self, (harm, kind), main.part.cause);
-            let after = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
-            sentences.push(capitalize(&format!("{victims} {fate}{}.", after.unwrap_or_default())));
-            let rest =
-                1.0 - main.totals.related_total(main.part.cause, shape) / main.totals.total();
-            if rest > 1.0 - DOMINANT_RATIO {
-                sentences.push(format!("Other causes account for {:.0} %.", 100.0 * rest));
-            }
-        }
-        sentences.join(" ")
-    }
-
-    /// The words that give the value of an expired timeout, if it is the same throughout the run.
-    fn timeout_phrase(&self, cause: Cause) -> Option<String> {
-        let (Mechanism::CallTimeout, Place::Call(route)) = (cause.mechanism, cause.place) else {
-            return None;
-        };
-        let mut timeouts =
-            self.plan.settings.iter().map(|all| all.routes[usize::from(route)].timeout);
-        let first = timeouts.next()?.filter(|first| timeouts.all(|other| other == Some(*first)))?;
-        Some(format!(" after {}", Unit::Seconds.print(first.as_secs())))
-    }
-
-    /// The sentence for one cause, with the number of replicas that most witnesses find down.
-    fn state_sentence(&self, (cause, is_exact): Link, witnesses: &[Witness]) -> Option<String> {
-        let shape = &self.plan.shape;
-        let index = usize::from(cause.place.node(shape));
-        let node = &shape.topology.nodes[index];
-        let outages_at = |witness: &Witness| {
-            let outages =
-                node.member_processes().flat_map(|process| &self.outages[process as usize]);
-            let current = outages.filter(|outage| (outage.from..outage.to).contains(&witness.at));
-            current.map(outage_delay).collect::<Vec<_>>()
-        };
-        let outages = most_common(witnesses.iter().map(outages_at)).unwrap_or_default().0;
-        let members = node.members() as usize;
-        let mut phrase =
-            words::state(cause.mechanism)? + &self.timeout_phrase(cause).unwrap_or_default();
-        if cause.mechanism.lacks_replicas() && !outages.is_empty() {
-            let quorums = QuorumStore::of(&self.plan, index);
-            phrase = words::lost_quorum(
-                cause.mechanism,
-                [outages.len(), members],
-                outages.contains(&Delay::Pause),
-                quorums.is_some_and(|store| store.ring().is_sharded()),
-            );
-        }
-        let extent = match (outages.len() == members, is_exact) {
-            (true, _) => Extent::WholeNode,
-            (false, true) => Extent::Process,
-            (false, false) => Extent::SomeReplicas,
-        };
-        Some(words::locate_extent(&capitalize(&phrase), cause.place, extent, shape) + ".")
+        let chain = before.iter().copied().chain([(part.cause, part.is_exact)]);
+        let balancing = chain
+            .filter(is_at_one_replica)
+            .find_map(|(cause, _)| run.balancing_behind(cause, &witnesses));
+        Links { before, balancing, after, is_answered: 2 * answered.count() > sample.len() }
     }
 }
 
 /// The most frequent value, and its count.
-fn most_common<T: Ord>(values: impl Iterator<Item = T>) -> Option<(T, usize)> {
+pub(super) fn most_common<T: Ord>(values: impl Iterator<Item = T>) -> Option<(T, usize)> {
     let mut counts = SortedMap::new();
     for value in values {
         *counts.entry(value).or_insert(0) += 1;

@@ -32,6 +32,7 @@ use serde::{Deserialize, Serialize};
 
 pub use chain::CauseChain;
 pub use evidence::MAX_SEEDS;
+pub use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
 use tally::CauseTotals;

@@ -1,6 +1,8 @@
 //! The measured parts of one run's harms and latencies.
 
-mod focus;
+mod extent;
+mod faults;
+pub(crate) mod focus;
 
 use std::sync::Arc;
 
@@ -10,7 +12,7 @@ use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::{EvaluationContext, checked_ratio};
-use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::plan::{Plan, ResolvedTarget, Slo};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
@@ -75,8 +77,12 @@ pub struct Profile {
     pub(super) holding_times: Vec<f64>,
     /// By process: its outages.
     pub(super) outages: Vec<Vec<Outage>>,
-    /// By id of a metric or verdict: the causes around its main cause.
-    pub(super) links: SortedMap<String, Links>,
+    /// By process: the time that requests spent in its queue; `None` if it served none.
+    queue_times: Vec<Option<u64>>,
+    /// The targets that faults found during the run.
+    resolved_targets: Vec<ResolvedTarget>,
+    /// The id of a metric or verdict, a main cause of it, and the causes around that.
+    pub(super) links: Vec<(String, Cause, Links)>,
     /// Every duplicate write.
     pub(super) duplicate_writes: Vec<Part>,
     /// For each route: the attempts per second that were sent, and the first attempts among them.
@@ -226,9 +232,12 @@ impl Profiler {
         let sampled_harms =
             self.harms.iter().filter(|(_, parts, sample)| sample.len() < parts.len());
         let duplicates = self.harms.iter().find(|(harm, ..)| *harm == Harm::Duplicates);
+        let processes = 0..recording.processes.len() as u32;
         let mut profile = Profile {
-            outages: traced_run.conditions.outages.clone(),
-            links: SortedMap::new(),
+            outages: processes.map(|id| traced_run.conditions.absences(recording, id)).collect(),
+            links: Vec::new(),
+            queue_times: recording.processes.iter().map(extent::queue_time).collect(),
+            resolved_targets: recording.resolved_targets.clone(),
             duplicate_writes: duplicates.map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
             traces: traced_requests
                 .map(|(id, is_uniform)| traced_run.trace(*id, is_uniform))
@@ -258,9 +267,7 @@ impl Profiler {
             summary,
         };
         for id in self.subjects {
-            if let Some(links) = profile.find_links(&traced_run, &id) {
-                profile.links.insert(id, links);
-            }
+            profile.add_links(&traced_run, &id);
         }
         profile
     }

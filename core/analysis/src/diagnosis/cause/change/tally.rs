@@ -11,6 +11,9 @@ use super::super::{Place, words};
 /// A process is named if it accounts for at least this fraction of its node's amount.
 const DOMINANT_SHARE: f64 = 0.95;
 
+/// A part with this fraction of the largest part's amount belongs to the same cause.
+const EQUAL_SHARE: f64 = 0.5;
+
 /// The amount at each place, keyed by mechanism and by node or route name.
 #[derive(Clone, Default, Debug)]
 pub(super) struct CauseTotals(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
@@ -100,6 +103,24 @@ impl CauseTotals {
     pub(super) fn amount_of(&self, growth: &CauseGrowth) -> f64 {
         let places = self.0.get(&(growth.cause.mechanism, growth.place_name.clone()));
         places.map_or(0.0, |places| places.values().sum())
+    }
+
+    /// Forgets a cause at its node or route.
+    pub(super) fn remove(&mut self, growth: &CauseGrowth) {
+        self.0.remove(&(growth.cause.mechanism, growth.place_name.clone()));
+    }
+
+    /// The same mechanism at each other node or route where its amount is comparable, with that amount.
+    pub(super) fn equals_of(&self, main: &CauseGrowth) -> Vec<(Cause, f64)> {
+        let equals = self.0.iter().filter_map(|((mechanism, name), places)| {
+            let amount = places.values().sum::<f64>();
+            let (place, _) = places.iter().next()?;
+            (*mechanism == main.cause.mechanism
+                && *name != main.place_name
+                && amount >= EQUAL_SHARE * main.high_amount)
+                .then_some((Cause { place: *place, ..main.cause }, amount))
+        });
+        equals.collect()
     }
 
     /// The amount of a mechanism at all places.

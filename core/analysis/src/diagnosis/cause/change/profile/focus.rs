@@ -39,6 +39,26 @@ impl Profile {
         max_events: f64,
         is_cancelled: &dyn Fn() -> bool,
     ) -> Option<Self> {
+        let mut profiler = FocusedProfiler::new(run, seed, ids, max_events)?;
+        while profiler.advance(EVENTS_PER_SLICE) == Progress::Running {
+            if is_cancelled() {
+                return None;
+            }
+        }
+        Some(profiler.finish())
+    }
+}
+
+/// The traced rerun for some results of a run. Its profile does not depend on the slices in which it advances.
+pub struct FocusedProfiler {
+    profiler: Profiler,
+    /// The fraction of the run to repeat.
+    fraction: f64,
+}
+
+impl FocusedProfiler {
+    /// Prepares the rerun for the metrics and verdicts `ids`; `None` if it has more than about `max_events` events.
+    pub fn new(run: &Run, seed: u32, ids: &[String], max_events: f64) -> Option<Self> {
         let mut profiler = Profiler::untraced(run, seed, ids);
         let (followed, end) = profiler.select_requests(run, ids);
         let fraction = end.as_secs() / run.recording.end.as_secs();
@@ -46,15 +66,22 @@ impl Profile {
             return None;
         }
         profiler.simulation = profiler.simulation.following(&followed);
-        while profiler.simulation.progress() < fraction
-            && profiler.advance(EVENTS_PER_SLICE) == Progress::Running
-        {
-            if is_cancelled() {
-                return None;
-            }
-        }
-        profiler.simulation.cut_short();
-        Some(profiler.finish())
+        Some(Self { profiler, fraction })
+    }
+
+    /// Simulates about `events` events.
+    pub fn advance(&mut self, events: u32) -> Progress {
+        let is_running = (0..events.div_ceil(EVENTS_PER_SLICE)).all(|_| {
+            self.profiler.simulation.progress() < self.fraction
+                && self.profiler.advance(EVENTS_PER_SLICE) == Progress::Running
+        });
+        if is_running { Progress::Running } else { Progress::Ended }
+    }
+
+    /// The profile, once the rerun has ended.
+    pub fn finish(mut self) -> Profile {
+        self.profiler.simulation.cut_short();
+        self.profiler.finish()
     }
 }
 
