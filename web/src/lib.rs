@@ -5,7 +5,7 @@
 //! | folder | contents |
 //! |---|---|
 //! | `app` | the root component, the worker requests and keyboard shortcuts |
-//! | `workspace`, `share`, `embed`, `simple`, `studies`, `lesson`, `evidence`, `playback`, `controls` | the features |
+//! | `explore`, `workspace`, `share`, `embed`, `simple`, `studies`, `lesson`, `evidence`, `playback`, `controls` | the features |
 //! | [`store`] | the state of each feature, the actions and their router |
 //! | [`workers`] | the worker client, and the workers that parse, edit and run scenarios |
 //! | `ui` | generic components and hooks |
@@ -20,6 +20,7 @@ pub mod browser;
 mod controls;
 mod embed;
 mod evidence;
+mod explore;
 mod lesson;
 mod playback;
 mod share;

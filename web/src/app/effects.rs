@@ -9,7 +9,6 @@ use netsplit_session::session::{Request, Response};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
-use super::header;
 use super::shortcuts::{Command, KeyPress};
 use crate::browser::theme::Theme;
 use crate::browser::{self, address};
@@ -24,8 +23,8 @@ use crate::share::address_bar::use_link;
 use crate::share::files;
 use crate::store::race::Race;
 use crate::store::{
-    Action, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences, State,
-    StateHandle,
+    Action, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences, Section,
+    State, StateHandle,
 };
 use crate::ui::listener::use_listener;
 use crate::workers::session::{Report, SessionClient};
@@ -200,7 +199,8 @@ pub(crate) fn initial_state(opening: InitialLink) -> State {
     let environment = Environment {
         preferences: Preferences {
             theme: Theme::stored(),
-            simple: !header::prefers_explore(),
+            section: crate::explore::was_left_open().then_some(Section::Settings),
+            is_narrow: crate::ui::is_narrow(),
             prefers_reduced_motion: browser::matches_media("(prefers-reduced-motion: reduce)"),
         },
         entry,

@@ -4,7 +4,6 @@ mod effects;
 mod header;
 mod help;
 mod offline;
-mod sheets;
 mod shortcuts;
 #[cfg(test)]
 mod tests;
@@ -14,36 +13,23 @@ use std::rc::Rc;
 use netsplit_formats::run_export::Format;
 use yew::prelude::*;
 
-use crate::controls::{panel, prefetch};
+use crate::controls::prefetch;
 use crate::embed::{self, use_embed};
-use crate::evidence::change;
-use crate::evidence::notices::{
-    STALE_RESULTS_NOTICE, first_run_placeholder, notices, validation_errors,
-};
-use crate::evidence::panel::Panel;
 use crate::evidence::pending;
-use crate::evidence::tiles::Tiles;
-use crate::evidence::verdicts::Verdicts;
-use crate::lesson::banner;
+use crate::explore;
 use crate::lesson::challenge;
 use crate::lesson::gallery::Gallery;
 use crate::lesson::glossary::Term;
 use crate::lesson::loading::InitialLink;
-use crate::lesson::reveal::use_reveal;
-use crate::lesson::steps;
 use crate::lesson::story::{self, use_glossary};
-use crate::playback::comparison::differences;
-use crate::playback::timeline::Timeline;
-use crate::playback::{requests, stage};
+use crate::playback::requests;
 use crate::share::address_bar::use_address;
 use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
-use crate::simple;
 use crate::simple::controls::{use_default_curves, use_path_controls};
+use crate::simple::{self, Slots};
 use crate::store::{Dialog, StateHandle};
-use crate::studies::StudyCard;
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
-use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_is_on_screen;
@@ -65,8 +51,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let state = use_reducer(|| effects::initial_state(props.opening.clone()));
     let client = props.opening.client.clone();
     let is_embed = state.view.is_embed();
-    let is_simple = state.view.is_simple();
-    let (node_ref, (_, height)) = use_size();
+    let (node_ref, (width, height)) = use_size();
+    let is_narrow = *use_memo(width as u32, |_| crate::ui::is_narrow());
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
     let is_visible = use_is_on_screen(&node_ref) && is_drawn;
@@ -92,37 +78,26 @@ pub(crate) fn App(props: &AppProps) -> Html {
         Callback::from(move |format| effects::request_export(&state, &client, format))
     };
     let on_step = use_step(&state, client);
-    let sheet = sheets::use_sheet(&state);
-    use_reveal(&state, is_drawn && !is_simple);
-    if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), &glossary, paint_stage, &on_step) }{ active_dialog(&state, on_write) }</div> };
-    }
-    if is_simple {
-        return html! {
-            <div class={classes!("app", "page", "is-simple", outdated_class)} ref={node_ref}>
-                <>{ page_header(&state) }{ label }</>
-                <>{ simple::draw(&state, simple::titled_step_card(&state, &glossary), &glossary, paint_stage, &on_step) }</>
-                { active_dialog(&state, on_write) }
-            </div>
-        };
-    }
-    let is_selected = state.inspector.selection().is_some();
-    let is_editing = state.workspace.is_open();
-    let is_covered = !is_editing && (sheet.is_some() || is_selected);
+    let is_exploring = state.view.section().is_some();
+    let is_editing = state.workspace.is_open() && !is_embed;
+    let slots = Slots {
+        heading: heading(&state, &glossary),
+        editor: is_editing.then(|| workspace::draw(&state)),
+        has_controls: !(is_exploring && is_narrow),
+    };
+    let class = classes!(
+        "app",
+        if is_embed { "embed" } else { "page" },
+        outdated_class,
+        is_exploring.then_some("exploring"),
+        is_editing.then_some("editing")
+    );
     html! {
-        <div class={classes!("app", "page", outdated_class, is_editing.then_some("editing"), is_covered.then_some("covered"), is_selected.then_some("inspecting"), sheets::open_sheet_class(&sheet))} ref={node_ref}>
-            <>{ page_header(&state) }{ label }</>
-            <>
-            { banner::draw(&state) }
-            { lesson_panel(&state, &glossary) }
-            { main_column(&state, &glossary, paint_stage) }
-            { panel::draw(&state, paint_stage) }
-            if let Some(summary) = state.runs.summary().filter(|_| paint_stage >= PaintStage::Timeline) {
-                <Timeline summary={summary.clone()} outline={state.outline().clone()} cursor={state.playback.cursor()} event={state.playback.stepped_event().cloned()}
-                    playing={state.playback.is_playing()} speed={state.playback.speed(state.design())} {on_step} dispatch={state.dispatcher()} />
-            }
-            { sheets::toggle_buttons(&sheet) }
-            </>
+        <div {class} ref={node_ref}>
+            if !is_embed { { page_header(&state, is_narrow) } }
+            { label }
+            { simple::draw(&state, slots, &glossary, paint_stage, &on_step) }
+            { explore::draw(&state, is_narrow) }
             { active_dialog(&state, on_write) }
         </div>
     }
@@ -131,78 +106,33 @@ pub(crate) fn App(props: &AppProps) -> Html {
 /// A callback that steps to the next or previous event. It is memoised, because a new callback would re-render the timeline.
 #[hook]
 fn use_step(state: &StateHandle, client: SessionClient) -> Callback<bool> {
-    let view = (state.view.is_simple(), state.stage().drawn_figure().is_some());
-    let dependencies = (state.runs.shown_id(), state.playback.cursor(), view);
+    let dependencies =
+        (state.runs.shown_id(), state.playback.cursor(), requests::steps_by_message(state));
     let state = state.clone();
     use_callback(dependencies, move |forward, _| {
         requests::step_to_event(&state, &client, forward);
     })
 }
 
-fn lesson_panel(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
-    let story = || html! { if !state.workspace.is_open() { { story::draw(state, glossary) } } };
-    challenge::draw(state).unwrap_or_else(story)
-}
-
-fn page_header(state: &StateHandle) -> Html {
-    html! {
-        <Header title={state.heading()} seed={state.seed()} steps={(state.settings.can_undo(), state.settings.can_redo())}
-            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())} theme={state.view.theme()} is_simple={(!state.settings.is_challenge() && !state.workspace.is_open()).then_some(state.view.is_simple())} status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
+fn heading(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
+    if state.view.is_embed() {
+        return embed::header_and_step(state);
     }
+    challenge::draw(state).unwrap_or_else(|| {
+        if state.workspace.is_open() {
+            workspace::heading(state)
+        } else {
+            simple::titled_step_card(state, glossary)
+        }
+    })
 }
 
-fn main_column(state: &StateHandle, glossary: &Shared<Vec<Term>>, paint_stage: PaintStage) -> Html {
-    let Some(summary) = state.runs.summary().cloned() else {
-        return html! {
-            <main class="main">
-                if state.workspace.is_open() { { workspace::draw(state, Html::default()) } } else { { first_run_placeholder(state) } }
-            </main>
-        };
-    };
-    let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
-    let dispatch = state.dispatcher();
-    let latency_breakdown = state.panel.breakdown(state.runs.shown_id()).cloned();
-    let is_guided = !state.outline().tries.is_empty() && !state.workspace.is_open();
-    let has_panel = paint_stage >= PaintStage::Panel;
-    let reference = state
-        .comparison
-        .reference_run()
-        .filter(|reference_run| {
-            state.comparison.baseline().is_some() || reference_run.run != state.runs.shown_id()
-        })
-        .cloned();
-    let reference_summary = reference.as_ref().map(|reference_run| reference_run.summary.clone());
-    let results = html! {
-        <>
-            { differences(state) }
-            <Verdicts highlighted={(**state.lesson.highlighted()).clone()} is_dragging={state.settings.is_dragging() && state.sliders.active().is_some()}
-                assumed={state.design().assumed_slos().to_vec()} caveats={state.runs.caveats().clone()}
-                is_stale={state.lacks_results()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}
-                entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.field_inputs().clone())} dispatch={dispatch.clone()} />
-            <Tiles featured={state.outline().tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} highlighted={state.lesson.highlighted().clone()}
-                earlier={reference_summary.filter(|_| state.comparison.baseline().is_none() && !state.runs.is_aborted())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
-            { change::draw(state, steps::stated_answer(state, glossary), html! { "Change a setting to see what it does, and why." }) }
-        </>
-    };
+fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
-        <main class={classes!("main", is_guided.then_some("guided"), state.panel.evidence().proof.is_some().then_some("with-evidence"))} aria-busy={state.is_pending().then_some("true")}>
-            if state.workspace.is_open() {
-                { workspace::draw(state, results) }
-            } else {
-                { validation_errors(state, STALE_RESULTS_NOTICE) }
-                { results }
-                if paint_stage >= PaintStage::Diagram { { stage::draw(state) } }
-            }
-            { notices(state) }
-            if let Some(study) = state.studies.current() {
-                <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.comparison.pinned_design()} dispatch={dispatch.clone()} />
-            }
-            if has_panel {
-                <Panel {summary} baseline={reference} cursor={state.playback.cursor()} tab={state.panel.tab()} log={state.panel.log().clone()} sought={state.panel.log_filter().clone()}
-                    chart={state.panel.linked_chart().map(str::to_owned).filter(|_| paint_stage == PaintStage::Complete)} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} why={latency_breakdown} requests={state.panel.traced_requests()}
-                    is_sliding={state.settings.is_dragging() && state.sliders.active().is_some()} {dispatch} />
-            }
-        </main>
+        <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.view.theme()}
+            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
+            is_exploring={state.view.section().is_some()} {is_narrow} compare={Html::default()}
+            status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }
 

@@ -86,12 +86,12 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Left, Right",
-        description: "Go to the previous or next message, or event in Explore",
+        description: "Go to the previous or next message or event",
         matcher: |press| press.arrow_direction(false).map(|forward| Command::Event { forward }),
     },
     Binding {
         keys: "Shift + Left, Right",
-        description: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
+        description: "Go to the previous or next fault or key moment",
         matcher: |press| press.arrow_direction(true).map(|forward| Command::Cue { forward }),
     },
     Binding {
@@ -141,17 +141,17 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "+, \u{2212}",
-        description: "Operations and Space-time tabs: zoom in or out",
+        description: "Operations and space-time diagram: zoom in or out",
         matcher: |press| press.zoom_direction().map(|zoom_in| Command::Zoom { zoom_in }),
     },
     Binding {
         keys: "Comma, period",
-        description: "Operations and Space-time tabs: pan earlier or later",
+        description: "Operations and space-time diagram: pan earlier or later",
         matcher: |press| press.pan_direction().map(|forward| Command::Pan { forward }),
     },
     Binding {
         keys: "0",
-        description: "Operations and Space-time tabs: show the whole run",
+        description: "Operations and space-time diagram: show the whole run",
         matcher: |press| press.match_plain_key("0", Command::Whole),
     },
     Binding {

@@ -38,11 +38,10 @@ pub(crate) fn Faults(props: &FaultsProps) -> Html {
         });
     }
     if fault_count == 0 {
-        return Html::default();
+        return html! { <p class="hint">{ "Click a part of the figure to inject a fault." }</p> };
     }
     html! {
         <section class="faults">
-            <h2>{ "Faults" }</h2>
             <ul>{ for (0..fault_count).map(|index| fault_row(props, &fault_list, index, &expanded_index)) }</ul>
         </section>
     }

@@ -23,9 +23,9 @@ pub(crate) struct ControlProps {
     pub control: ControlState,
     /// The pending or rejected value, if any.
     pub entry: Option<FieldInput>,
-    /// Whether this control is shown in the card of a lesson step.
+    /// True in Explore, where the control may repeat one on the stage.
     #[prop_or_default]
-    pub in_step: bool,
+    pub in_panel: bool,
     /// A shorter text to show in place of the label, which remains the accessible name.
     #[prop_or_default]
     pub caption: Option<String>,
@@ -87,7 +87,7 @@ impl ControlProps {
     fn element_id(&self, part: &str) -> String {
         let sanitize = |c: char| if c.is_ascii_alphanumeric() { c } else { '-' };
         let name: String = self.control.name.chars().map(sanitize).collect();
-        let prefix = if self.in_step { "step" } else { "c" };
+        let prefix = if self.in_panel { "panel" } else { "c" };
         // A part's slider can be on the page twice, with different captions.
         let caption: String =
             self.caption.iter().flat_map(|text| text.chars()).map(sanitize).collect();
@@ -127,8 +127,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Widget::Flag | Widget::Text | Widget::Part => Html::default(),
     };
     html! {
-        <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={(!props.in_step).then(|| control.name.clone())}
-            data-step-control={props.in_step.then(|| control.name.clone())}>
+        <div class={classes!("field", is_changed.then_some("changed"), props.target.is_some().then_some("wanted"))} data-control={control.name.clone()}>
             <div class="row">
                 <span class="label" id={props.caption.is_none().then(|| props.element_id("label"))} title={control.help.clone()}>{ props.caption.as_ref().unwrap_or(&control.label) }</span>
                 if props.caption.is_some() { <span id={props.element_id("label")} hidden=true>{ &control.label }</span> }
@@ -360,7 +359,7 @@ fn flag_switch(props: &ControlProps) -> Html {
 fn choice_field(props: &ControlProps, options: &[String]) -> Html {
     let label_length: usize =
         options.iter().map(|option| props.control.label_of(option).len()).sum();
-    if options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
+    if props.in_panel || options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
         return dropdown_field(props, options);
     }
     let button = |option: &String| {

@@ -1,17 +1,15 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{CurveQuery, Scale, coarse_scale};
+use netsplit_session::internal::{CurveQuery, coarse_scale};
 use netsplit_session::session::{EditCommand, Hint};
 
 use crate::store::target::Target;
 use crate::store::{ActiveSlider, State};
 
-/// The maximum number of slider positions that the Explore view prefetches.
-const EXPLORE_POSITIONS: usize = 48;
-
-/// The number of slider positions whose pictures the simple view prefetches. Other positions are only points of the curve.
-const SIMPLE_POSITIONS: usize = 3;
+/// The number of positions that are prefetched for a slider in Explore.
+const PANEL_POSITIONS: usize = 48;
+/// The number of positions whose pictures are prefetched for a slider on the stage. Other positions are only points of its curve.
+const STAGE_POSITIONS: usize = 3;
 
 /// The budget of simulated events for a slider's curve.
 const CURVE_EVENT_BUDGET: u64 = 3_000_000;
@@ -20,21 +18,6 @@ const CURVE_EVENT_BUDGET: u64 = 3_000_000;
 const MIN_POINTS: usize = 5;
 
 impl ActiveSlider {
-    /// Creates a stationary slider for a control, or returns `None` if the control has no slider.
-    fn for_control(control: &ControlState) -> Option<Self> {
-        let Widget::Slider { kind, min, max, magnitude, logarithmic, step } = control.editor else {
-            return None;
-        };
-        let scale = Scale::new(kind, (min, max), logarithmic, step);
-        Some(Self {
-            name: control.name.clone(),
-            kind,
-            position: magnitude.map_or(scale.last(), |value| scale.position(value)),
-            scale,
-            last_move: 0,
-        })
-    }
-
     /// Returns up to `count` moves to nearby positions, most likely first.
     fn likely_moves(&self, count: usize) -> Vec<EditCommand> {
         let positions = positions_by_likelihood(self.position, self.scale.last(), self.last_move);
@@ -62,20 +45,13 @@ fn positions_by_likelihood(position: u32, last: u32, last_move: i64) -> impl Ite
         .filter(move |neighbour| *neighbour <= last)
 }
 
-/// Builds the worker's prefetch hint, with at most `limit` positions. Prefetches nothing if the page is off screen, the scenario is expensive, or the
-/// Explore view is playing.
+/// Builds the worker's prefetch hint, with at most `limit` positions. Prefetches nothing if the page is off screen or the scenario is expensive.
 pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hint {
     let mut hint = Hint::default();
-    hint.at = state.playback.result_time(&state.view);
-    hint.wants_early_frame = is_visible
-        && state.runs.summary().is_some()
-        && state.playback.takes_early_frame(&state.view);
+    hint.at = state.playback.result_time();
+    hint.wants_early_frame = is_visible && state.runs.summary().is_some();
     if hint.wants_early_frame && !state.runs.is_heavy() {
-        let mut changes = if state.view.is_simple() {
-            simple_changes(state)
-        } else {
-            likely_changes(state, limit.min(EXPLORE_POSITIONS))
-        };
+        let mut changes = likely_changes(state);
         changes.truncate(limit);
         hint.changes = changes.into();
         state.design().text().clone_into(&mut hint.scenario);
@@ -85,9 +61,13 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
 }
 
 /// Returns the active slider's nearest positions, and after the user's first action the lesson step's target.
-fn simple_changes(state: &State) -> Vec<EditCommand> {
+fn likely_changes(state: &State) -> Vec<EditCommand> {
     let active = state.sliders.active();
-    let mut changes = active.map_or_else(Vec::new, |slider| slider.likely_moves(SIMPLE_POSITIONS));
+    let mut changes = active.map_or_else(Vec::new, |slider| {
+        let is_in_panel = state.view.section().is_some()
+            && state.shown_controls().iter().all(|control| control.name != slider.name);
+        slider.likely_moves(if is_in_panel { PANEL_POSITIONS } else { STAGE_POSITIONS })
+    });
     if let Some(Target::Control(control)) =
         state.pending_target().filter(|_| state.view.has_acted())
     {
@@ -96,10 +76,10 @@ fn simple_changes(state: &State) -> Vec<EditCommand> {
     changes
 }
 
-/// Returns the points that the simple view's one curve lacks, from coarse to fine; `None` in the Explore view.
-pub(crate) fn wanted_points(state: &State) -> Option<CurveQuery> {
-    let run = state.view.is_simple().then_some(state.runs.newest_id())?;
-    Some(CurveQuery { run, changes: missing_points(state).unwrap_or_default() })
+/// Returns the points that the stage's one curve lacks, from coarse to fine.
+pub(crate) fn wanted_points(state: &State) -> CurveQuery {
+    let run = state.runs.newest_id();
+    CurveQuery { run, changes: missing_points(state).unwrap_or_default() }
 }
 
 fn missing_points(state: &State) -> Option<Vec<EditCommand>> {
@@ -121,33 +101,6 @@ fn missing_points(state: &State) -> Option<Vec<EditCommand>> {
         }
     }
     Some(changes)
-}
-
-/// Returns moves near the active slider. A newly opened lab has no active slider, so moves of all its sliders are interleaved instead. These early
-/// runs also make the browser optimise the WebAssembly code.
-fn likely_changes(state: &State, limit: usize) -> Vec<EditCommand> {
-    if let Some(slider) = state.sliders.active() {
-        return slider.likely_moves(limit);
-    }
-    // Stop after the initial runs. A comparison link starts with two runs instead of one.
-    if state.runs.newest_id()
-        > state.runs.first_id() + u32::from(state.comparison.baseline().is_some())
-    {
-        return Vec::new();
-    }
-    let sliders_of = |controls: &[ControlState]| -> Vec<_> {
-        controls.iter().filter_map(ActiveSlider::for_control).collect()
-    };
-    let mut sliders = sliders_of(&state.design().controls);
-    if sliders.is_empty() {
-        sliders = sliders_of(&state.design().standard);
-    }
-    let moves_per_slider = limit.div_ceil(sliders.len().max(1));
-    let slider_moves: Vec<_> =
-        sliders.iter().map(|slider| slider.likely_moves(moves_per_slider)).collect();
-    let interleaved_changes = (0..moves_per_slider)
-        .flat_map(|rank| slider_moves.iter().filter_map(move |list| list.get(rank)));
-    interleaved_changes.take(limit).cloned().collect()
 }
 
 #[cfg(test)]

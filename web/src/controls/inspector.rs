@@ -8,7 +8,7 @@ use netsplit_base::summary::Summary;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_session::session::Design;
-use web_sys::{Element, HtmlElement};
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::parameters::Parameters;
@@ -34,8 +34,6 @@ pub(crate) struct InspectorProps {
     pub design: Shared<Design>,
     /// The scenario that changes are compared with.
     pub original: Shared<Design>,
-    /// True once the first paint is complete.
-    pub drawn: bool,
     /// True while the workspace is open.
     pub editing: bool,
     /// Field values that are pending or were rejected.
@@ -54,8 +52,9 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let scroll_dependencies = (node_ref.clone(), props.selection.clone());
     use_effect_with(scroll_dependencies, |(node_ref, ..)| {
         scroll_to_top(node_ref);
+        // A link can select a part before the diagram has its size.
+        Timeout::new(0, scroll_to_selection).forget();
     });
-    use_scroll_into_view(props);
     let (presets, load_defaults) = use_product_defaults(props);
     let is_challenge = props.original.locks().is_some();
     let sliders = (!is_challenge).then(|| fault_sliders(props, &fault_options));
@@ -139,38 +138,9 @@ fn scroll_to_top(node_ref: &NodeRef) {
     }
 }
 
-/// Scrolls the selection into view when it changes. Scrolls again after the first paint, because a link can set the selection before the diagram
-/// exists.
-#[hook]
-fn use_scroll_into_view(props: &InspectorProps) {
-    use_effect_with(props.selection.clone(), |_| scroll_to_selection());
-    use_effect_with(props.drawn, |drawn| {
-        let timer = drawn.then(|| Timeout::new(0, scroll_to_selection));
-        move || drop(timer)
-    });
-}
-
-/// Scrolls the diagram to the selected element, which the bottom sheet could otherwise cover on a phone.
+/// Scrolls the diagram to the selected part, which the sheet could otherwise cover on a phone.
 fn scroll_to_selection() {
-    let Some(part) = browser::find(".stage [data-diagram] [aria-pressed=true]") else {
-        return;
-    };
-    browser::scroll_into_view(&part);
-    // Firefox scrolls to the corner of the `svg` instead of to an element in it.
-    let Ok(Some(stage)) = part.closest(".stage") else {
-        return;
-    };
-    let [part_rect, stage_rect] = [&part, &stage].map(Element::get_bounding_client_rect);
-    let hidden_height =
-        (part_rect.bottom() - stage_rect.bottom()).min(part_rect.top() - stage_rect.top());
-    if hidden_height > 1.0 {
-        stage.set_scroll_top(stage.scroll_top() + hidden_height.ceil() as i32);
-    }
-    let sheet = browser::find(".inspector").filter(|_| crate::ui::is_phone());
-    let bottom = part.get_bounding_client_rect().bottom();
-    if sheet.is_some_and(|sheet| bottom > sheet.get_bounding_client_rect().top() + 1.0) {
-        browser::scroll_into_view(&stage);
-    }
+    browser::find(".c-diagram [aria-pressed=true]").inspect(browser::scroll_into_view);
 }
 
 fn row(label: &str, value: impl Into<String>) -> Row {

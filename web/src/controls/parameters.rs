@@ -9,6 +9,7 @@ use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
 use super::field::{Control, set_on_click};
+use super::pin::PinSetting;
 use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
 use crate::store::{Action, Dispatch, DispatchExt, FieldInput};
@@ -175,9 +176,13 @@ fn parameter_field(form: &FormContext<'_>, state: &ControlState) -> Html {
     let entry = FieldInput::find(&form.entries, &state.name);
     let inactive_reason = inactive_reason(form, state);
     html! {
-        <div key={state.name.clone()} class={classes!(form.props.editing.then_some("offered"), inactive_reason.is_some().then_some("inactive"))}>
-            if form.props.editing { { pin_button(form, state) } }
-            <Control control={state.clone()} {entry} dispatch={form.props.dispatch.clone()} />
+        <div key={state.name.clone()} class={classes!("setting", inactive_reason.is_some().then_some("inactive"))}>
+            <Control control={state.clone()} in_panel=true {entry} dispatch={form.props.dispatch.clone()} />
+            if form.props.editing {
+                { pin_button(form, state) }
+            } else if !state.name.starts_with("controls.") {
+                <PinSetting name={state.name.clone()} label={state.label.clone()} dispatch={form.props.dispatch.clone()} />
+            }
             { for inactive_reason }
             <div class="usual">{ provenance_badge(form, state) }{ defaults_dropdown(form, state) }{ preset_descriptions(form, state) }</div>
             { latency_import(form, state) }
@@ -230,8 +235,8 @@ fn pin_button(form: &FormContext<'_>, state: &ControlState) -> Html {
     let path = state.name.clone();
     let toggle = form.props.dispatch.callback(move |_| Action::Edit(Edit::Control(path.clone())));
     html! {
-        <button type="button" class="tiny" aria-pressed={is_pinned.to_string()} aria-label={format!("Show {} as a control", state.label)}
-            title="Show this parameter in the Controls panel" onclick={toggle}>{ Icon::Pin.draw() }</button>
+        <button type="button" class="pin" aria-pressed={is_pinned.to_string()} aria-label={format!("Show {} as a control", state.label)}
+            title="Add this parameter to the controls of the design" onclick={toggle}>{ Icon::Pin.draw() }</button>
     }
 }
 

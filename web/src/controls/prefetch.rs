@@ -21,36 +21,32 @@ const IDLE_MS: u32 = 200;
 pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     // The time and figure are dependencies because cached frames are specific to both, but only while a slider is active, so scrubbing alone
     // prefetches nothing. The slider's position is not a dependency: a move sends one hint, when its result arrives.
-    let slider =
-        state.sliders.active().filter(|_| state.view.is_simple() || !state.playback.is_playing());
-    let slider = slider.map(|slider| {
+    let slider = state.sliders.active().map(|slider| {
         (
             slider.name.clone(),
-            state.playback.result_time(&state.view),
+            state.playback.result_time(),
             state.stage().wanted_figure().to_owned(),
             state.playback.clip().focus,
         )
     });
-    let curve_inputs = state.view.is_simple().then(|| {
-        (
-            state.view.has_acted(),
-            state.slider_in_use(),
-            state.settings.lesson_position().step,
-            state.runs.summary().is_some(),
-        )
-    });
+    let curve_inputs = (
+        state.view.has_acted(),
+        state.slider_in_use(),
+        state.settings.lesson_position().step,
+        state.runs.summary().is_some(),
+    );
     use_memo(
         (is_visible, state.playback.is_playing(), state.runs.newest_id(), slider, curve_inputs),
         |_| {
             let mut hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
             hint.expects_move = !hint.changes.is_empty();
             let points = (!hint.expects_move).then(|| hint::wanted_points(state));
-            client.hint(&hint, points.flatten().as_ref());
+            client.hint(&hint, points.as_ref());
             let state = state.clone();
             let client = client.clone();
             let send_all = move || {
                 let hint = hint::prefetch_hint(&state, is_visible, MAX_POSITIONS);
-                client.hint(&hint, hint::wanted_points(&state).as_ref());
+                client.hint(&hint, Some(&hint::wanted_points(&state)));
             };
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },

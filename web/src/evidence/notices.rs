@@ -1,5 +1,6 @@
 //! Notices about the run, and the reasons why a scenario is invalid.
 
+use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issue;
 use netsplit_scenario::internal::standard_path;
 use yew::prelude::*;
@@ -9,19 +10,11 @@ use crate::store::{State, finding};
 pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
 /// The number of notices shown before the rest are collapsed.
-const VISIBLE_NOTICES: usize = 3;
+const VISIBLE_NOTICES: usize = 1;
 
-/// The placeholder or error shown until a run has completed.
-pub(crate) fn first_run_placeholder(state: &State) -> Html {
-    if state.runs.issues().0.is_empty() {
-        let message = if state.runs.is_broken() {
-            "The simulation has no results."
-        } else {
-            "Starting the simulation\u{2026}"
-        };
-        return html! { <p class="nothing" role="status">{ message }</p> };
-    }
-    validation_errors(state, "This scenario is invalid.")
+/// The warnings of an SLO, to show below its result.
+pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
+    html! { { for caveats.iter().map(|caveat| html! { <p class="caution">{ crate::ui::format_notice(&caveat.to_string()) }</p> }) } }
 }
 
 /// Formats a validation error, using the standard key names in its path.

@@ -1,4 +1,4 @@
-//! State timelines, shown above the charts.
+//! State timelines: the state of each process over time.
 
 use netsplit_base::panel::StateTimeline;
 use netsplit_base::summary::Summary;
@@ -10,6 +10,8 @@ use crate::ui::scene;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
+pub(crate) const TITLE: &str = "State timelines";
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct StateTimelinesProps {
     pub summary: Shared<Summary>,
@@ -18,7 +20,7 @@ pub(crate) struct StateTimelinesProps {
 }
 
 /// The state timelines to draw. Excludes the narration, which the playback timeline shows.
-pub(super) fn visible_timelines(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
+pub(crate) fn visible_timelines(summary: &Summary) -> impl Iterator<Item = &StateTimeline> {
     let timelines = summary.state_timelines.iter();
     timelines.filter(|timeline| timeline.id != narration::ID)
 }

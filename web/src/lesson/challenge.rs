@@ -1,8 +1,9 @@
-//! The challenge panel, which takes the place of a lab's story. `static/challenge.js` draws its goals, grade and hints.
+//! The heading of a challenge. `static/challenge.js` draws its goals, grade and hints.
 
 use netsplit_base::summary::Summary;
 use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
 use netsplit_model::scenario::read_json;
+use netsplit_session::internal::checks;
 use netsplit_session::session::{Design, Source};
 use serde_json::Value;
 use yew::prelude::*;
@@ -10,7 +11,6 @@ use yew::prelude::*;
 use super::path::{lab_url, numbered_link, open_lab_on_click};
 use super::progress;
 use crate::browser::scripts;
-use crate::evidence::verdicts::slo_badge_name;
 use crate::store::{Action, Dispatch, HistoryMode, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::setting_name::setting_name;
@@ -75,19 +75,16 @@ fn Panel(props: &PanelProps) -> Html {
     let next = position.and_then(|(path, index)| next_destination(path, index));
     let rules = use_memo(props.design.clone(), |design| editable_settings_json(design));
     html! {
-        <aside class="story challenge" aria-label="Challenge">
-            <div class="intro">
-                { navigation(position, &props.dispatch) }
-                <h1>{ &props.design.outline.title }</h1>
-                <p class="task">{ &props.design.outline.claim }</p>
-                if has_failed {
-                    <LoadFailure feature="The challenge" />
-                }
-                <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
-                    labels={props.summary.as_deref().map(slo_labels_json)} link={props.link.clone()} replay={is_replay.then_some("")}
-                    start={id.map(lab_url)} rules={(*rules).clone()} next={next.as_ref().map(|(id, _)| lab_url(id))} next-label={next.map(|(_, label)| label)} {onchange} />
-            </div>
-        </aside>
+        <section class="challenge" aria-label="Challenge">
+            { navigation(position, &props.dispatch) }
+            <h1>{ &props.design.outline.title }</h1>
+            <p class="task">{ &props.design.outline.claim }</p>
+            if has_failed { <LoadFailure feature="The challenge" /> }
+            <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
+                labels={props.summary.as_deref().map(slo_labels_json)} link={props.link.clone()} replay={is_replay.then_some("")}
+                start={id.map(lab_url)} rules={(*rules).clone()}
+                next={next.as_ref().map(|(id, _)| lab_url(id))} next-label={next.map(|(_, label)| label)} {onchange} />
+        </section>
     }
 }
 
@@ -142,8 +139,8 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
 /// A JSON object that maps each SLO's text to its display label.
 fn slo_labels_json(summary: &Summary) -> String {
     let mut labels = Value::Null;
-    for slo in &summary.objectives {
-        labels[&slo.want] = slo_badge_name(summary, &slo.want).unwrap_or_default().into();
+    for slo in checks(summary, &[]).into_iter().filter(|check| check.is_slo) {
+        labels[slo.id] = slo.name.into();
     }
     labels.to_string()
 }

@@ -8,7 +8,5 @@ pub(crate) mod inline;
 pub(crate) mod loading;
 pub(crate) mod path;
 pub(crate) mod progress;
-pub(crate) mod reveal;
-mod step_controls;
 pub(crate) mod steps;
 pub(crate) mod story;

@@ -1,4 +1,4 @@
-//! The step card: one short text at a time, with its controls, and Back and Next.
+//! The step card: one short text at a time, with Back and Next.
 
 use netsplit_model::scenario::{StepTarget, Widget};
 use netsplit_picture::internal::colored_names;
@@ -7,9 +7,10 @@ use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
 use super::glossary::{Explained, Term};
-use super::{path, step_controls};
+use super::path;
 use crate::browser;
 use crate::store::{Action, DispatchExt, State, StateHandle, Step};
+use crate::ui::focus::focus_after_render;
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
@@ -44,7 +45,6 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
                 { card.forward_button }
             </div>
             <p class="step-text" aria-live="polite" aria-atomic="true">{ card.text }</p>
-            if !state.view.is_simple() { { step_controls::draw(state) } }
             { card.details }
         </section>
     }
@@ -70,7 +70,7 @@ fn introduction_card(state: &StateHandle) -> Option<StepCard> {
 fn go_to_page(state: &StateHandle, page: usize) -> Callback<MouseEvent> {
     state.dispatcher().callback(move |_| {
         // The clicked button (Skip, or Back on the first page) may be removed, which would lose the keyboard focus.
-        super::reveal::keep_focus_after_render();
+        focus_after_render(".page:not(:focus-within) .step .onward");
         Action::Introduce(page)
     })
 }
@@ -80,9 +80,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     let page_count = pages.len() as u32;
     let step_count = state.outline().tries.len() as u32;
     let (index, title) = match state.settings.lesson_position().step {
-        Step::Introduction(page) => {
-            (page, if state.view.is_simple() { "" } else { "Introduction" }.to_owned())
-        }
+        Step::Introduction(page) => (page, String::new()),
         Step::Try(index) => (page_count + index, format!("Step {} of {step_count}", index + 1)),
     };
     let step_at =
@@ -98,8 +96,8 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     };
     let card_count = (page_count + step_count - first_index).max(1);
     let names = state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
-    // The simple view's headline has no tooltips.
-    let terms = if state.view.is_simple() { Shared::default() } else { glossary.clone() };
+    // The headline has no tooltips.
+    let terms = Shared::<Vec<Term>>::default();
     let mut text =
         html! { <Explained text={text.to_owned()} place="step" glossary={terms} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
@@ -189,7 +187,7 @@ fn answer_text(answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
     html! { <Explained text={answer.to_owned()} place="answer" glossary={glossary.clone()} /> }
 }
 
-/// The way to the answer and, in Explore, links to views that would push the figure off screen if they opened automatically.
+/// The way to the answer and, while Explore is open, links to views that would push the figure off screen if they opened automatically.
 fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Html {
     let (answer, shows) = match state.settings.current_step() {
         Some(step) => (step.answer.as_str(), &step.shows[..]),
@@ -197,7 +195,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
         None => (state.outline().claim.as_str(), &[][..]),
     };
     let link = |shown: &StepTarget| {
-        let label = view_label(state, shown).filter(|_| !state.view.is_simple())?;
+        let label = view_label(state, shown).filter(|_| state.view.section().is_some())?;
         let shown = shown.clone();
         let onclick = state.dispatcher().callback(move |_| Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
@@ -206,7 +204,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() { { answer_control(state, answer, glossary) } }
-            { for shows.iter().filter_map(link) }
+            <span class="step-links">{ for shows.iter().filter_map(link) }</span>
         </div>
     }
 }
@@ -214,7 +212,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
 /// An answer that is not the statement is folded. After the reader has changed the run, a button restores the step's settings. The button always
 /// takes up its space, so the layout does not shift.
 fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
-    let label = if state.view.is_simple() { "Answer" } else { "Show the answer" };
+    let label = "Answer";
     let position = state.settings.lesson_position();
     let is_generated_question =
         state.settings.step_index().is_none() && is_question_outdated(state);
@@ -230,7 +228,7 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let seed = state.lesson.story_seed();
     let dispatch = state.dispatcher();
     let onclick = move |_: MouseEvent| {
-        super::reveal::focus_forward_button();
+        focus_after_render(".step .onward");
         dispatch.dispatch(Action::Seed(seed));
         dispatch.dispatch(Action::Step(step));
     };

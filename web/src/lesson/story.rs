@@ -1,32 +1,36 @@
-//! The lesson column: the lab's title, its current step and its notes.
+//! The menu of a lab's name: its learning path, its steps and its notes.
 
-use netsplit_base::time::Span;
-use netsplit_model::link::DEFAULT_LAB;
-use netsplit_session::session::{LabStep, Outline, WELCOME};
+use netsplit_session::session::{LabStep, Outline};
 use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
-use super::{path, progress, steps};
+use super::{path, progress};
 use crate::store::{Action, Dispatch, DispatchExt, State, StateHandle, Step};
+use crate::ui::icon::Icon;
+use crate::ui::popup::Popup;
 use crate::ui::shared::Shared;
 
-pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
+/// Makes `heading` open the menu, unless the scenario has no story.
+pub(crate) fn menu(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: Html) -> Html {
     let story = state.outline();
+    let has_lists = story.tries.len() + story.rows.len() + story.not_modelled.len() > 0;
+    if !has_lists && about_length(story) == 0 {
+        return heading;
+    }
     let dispatch = state.dispatcher();
     html! {
-        <aside class="story" aria-label="About this lab">
-            <div class="intro">
+        <Popup class="menu story" is_open=false>
+            <summary>{ heading }{ Icon::Down.draw() }</summary>
+            <div>
                 <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_finished={state.settings.is_lesson_finished()} dispatch={dispatch.clone()} />
-                <h1>{ state.heading() }</h1>
-                if story.tries.is_empty() {
-                    <p class="claim"><Explained text={story.claim.clone()} place="claim" glossary={glossary.clone()} /></p>
-                } else {
-                    { steps::draw(state, glossary, Html::default()) }
-                }
+                <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} {dispatch} />
             </div>
-            <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} {dispatch} />
-        </aside>
+        </Popup>
     }
+}
+
+fn about_length(story: &Outline) -> usize {
+    [&story.claim, &story.watch, &story.source].map(String::len).iter().sum()
 }
 
 /// Records a finished lab as completed. This happens during rendering, so that the learning path shows the completion in the same render.
@@ -51,13 +55,10 @@ struct KickerProps {
     dispatch: Dispatch,
 }
 
-/// The line above the title: the welcome, the learning path or the lab's family.
+/// The first line of the menu: the learning path or the lab's family.
 #[component]
 fn Kicker(props: &KickerProps) -> Html {
     let lab = props.lab.as_deref();
-    if lab == Some(DEFAULT_LAB) {
-        return html! { <p class="welcome">{ WELCOME }</p> };
-    }
     lab.and_then(|lab| path::navigation(lab, &props.dispatch))
         .unwrap_or_else(|| html! { <p class="kicker">{ &props.family }{ lab.map(progress::completion_mark).unwrap_or_default() }</p> })
 }
@@ -71,7 +72,7 @@ struct NotesProps {
     dispatch: Dispatch,
 }
 
-/// The rest of the story, collapsed.
+/// The steps, and the rest of the story collapsed.
 #[component]
 fn Notes(props: &NotesProps) -> Html {
     let story = &props.outline;
@@ -86,10 +87,9 @@ fn Notes(props: &NotesProps) -> Html {
     let limitations = story.not_modelled.iter().map(|limitation| html! { <li>{ limitation }</li> });
     html! {
         <div class="notes">
-            { collapsed_section("All steps", story.tries.len(), all_steps(props)) }
-            { collapsed_section("About this lab", story.claim.len() + story.watch.len() + story.source.len(), about) }
+            { all_steps(props) }
+            { collapsed_section("About this lab", about_length(story), about) }
             { collapsed_section("Published and simulated results", story.rows.len(), comparison_table(story)) }
-            { collapsed_section("Key moments", story.cues.len(), cue_list(props)) }
             { collapsed_section("Not modelled", story.not_modelled.len(), html! { <ul class="limits">{ for limitations }</ul> }) }
         </div>
     }
@@ -104,9 +104,9 @@ fn all_steps(props: &NotesProps) -> Html {
     let item = |(index, step): (u32, &LabStep)| {
         let onclick = props.dispatch.callback(move |_| Action::Step(Step::Try(index)));
         let aria_current = (props.current == Some(index)).then_some("step");
-        html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }
+        html! { <li><button type="button" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }
     };
-    html! { <ol>{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
+    html! { <ol aria-label="All steps">{ for (0..).zip(&props.outline.tries).map(item) }</ol> }
 }
 
 /// The table that compares published and simulated results.
@@ -137,19 +137,4 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
         }
     });
     (*glossary).clone()
-}
-
-fn cue_list(props: &NotesProps) -> Html {
-    let cues = &props.outline.cues;
-    let cue = |(index, (at, description)): (usize, &(f64, String))| {
-        let at = *at;
-        let seek = props.dispatch.callback(move |_| Action::Seek(at));
-        html! {
-            <li key={index}>
-                <button type="button" class="link" onclick={seek}>{ Span::from_secs(at).to_string() }</button>
-                { " " }{ description }
-            </li>
-        }
-    };
-    html! { <ul class="cues">{ for cues.iter().enumerate().map(cue) }</ul> }
 }

@@ -1,63 +1,55 @@
-//! The bar below the figure in the simple view. It shows a hint at first; after an action or a pause, it shows buttons to step through messages, undo
-//! and reset.
+//! The line below the figure: a hint, the narration or the current message, and the buttons that take back changes.
 
 use netsplit_analysis::internal::distinct;
 use netsplit_model::internal::Pictures;
+use netsplit_picture::number::trimmed;
 use netsplit_replay::internal::drawing::{self, Message};
 use yew::prelude::*;
 
-use crate::store::{Action, FaultList, State, StateHandle};
-use crate::ui::fitted::Fitted;
-use crate::ui::icon::Icon;
+use super::cues::latest_narration;
+use super::requests::steps_by_message;
 
-/// Renders the bar. `on_step` receives true to step forward and false to step back. `last_button` is always shown.
-pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>, last_button: Html) -> Html {
+use crate::store::{Action, FaultList, Section, State, StateHandle};
+use crate::ui::fitted::Fitted;
+
+pub(crate) fn draw(state: &StateHandle) -> Html {
     let settings = &state.settings;
     let playback = &state.playback;
-    let shows_buttons =
-        !playback.is_playing() || settings.can_undo() || playback.injected_fault().is_some();
-    if !shows_buttons || state.runs.summary().is_none() {
-        return html! { <div class="c-actions is-hint"><div><p>{ click_hint(state) }</p></div>{ last_button }</div> };
-    }
-    let figure = state.stage().drawn_figure();
-    let step_button = |forward: bool, icon, name| {
-        let has_step = playback.is_playing()
-            || figure.as_ref().is_none_or(|figure| {
-                drawing::of(figure).step_time(playback.cursor(), forward).is_some()
-            });
-        button(icon, name, has_step.then(|| on_step.reform(move |_| forward)))
-    };
-    let dispatch_on_click = |action: fn(&State) -> Action| {
+    let shows_buttons = state.runs.summary().is_some()
+        && (!playback.is_playing() || settings.can_undo() || playback.injected_fault().is_some());
+    // A disabled button keeps the keyboard focus.
+    let button = |name: &'static str, is_enabled: bool, action: fn(&State) -> Action| {
         let state = state.clone();
-        Callback::from(move |_| state.dispatch(action(&state)))
+        let onclick =
+            is_enabled.then(|| Callback::from(move |_: MouseEvent| state.dispatch(action(&state))));
+        html! { <button type="button" class="quiet" title={name} aria-disabled={(!is_enabled).then_some("true")} {onclick}>{ name }</button> }
     };
-    let [back_label, forward_label] = if figure.is_some() {
-        ["Previous message", "Next message"]
-    } else {
-        ["Previous event", "Next event"]
-    };
-    let sentence = describe_current_event(state);
-    let can_clear = !effective_faults(state).is_empty();
+    let sentence = describe_current_event(state).or_else(|| narration(state));
     let can_reset = settings.can_undo()
         || settings.is_changed() && !state.view.is_embed() && !settings.awaits_target_change();
     html! {
-        <div class="c-actions" role="group" aria-label="Step and undo">
-            { step_button(false, Some(Icon::Previous), back_label) }
-            { step_button(true, Some(Icon::Next), forward_label) }
-            <div aria-live="polite"><Fitted class={classes!(sentence.is_some().then_some("is-message"))}>{ sentence.as_deref().unwrap_or(click_hint(state)) }</Fitted></div>
-            { button(Some(Icon::Undo), "Undo", settings.can_undo().then(|| dispatch_on_click(|_| Action::Undo))) }
-            { button(None, "Reset", can_reset.then(|| dispatch_on_click(|_| Action::ResetStep))) }
-            { button(None, "Clear faults", can_clear.then(|| dispatch_on_click(clear_faults))) }
-            { last_button }
+        <div class={classes!("c-actions", (!shows_buttons).then_some("is-hint"))}>
+            <div aria-live={(!playback.is_playing()).then_some("polite")}>
+                if let Some(sentence) = sentence { <Fitted class="is-message">{ sentence }</Fitted> } else { <p>{ click_hint(state) }</p> }
+            </div>
+            if shows_buttons {
+                if state.view.is_embed() { { button("Undo", settings.can_undo(), |_| Action::Undo) } }
+                { button("Reset", can_reset, |_| Action::ResetStep) }
+                { button("Clear faults", !effective_faults(state).is_empty(), clear_faults) }
+            }
         </div>
     }
 }
 
-/// A button without a callback is disabled, but keeps the keyboard focus.
-fn button(icon: Option<Icon>, name: &'static str, onclick: Option<Callback<MouseEvent>>) -> Html {
-    html! {
-        <button type="button" aria-label={name} title={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ icon.map(Icon::draw).unwrap_or_default() }<span>{ name }</span></button>
-    }
+/// The latest notable event, while the Events tab is open.
+fn narration(state: &State) -> Option<String> {
+    let summary = state.runs.summary().filter(|_| state.view.section() == Some(Section::Events))?;
+    let playback = &state.playback;
+    let (at, text) = latest_narration(state.outline(), summary, playback.cursor())?;
+    let is_slow =
+        playback.is_playing() && playback.clip().speed(state.outline()).is_slow(playback.cursor());
+    let pace = if is_slow { " (slow motion)" } else { "" };
+    Some(format!("{} s: {text}{pace}", trimmed(&format!("{at:.3}"))))
 }
 
 /// The hint that says which parts can be clicked. It does not depend on the playback cursor, so that it does not flicker.
@@ -81,7 +73,7 @@ fn click_hint(state: &State) -> &'static str {
 /// Describes the message or event that the reader has stepped to.
 fn describe_current_event(state: &State) -> Option<String> {
     let cursor = state.playback.cursor();
-    match state.stage().drawn_figure() {
+    match state.stage().drawn_figure().filter(|_| steps_by_message(state)) {
         _ if state.playback.is_playing() => None,
         Some(figure) => drawing::of(&figure).current_message(cursor).map(Message::sentence),
         None => state

@@ -43,9 +43,6 @@ pub(crate) struct DiagramProps {
 const MIN_HEIGHT: f64 = 220.0;
 pub(super) const MAX_HEIGHT: f64 = 820.0;
 
-/// The height in pixels of the header, verdicts, tiles, explanation and timeline. The style sheet gets it as `--reserved-height`.
-pub(super) const RESERVED_HEIGHT: f64 = 455.0;
-
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let (node_ref, (width, height)) = use_size();

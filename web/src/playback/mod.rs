@@ -12,6 +12,6 @@ pub(crate) mod player;
 mod request_stepper;
 pub(crate) mod requests;
 pub(crate) mod rerun;
-pub(crate) mod stage;
 pub(crate) mod timeline;
+pub(crate) mod transport;
 pub(crate) mod variant;

@@ -8,7 +8,7 @@ use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{PlaybackParams, Player};
-use crate::store::{Action, StateHandle, finding};
+use crate::store::{Action, Section, State, StateHandle, Tab, finding};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.
@@ -39,7 +39,7 @@ pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
     let at = (id != DIAGRAM).then_some(state.playback.cursor());
     let is_needed = run > 0 && (at.is_some() || !state.settings.is_dragging());
     let last_request = use_mut_ref(|| None);
-    let id = state.playback.figure_query(id, &state.view);
+    let id = state.playback.figure_query(id);
     // Request the figure again when the run's finding arrives, because only then can the figure name a cause.
     let request_key = Some((run, at, id.clone(), state.findings.has_finding_for(run)));
     if is_needed && *last_request.borrow() != request_key {
@@ -55,8 +55,8 @@ pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
     }
 }
 
-/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback pauses while the view is off screen. In the
-/// simple view, it also pauses while a result or its explanation is pending, so that the worker is free to compute it.
+/// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback pauses while the view is off screen. It
+/// also pauses while a result or its explanation is pending, so that the worker is free to compute it.
 #[hook]
 pub(crate) fn use_playing(
     state: &StateHandle,
@@ -73,12 +73,11 @@ pub(crate) fn use_playing(
         && !state.findings.has_finding_for(state.runs.shown_id())
         && !state.runs.is_heavy()
         && finding::wanted_key(&state).is_some();
-    let should_wait = state.view.is_simple()
-        && (awaits_slow_motion
-            || awaits_finding
-            || state.edits.is_busy()
-            || !state.runs.is_current()
-            || state.view.dialog().is_some());
+    let should_wait = awaits_slow_motion
+        || awaits_finding
+        || state.edits.is_busy()
+        || !state.runs.is_current()
+        || state.view.dialog().is_some();
     let dependencies = (
         state.playback.is_playing() && is_visible && !should_wait && state.runs.shown_id() > 0,
         state.playback.speed(state.design()),
@@ -101,9 +100,16 @@ pub(crate) fn use_playing(
     });
 }
 
-/// Steps to the next or previous event. If the simple view shows a figure, steps to the next or previous message instead.
+/// True if a step goes to a message of the figure. Beside the views of events, and in the diagram, it goes to any event.
+pub(crate) fn steps_by_message(state: &State) -> bool {
+    state.stage().drawn_figure().is_some()
+        && state.panel.tab() == Tab::Charts
+        && state.view.section() != Some(Section::Events)
+}
+
+/// Steps to the next or previous message or event.
 pub(crate) fn step_to_event(state: &StateHandle, client: &SessionClient, forward: bool) {
-    if state.view.is_simple() && state.stage().drawn_figure().is_some() {
+    if steps_by_message(state) {
         state.dispatch(Action::StepMessage(forward));
     } else if state.runs.shown_id() > 0 {
         client.request(Request::Step {

@@ -160,7 +160,7 @@ fn Controls(props: &ControlsProps) -> Html {
 #[hook]
 pub(crate) fn use_path_controls(state: &StateHandle) {
     let paths = state.extra_parameter_paths();
-    let should_fetch = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
+    let should_fetch = !paths.is_empty() && !state.settings.is_dragging();
     let state = state.clone();
     use_effect_with(should_fetch.then(|| (paths, state.design().clone())), move |request| {
         let Some((paths, design)) = request.clone() else {
@@ -185,7 +185,7 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
 #[hook]
 pub(crate) fn use_default_curves(state: &StateHandle) {
     let lab = Sliders::precomputed_curves_name(&state.settings, &state.runs)
-        .filter(|_| state.view.is_simple() && !state.race.is_active());
+        .filter(|_| !state.race.is_active());
     let dispatch = state.dispatcher();
     use_effect_with(lab.map(str::to_owned), move |lab| {
         // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.

@@ -1,9 +1,8 @@
-//! The simple view, in which labs, shared links and embeds open. It has a lesson step, a figure, up to two metrics, one statement, a timeline
-//! and about three controls.
+//! The stage, on which every run is shown: a heading, the numbers, one statement, a figure, a timeline and a few controls.
 
-mod architecture;
 pub(crate) mod controls;
 mod curve;
+mod figure_menu;
 mod plot;
 mod race;
 mod results;
@@ -14,36 +13,73 @@ use netsplit_session::internal::question;
 use netsplit_session::session::WELCOME;
 use yew::prelude::*;
 
-use crate::evidence::notices::STALE_RESULTS_NOTICE;
+use crate::evidence::detail;
+use crate::evidence::notices::{STALE_RESULTS_NOTICE, issue_text};
 use crate::lesson::banner;
 use crate::lesson::glossary::Term;
-use crate::lesson::steps;
+use crate::lesson::{steps, story};
 use crate::playback::action_bar;
 use crate::playback::comparison::differences;
 use crate::store::{State, StateHandle};
+use crate::studies::StudyCard;
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
 
-/// Renders the view below `lead`: the step card, or an embed's header.
+/// The parts of the stage that the page or the embed supplies.
+pub(crate) struct Slots {
+    /// The step card, a challenge's goals, or an embed's header.
+    pub heading: Html,
+    /// The workspace, which takes the place of the figure.
+    pub editor: Option<Html>,
+    /// False while Explore's sheet holds the controls.
+    pub has_controls: bool,
+}
+
 pub(crate) fn draw(
     state: &StateHandle,
-    lead: Html,
+    slots: Slots,
     glossary: &Shared<Vec<Term>>,
     paint_stage: PaintStage,
     on_step: &Callback<bool>,
 ) -> Html {
     html! {
         <main class="simple" aria-busy={state.is_pending().then_some("true")}>
-            { lead }
+            { slots.heading }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
                 <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
-                if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step, architecture::draw(state)) } }
-                { timeline::draw(state) }
+                if state.race.is_active() { { race::draw(state) } }
+                if let Some(editor) = slots.editor {
+                    { editor }
+                } else if !state.race.is_active() {
+                    { stage::draw(state, paint_stage) }{ action_bar::draw(state) }
+                }
+                { timeline::draw(state, on_step) }
+                if paint_stage >= PaintStage::Panel { { below_timeline(state) } }
+                { differences(state) }
+                if slots.has_controls { { controls::draw(state) } }
             </div>
-            { differences(state) }
-            { controls::draw(state) }
         </main>
+    }
+}
+
+/// The open study, and the open view of events.
+fn below_timeline(state: &StateHandle) -> Html {
+    let study = state.studies.current().filter(|_| !state.view.is_embed());
+    let detail = if state.view.is_embed() || stage::has_side_pane(state) {
+        None
+    } else {
+        detail::draw(state)
+    };
+    html! {
+        if study.is_some() || detail.is_some() {
+            <div class={classes!("c-below", study.map(|_| "has-study"))}>
+                if let Some(study) = study {
+                    <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.comparison.pinned_design()} dispatch={state.dispatcher()} />
+                }
+                { detail.unwrap_or_default() }
+            </div>
+        }
     }
 }
 
@@ -57,14 +93,17 @@ pub(crate) fn titled_step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>
     let heading = if is_welcome {
         html! { <><h1>{ WELCOME }</h1>{ crate::lesson::path::subject_links(&state.dispatcher()) }</> }
     } else {
-        html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> }
+        let name = html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> };
+        story::menu(state, glossary, name)
     };
     steps::draw(state, glossary, heading)
 }
 
 /// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.
 fn error_list(state: &State) -> Html {
-    let mut lines: Vec<_> = state.runs.issues().0.iter().map(ToString::to_string).collect();
+    // The workspace shows the issues beside their text.
+    let issues = state.issues().0.iter().filter(|_| !state.workspace.is_open());
+    let mut lines: Vec<_> = issues.map(issue_text).collect();
     if !lines.is_empty() {
         let heading = match state.runs.summary() {
             Some(_) => STALE_RESULTS_NOTICE,
@@ -76,6 +115,7 @@ fn error_list(state: &State) -> Html {
     let shown_controls = state.shown_controls();
     for entry in state.edits.field_inputs().iter() {
         if let Some(problem) = &entry.problem
+            && state.view.is_embed()
             && shown_controls.iter().all(|control| control.name != entry.name)
         {
             lines.push(format!("{}: {problem}", entry.name));

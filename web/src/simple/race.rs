@@ -8,12 +8,12 @@ use yew::prelude::*;
 
 use super::results;
 use super::stage::FittedChart;
-use crate::evidence::tiles::value_with_previous;
+use crate::evidence::value::value_with_previous;
 use crate::playback::diagram::Diagram;
 use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, use_variant};
 use crate::store::race::Variant;
-use crate::store::{Dispatch, State, StateHandle, finding};
+use crate::store::{Dispatch, StateHandle, finding};
 use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 
@@ -24,9 +24,8 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     }
     let options = state.view.options();
     let shows_chart = options.pictures == Pictures::Charts;
-    let figure = options
-        .allows_figure()
-        .then(|| state.playback.figure_query(state.stage().wanted_figure(), &state.view));
+    let figure =
+        options.allows_figure().then(|| state.playback.figure_query(state.stage().wanted_figure()));
     let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging());
     let panel = |(index, variant): (usize, &Variant)| {
         let summary = variant.run().map(|run| &*run.summary);
@@ -47,7 +46,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
 }
 
 /// Renders the metrics that the embedded block lists, or else the headline metric of the first design.
-fn metric_tiles(state: &State, summary: &Summary) -> Html {
+fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
     let metrics = match state.view.options().tiles {
         Some(_) => state.metrics_of(summary),
         None => state
@@ -62,7 +61,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         .retain(|check| check.holds == CheckOutcome::No && !state.is_decided_later(summary, check));
     let tiles = metrics.into_iter().map(|metric| {
         let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);
-        results::metric_tile(metric, value_with_previous(metric, None, None), is_failing)
+        results::metric_tile(state, metric, value_with_previous(metric, None, None), is_failing)
     });
     html! { <div class="c-numbers">{ for tiles }</div> }
 }

@@ -10,8 +10,8 @@ use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
 
 use crate::evidence::change;
-use crate::evidence::tiles::value_with_previous;
-use crate::evidence::verdicts::warning_list;
+use crate::evidence::notices::warning_list;
+use crate::evidence::value::value_with_previous;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
 use crate::store::{Action, Baseline, DispatchExt, State, StateHandle, Tab};
@@ -24,7 +24,8 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
     };
     let baseline = state.comparison.baseline().map(|baseline| &**baseline);
     // Expand the list of checks if the open verdict has no tab that shows its evidence.
-    let is_open = state.panel.evidence().proof.is_some()
+    let is_open = state.view.is_embed()
+        && state.panel.evidence().proof.is_some()
         && state.panel.tab() == Tab::Charts
         && state.view.options().applied_step().is_none();
     html! {
@@ -83,7 +84,7 @@ fn tiles_class(state: &State, metrics: &[&Metric]) -> Option<&'static str> {
     state.view.options().tiles.is_none().then_some(if is_named { "is-named" } else { "is-default" })
 }
 
-fn metric_tiles(state: &State, summary: &Summary) -> Html {
+fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
     let metrics = tile_metrics(state);
     let checks = checks(summary, state.runs.caveats());
     let curve_point = pending_point(state)
@@ -117,16 +118,33 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
                 && fails(check)
                 && !state.is_decided_later(summary, check)
         });
-        metric_tile(metric, value_with_previous(metric, old_summary, curve_point), is_failing)
+        metric_tile(
+            state,
+            metric,
+            value_with_previous(metric, old_summary, curve_point),
+            is_failing,
+        )
     });
     html! { <div class={classes!("c-numbers", tiles_class(state, &metrics), curve_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
-pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Html {
+/// A number, which opens its chart. An embed keeps the pictures that its author chose.
+pub(super) fn metric_tile(
+    state: &StateHandle,
+    metric: &Metric,
+    value: Html,
+    is_failing: bool,
+) -> Html {
+    let id = metric.id.clone();
+    let is_button = !state.view.is_embed();
+    let is_open = is_button.then(|| (state.panel.chosen_metric() == Some(&id)).to_string());
+    let onclick = is_button
+        .then(|| state.dispatcher().callback(move |_: MouseEvent| Action::ShowMetric(id.clone())));
     html! {
-        <p class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
+        <@{if is_button { "button" } else { "p" }} aria-expanded={is_open} {onclick}
+            class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
             <span>{ &metric.name }</span><b>{ value }</b>
-        </p>
+        </@>
     }
 }
 

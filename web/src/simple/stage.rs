@@ -1,14 +1,15 @@
 //! The figures, diagrams and charts of the simple view, each drawn at the size of its container.
 
 use netsplit_base::frame::Frame;
-use netsplit_base::summary::{Chart, Summary};
+use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
+use netsplit_session::internal::has_values;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::evidence::panel::Panel;
+use crate::evidence::detail;
 use crate::playback::diagram::{Diagram, selection_at_target};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::playback::figure::{draw_interactive_figure, lag_class};
@@ -24,22 +25,25 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     else {
         return html! { <div class="c-stage" /> };
     };
-    let is_detail_requested =
-        state.panel.tab() != Tab::Charts || state.panel.linked_chart().is_some();
-    let has_detail = match state.view.options().pictures {
-        Pictures::Figure => is_detail_requested,
-        Pictures::Diagram => false,
-        Pictures::Both | Pictures::Charts => true,
-    };
     html! {
         <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
             if state.view.options().pictures != Pictures::Charts {
                 <div class={classes!("c-pane", lag_class(state))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
-            if has_detail && paint_stage >= PaintStage::Panel {
+            if has_side_pane(state) && paint_stage >= PaintStage::Panel {
                 <div class="c-pane c-detail">{ chart_or_tab(state, summary) }</div>
             }
         </div>
+    }
+}
+
+/// True if the link's `view` asks for a chart in the figure's row. An embed has no room below its timeline, so it shows any open view there.
+pub(super) fn has_side_pane(state: &StateHandle) -> bool {
+    let is_open = state.panel.tab() != Tab::Charts || state.panel.linked_chart().is_some();
+    match state.view.options().pictures {
+        Pictures::Figure => is_open && state.view.is_embed(),
+        Pictures::Diagram => false,
+        Pictures::Both | Pictures::Charts => true,
     }
 }
 
@@ -54,19 +58,13 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
 fn chart_or_tab(state: &StateHandle, summary: Shared<Summary>) -> Html {
+    if let Some(detail) = detail::draw(state) {
+        return html! { <div class="c-scroll" tabindex="0">{ detail }</div> };
+    }
     let baseline = state.comparison.reference_run().cloned();
-    if state.panel.tab() == Tab::Charts {
-        let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
-        return html! { <FittedChart {summary} {baseline} {cursor} wanted={state.panel.linked_chart().map(str::to_owned)} /> };
-    }
-    let latency_breakdown = state.panel.breakdown(state.runs.shown_id()).cloned();
-    html! {
-        <div class="c-scroll" tabindex="0">
-            <Panel {summary} {baseline} cursor={state.playback.cursor()} tab={state.panel.tab()} log={state.panel.log().clone()} sought={state.panel.log_filter().clone()}
-                chart={None::<String>} evidence_view={state.panel.evidence().clone()} stretch={state.panel.time_range()} why={latency_breakdown}
-                requests={state.panel.traced_requests()} dispatch={state.dispatcher()} />
-        </div>
-    }
+    let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
+    let wanted = state.panel.linked_chart();
+    html! { <FittedChart key={wanted.unwrap_or_default()} {summary} {baseline} {cursor} wanted={wanted.map(str::to_owned)} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -118,11 +116,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let selected_id = use_state(|| props.wanted.clone());
     let summary = &props.summary;
-    let has_values = |chart: &&Chart| {
-        let mut values = chart.lines.iter().flat_map(|line| &line.values);
-        values.any(|value| !value.is_nan())
-    };
-    let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
+    let charts: Vec<_> = summary.charts.iter().filter(|chart| has_values(chart)).collect();
     let selected_chart = charts.iter().find(|chart| Some(&chart.id) == selected_id.as_ref());
     let Some(&shown_chart) = selected_chart.or(charts.first()) else {
         return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };

@@ -1,13 +1,16 @@
-//! The timeline of the simple view: the chart of the headline metric, with the faults and the earlier run.
+//! The timeline row: the chart of the headline metric, with the faults and the earlier run. An open chart enlarges it.
 
 use netsplit_base::summary::{Chart, FaultSpan, Line, Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_picture::number::trimmed;
+use netsplit_session::session::Outline;
 use yew::prelude::*;
 
 use super::plot::{self, Series, ValueRange};
-use crate::playback::timeline::{Track, play_button};
-use crate::store::{StateHandle, finding};
+use super::{figure_menu, stage};
+use crate::evidence::charts::LargeChart;
+use crate::playback::timeline::Track;
+use crate::playback::transport;
+use crate::store::{StateHandle, Tab, finding};
 use crate::ui::shared::Shared;
 
 /// The maximum number of faults that are shaded on the timeline.
@@ -40,10 +43,40 @@ fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
     if plots_metric && chart.lines.len() > 1 { &metric.name } else { &chart.title }
 }
 
-pub(super) fn draw(state: &StateHandle) -> Html {
+pub(super) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-time" /> };
     };
+    let chart = large_chart(state, summary);
+    let class = classes!("c-time", chart.is_some().then_some("is-enlarged"));
+    html! {
+        <section {class} aria-label="Timeline">
+            { transport::draw(state, on_step) }
+            { chart.unwrap_or_else(|| small_chart(state, summary)) }
+            { figure_menu::draw(state) }
+        </section>
+    }
+}
+
+/// The open chart, with the earlier run or the other design of a race dashed.
+fn large_chart(state: &StateHandle, summary: &Shared<Summary>) -> Option<Html> {
+    let has_room = !state.view.is_embed() && !stage::has_side_pane(state);
+    let id = state.panel.linked_chart().filter(|_| has_room && state.panel.tab() == Tab::Charts)?;
+    let index = summary.charts.iter().position(|chart| chart.id == id)?;
+    let rival = state.race.variants().iter().find_map(|variant| {
+        let run = variant.run()?;
+        let is_other = *run.design != **state.design() || run.seed != state.seed();
+        is_other.then(|| (variant.name.clone(), run.summary.clone()))
+    });
+    let earlier =
+        finding::comparison_run(state).map(|run| ("before".to_owned(), run.summary.clone()));
+    Some(html! {
+        <LargeChart key={id} {index} summary={summary.clone()} dashed={rival.or(earlier)} outline={state.outline().clone()}
+            cursor={state.playback.timeline_time(state.design())} dispatch={state.dispatcher()} />
+    })
+}
+
+fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let cursor = state.playback.cursor();
     let duration = summary.duration;
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
@@ -57,31 +90,53 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         .flat_map(|run| &run.faults)
         .filter(|fault| fault.is_ever_active() && (fault.from..fault.to).contains(&cursor));
     let fault = faults.max_by(|left, right| left.from.total_cmp(&right.from));
-    let decimals = match duration {
-        ..100.0 if state.playback.clip().has_slow_motion() => 3,
-        ..10.0 => 2,
-        _ => 1,
-    };
     let time = state.playback.timeline_time(state.design());
     let chart = html! {
         <>
             <div class="c-course">
                 <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} />
+                if state.view.section().is_some() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
             <div class="c-axis">
                 <span>{ time_series.map_or("", |(metric, chart, _)| caption(metric, chart)) }</span>
                 <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
-                <span><b>{ format!("{time:.decimals$}") }</b>{ " / " }{ trimmed(&format!("{duration:.3}")).to_owned() }{ " s" }</span>
             </div>
         </>
     };
-    html! {
-        <section class="c-time" aria-label="Timeline">
-            { play_button(state.playback.is_playing(), &state.dispatcher()) }
-            <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} chart={Some(chart)} dispatch={state.dispatcher()} />
-        </section>
-    }
+    html! { <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} {chart} dispatch={state.dispatcher()} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct MarksProps {
+    summary: Shared<Summary>,
+    outline: Shared<Outline>,
+}
+
+/// The marks that come with Explore: a handle that moves each fault, the key moments, and the violations.
+#[component]
+fn Marks(props: &MarksProps) -> Html {
+    let summary = &props.summary;
+    let mark = |class: &'static str, at: f64, title: &str, fault: Option<u32>| {
+        html! { <i {class} title={title.to_owned()} data-fault={fault.map(|index| index.to_string())} style={format!("--at:{:.4}", at / summary.duration)} /> }
+    };
+    let faults = active_faults(std::slice::from_ref(summary));
+    let handles = faults
+        .iter()
+        .filter(|fault| fault.from > 0.0 || fault.to < summary.duration)
+        .map(|fault| {
+            mark(
+                "c-handle",
+                fault.from,
+                &format!("{}: drag to move", fault.label),
+                Some(fault.origin),
+            )
+        });
+    let cues = props.outline.cues.iter().map(|(at, text)| mark("c-cue", *at, text, None));
+    let evidence = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
+    let violations =
+        evidence.map(|evidence| mark("c-cue is-violation", evidence.at, &evidence.says, None));
+    cues.chain(violations).chain(handles).collect()
 }
 
 /// The faults that take effect in any of the runs, without duplicates.

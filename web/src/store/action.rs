@@ -10,8 +10,8 @@ use netsplit_session::internal::{DefaultCurves, Update};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::{
-    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Selection, Step, Tab,
-    Topic,
+    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Section, Selection,
+    Step, Tab, Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
@@ -85,8 +85,8 @@ pub enum Action {
     Introduce(usize),
     /// Opens a view that a step refers to.
     Show(StepTarget),
-    /// Opens Explore, or returns to the simple view.
-    Explore(bool),
+    /// Opens Explore at a tab, or closes it.
+    Explore(Option<Section>),
     /// Injects a fault at the cursor. The fault is JSON without `at`.
     InjectFault(String),
     /// Starts or ends a fault.
@@ -133,8 +133,14 @@ pub enum Action {
     Select(Option<Selection>),
     /// Shows a figure, or the architecture diagram, by its id.
     Figure(String),
-    /// Activates a tab.
+    /// Opens a view below the figure; [`Tab::Charts`] closes it.
     Tab(Tab),
+    /// Opens the chart with this id in place of any other view below the figure, or closes that view.
+    Chart(Option<String>),
+    /// Shows or hides the chart and the definition of the metric with this id.
+    ShowMetric(String),
+    /// Selects the node whose state tables the Events tab shows.
+    ShowState(Option<Selection>),
     /// Sets the log filter.
     FilterLog(LogFilter),
     /// Opens the latency breakdown for these requests.

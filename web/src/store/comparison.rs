@@ -9,8 +9,8 @@ use netsplit_session::session::{Design, EditCommand, OpenedLink};
 
 use super::change::PendingChange;
 use super::message::{
-    EditsMessage, Effects, ErrorsMessage, FiguresMessage, RunsMessage, SettingsMessage,
-    ViewMessage, effects,
+    EditsMessage, Effects, ErrorsMessage, FiguresMessage, RunsMessage, ScreenMessage,
+    SettingsMessage, effects,
 };
 use super::opening::view_param;
 use super::race::Race;
@@ -125,7 +125,7 @@ impl Comparison {
         match message {
             ComparisonMessage::Pin => {
                 self.pin(settings, runs);
-                return effects![FiguresMessage::Reset, ViewMessage::RequireExplore];
+                return effects![FiguresMessage::Reset];
             }
             ComparisonMessage::Unpin => (self.baseline, self.run_names) = (None, Shared::default()),
             ComparisonMessage::Swap => {
@@ -142,8 +142,7 @@ impl Comparison {
             ComparisonMessage::Compare(a, b) => {
                 self.run_names = Shared::default();
                 return effects![
-                    ViewMessage::ShowDialog(None),
-                    ViewMessage::RequireExplore,
+                    ScreenMessage::ShowDialog(None),
                     FiguresMessage::Reset,
                     SettingsMessage::Replace(b, settings.seed()),
                     ComparisonMessage::Fetch(PendingReference {

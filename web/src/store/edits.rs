@@ -9,7 +9,7 @@ use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
 use super::message::{
     ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LessonMessage, Message,
-    RunsMessage, SettingsMessage, SlidersMessage, StudiesMessage, ViewMessage, WorkspaceMessage,
+    RunsMessage, ScreenMessage, SettingsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
     effects,
 };
 use super::settings::{EditInput, Settings};
@@ -283,7 +283,7 @@ impl PendingEdits {
             }
             EditCommand::Open(Source::File { name, .. }) => {
                 let mut effects = report(&format!("{name}: "));
-                effects.push(ViewMessage::ShowDialog(None).into());
+                effects.push(ScreenMessage::ShowDialog(None).into());
                 effects
             }
             _ => report(""),

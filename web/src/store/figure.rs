@@ -11,7 +11,6 @@ use super::message::{Effects, ErrorsMessage, effects};
 use super::opening::view_param;
 use super::runs::Runs;
 use super::settings::Settings;
-use super::view::View;
 use super::workspace::Workspace;
 use crate::ui::shared::Shared;
 
@@ -43,17 +42,14 @@ pub(super) struct FigureRules<'a> {
 impl<'a> FigureRules<'a> {
     pub(super) fn new(
         settings: &'a Settings,
-        view: &View,
         comparison: &Comparison,
         workspace: &Workspace,
         findings: &'a Findings,
     ) -> Self {
         let default = if comparison.is_pinned() {
             DIAGRAM
-        } else if view.is_simple() {
-            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()))
         } else {
-            &settings.design().outline.figure
+            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()))
         };
         Self { default_figure: default, is_editing: workspace.is_open() }
     }

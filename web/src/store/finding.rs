@@ -209,11 +209,7 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     let State { findings, race, runs, settings, .. } = state;
     let reference = comparison_run(state).filter(|_| incomparable_reason(state).is_none());
     let is_final = state.is_settled() && !race.is_pending(settings);
-    let is_in_step = settings.step_index().is_some() && !state.workspace.is_open();
-    let is_needed =
-        reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
-    let is_own_draft = settings.is_own_design() && state.workspace.is_open();
-    if !is_final || !(is_needed || is_own_draft || misses_own_slo(state)) {
+    if !is_final {
         return None;
     }
     let mut run = runs.shown_id();
@@ -255,11 +251,8 @@ pub(super) fn follow_up_message(state: &State) -> Option<FindingsMessage> {
         return findings.first_of_step.is_some().then_some(FindingsMessage::Forget);
     }
     let is_new = findings.latest != findings.displayed || state.playback.is_loop_provisional();
-    let (key, finding) =
+    let (key, _) =
         &**findings.latest.as_ref().filter(|_| is_new && !state.settings.is_dragging())?;
-    // In Explore, move the cursor only in a lesson step, or if the figure would otherwise miss an event of a few milliseconds.
-    let is_on_screen = key.brief.step.is_some()
-        || finding.clip.has_slow_motion() && state.stage().wanted_figure() == finding.figure;
-    let moves_cursor = state.view.is_simple() || is_on_screen && !state.needs_panel();
+    let moves_cursor = state.view.is_embed() || !state.needs_panel();
     (wanted_key(state)? == *key).then_some(FindingsMessage::Adopt { moves_cursor })
 }

@@ -118,8 +118,10 @@ impl Inspector {
         }
     }
 
-    pub(crate) fn state_tables(&self) -> Option<&(u32, Shared<Vec<StateTable>>)> {
-        self.state_tables.as_ref()
+    /// The state tables of the selected node, once they have arrived.
+    pub(crate) fn state_tables(&self, runs: &Runs) -> Option<&Shared<Vec<StateTable>>> {
+        let (node, tables) = self.state_tables.as_ref()?;
+        (self.selected_node_index(runs) == Some(*node)).then_some(tables)
     }
 
     /// Index of the node that is selected, or that the selected process belongs to.

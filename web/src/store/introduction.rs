@@ -15,7 +15,8 @@ impl State {
         let view = &self.view;
         let applies = settings.lab().is_some()
             && settings.lesson_position().step == Step::Introduction(0)
-            && view.is_simple()
+            && view.section().is_none()
+            && !self.needs_panel()
             && !view.is_embed()
             && self.figures.chosen_id().is_none()
             && self.playback.injected_fault().is_none()

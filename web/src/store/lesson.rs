@@ -10,29 +10,16 @@ use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink, Outlin
 use super::change::PendingChange;
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, PanelMessage,
-    PlaybackMessage, SettingsMessage, effects,
+    PlaybackMessage, ScreenMessage, SettingsMessage, effects,
 };
 use super::opening::{linked_run, view_param};
-use super::panel::Panel;
 use super::position::LessonPosition;
 use super::runs::Runs;
+use super::screen::Screen;
 use super::settings::Settings;
 use super::target::{asks_for_click, preparation_edit};
-use super::view::View;
-use super::{HistoryMode, Playback, Selection, Step, Tab};
+use super::{HistoryMode, Playback, Section, Selection, Step};
 use crate::ui::shared::Shared;
-
-/// The part of the page to scroll to after a link or a lesson step opens.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub enum Reveal {
-    /// The step, the tiles and the figure.
-    #[default]
-    Results,
-    /// The explanation of a verdict.
-    Verdict,
-    /// The tabs below the figure.
-    Panel,
-}
 
 /// How the reader opened the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -52,8 +39,6 @@ pub(crate) struct Lesson {
     outline: Shared<Outline>,
     /// Ids of the metrics and verdicts that the current step highlights.
     highlighted: Shared<Vec<String>>,
-    /// A counter of scroll requests, and the part of the page that the latest request scrolls to.
-    scroll_request: (u32, Reveal),
     /// The step that the link names, until it is entered.
     linked_step: Option<Step>,
     /// The seed of the runs that the story describes.
@@ -78,8 +63,6 @@ pub(super) enum LessonMessage {
     /// Updates the outline after a change of the settings.
     Refresh,
     RunArrived,
-    /// Scrolls to a part of the page.
-    Reveal(Reveal),
 }
 
 impl Lesson {
@@ -87,11 +70,6 @@ impl Lesson {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
             highlighted: Shared::default(),
-            // The Charts tab needs no scroll request, because a linked chart scrolls itself into view.
-            scroll_request: match Panel::linked_tab(link) {
-                Tab::Charts => (0, Reveal::Results),
-                _ => (1, Reveal::Panel),
-            },
             linked_step: view_param(link, "step")
                 .or(view_param(link, IN_STEP))
                 .and_then(Step::parse_number),
@@ -101,10 +79,7 @@ impl Lesson {
     }
 
     pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
-        let mut lesson = Self::for_link(link);
-        lesson.scroll_request.0 = self.scroll_request.0 + 1;
-        lesson.embeds_steps = self.embeds_steps;
-        lesson
+        Self { embeds_steps: self.embeds_steps, ..Self::for_link(link) }
     }
 
     pub(super) fn update(
@@ -113,7 +88,7 @@ impl Lesson {
         settings: &Settings,
         runs: &Runs,
         playback: &Playback,
-        view: &View,
+        view: &Screen,
     ) -> Effects {
         match message {
             LessonMessage::Begin(entry) => {
@@ -147,10 +122,9 @@ impl Lesson {
                 self.enter_step(position, design.clone(), playback, view)
             }
             LessonMessage::EnterDefault(step) => match (settings.lesson_position().step, step) {
-                (Step::Introduction(from), Step::Introduction(to)) if from != to => effects![
-                    SettingsMessage::TurnPage(step),
-                    LessonMessage::Reveal(Reveal::Results)
-                ],
+                (Step::Introduction(from), Step::Introduction(to)) if from != to => {
+                    effects![SettingsMessage::TurnPage(step)]
+                }
                 _ => effects![LessonMessage::Enter(
                     step,
                     settings.lesson_position().base.clone(),
@@ -166,10 +140,6 @@ impl Lesson {
                 self.refresh_cues(settings, runs);
                 Effects::new()
             }
-            LessonMessage::Reveal(target) => {
-                self.scroll_request = (self.scroll_request.0 + 1, target);
-                Effects::new()
-            }
         }
     }
 
@@ -177,7 +147,7 @@ impl Lesson {
         &mut self,
         entry: EntryContext,
         settings: &Settings,
-        view: &View,
+        view: &Screen,
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
             return Some(
@@ -201,7 +171,7 @@ impl Lesson {
         }
         // The home page is the first lab with its first fault disabled, which the reader then causes.
         let base = settings.lesson_position().base.clone();
-        (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB))
+        (entry.is_home && settings.lab() == Some(DEFAULT_LAB))
             .then(|| PendingChange::Prepare(Step::Introduction(0), base, home_edit()))
     }
 
@@ -211,7 +181,7 @@ impl Lesson {
         position: LessonPosition,
         design: Shared<Design>,
         playback: &Playback,
-        view: &View,
+        view: &Screen,
     ) -> Effects {
         let entered_step = position.step;
         let is_linked = self.linked_step.take().is_some();
@@ -235,9 +205,6 @@ impl Lesson {
         if !is_linked {
             effects.extend(self.close_views(view));
         }
-        if !is_linked || self.scroll_request.1 == Reveal::Results {
-            effects.push(LessonMessage::Reveal(Reveal::Results).into());
-        }
         let views = step.map_or_else(Effects::new, |step| open_views(step, view));
         if !(is_linked && playback.is_held()) {
             effects.push(PlaybackMessage::Present(entered_step).into());
@@ -247,7 +214,7 @@ impl Lesson {
     }
 
     /// Closes the open views, so that a step looks the same whether it is reached with Next or Back. An embed keeps the figure that its author chose.
-    fn close_views(&self, view: &View) -> Effects {
+    fn close_views(&self, view: &Screen) -> Effects {
         let figures = if view.is_embed() {
             let steps = self.outline.tries.iter();
             FiguresMessage::ResetIfAmong(steps.filter_map(|step| step.figure.clone()).collect())
@@ -321,10 +288,6 @@ impl Lesson {
         self.embeds_steps
     }
 
-    pub(crate) fn scroll_request(&self) -> (u32, Reveal) {
-        self.scroll_request
-    }
-
     /// True while the step that the link names is pending.
     pub(super) fn has_linked_step(&self) -> bool {
         self.linked_step.is_some()
@@ -341,7 +304,7 @@ fn is_story_run(settings: &Settings) -> bool {
 }
 
 /// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.
-fn open_views(step: LabStep, view: &View) -> Effects {
+fn open_views(step: LabStep, view: &Screen) -> Effects {
     let (figure_message, other_views): (fn(_) -> _, _) = if view.is_embed() {
         (FiguresMessage::Choose, step.shows)
     } else {
@@ -354,12 +317,21 @@ fn open_views(step: LabStep, view: &View) -> Effects {
 fn effects_to_show(shown: StepTarget) -> Effects {
     match shown {
         StepTarget::Metric(_) => Effects::new(),
-        StepTarget::Verdict(id) => effects![PanelMessage::AwaitVerdict(Some(id))],
+        StepTarget::Verdict(id) => effects![
+            PanelMessage::AwaitVerdict(Some(id)),
+            ScreenMessage::Explore(Some(Section::Metrics))
+        ],
         StepTarget::Tab(tab) => {
-            effects![PanelMessage::OpenTab(tab), LessonMessage::Reveal(Reveal::Panel)]
+            effects![
+                PanelMessage::OpenTab(tab),
+                ScreenMessage::Explore(Some(Section::listing(tab)))
+            ]
         }
         StepTarget::Select(name) => {
-            effects![InspectorMessage::Select(Some(Selection::named(&name)))]
+            effects![
+                InspectorMessage::Select(Some(Selection::named(&name))),
+                ScreenMessage::Explore(Some(Section::Settings))
+            ]
         }
     }
 }

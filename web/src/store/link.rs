@@ -7,7 +7,7 @@ use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
 use super::finding::{comparison_run, wanted_key};
 use super::options::changed_controls;
-use super::{State, Tab, Window};
+use super::{Section, State, Tab, Window};
 use crate::ui::shared::Shared;
 
 /// One side of a comparison in a link.
@@ -65,11 +65,15 @@ impl State {
             },
             proof: proof.map(|check| check.id().to_owned()),
             select: self.inspector.selection().map(|part| part.name().to_owned()),
-            explore: None,
             is_embed,
             title: self.pins.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
         };
+        let section = self.view.section();
+        let has_panel = !is_embed && !self.view.is_embed() && !self.workspace.is_open();
+        if has_panel && section != Section::of(&view, None) {
+            view.explore = Some(section.map_or("none", Section::word).to_owned());
+        }
         // "Open in Netsplit" lifts the limits that an author has put on an embed.
         if !self.view.is_embed() {
             let opened = self.view.options();

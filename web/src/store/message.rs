@@ -16,10 +16,10 @@ pub(super) use super::pins::PinsMessage;
 pub(super) use super::playback::PlaybackMessage;
 pub(super) use super::race::RaceMessage;
 pub(super) use super::runs::RunsMessage;
+pub(super) use super::screen::ScreenMessage;
 pub(super) use super::settings::SettingsMessage;
 pub(super) use super::sliders::SlidersMessage;
 pub(super) use super::study::StudiesMessage;
-pub(super) use super::view::ViewMessage;
 pub(super) use super::workspace::WorkspaceMessage;
 
 /// The messages that an update returns. They are delivered depth-first: a message's own effects come before the next message.
@@ -67,6 +67,6 @@ recipients! {
     Settings(SettingsMessage),
     Sliders(SlidersMessage),
     Studies(StudiesMessage),
-    View(ViewMessage),
+    Screen(ScreenMessage),
     Workspace(WorkspaceMessage),
 }

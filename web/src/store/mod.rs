@@ -31,6 +31,7 @@ mod queries;
 pub mod race;
 mod router;
 mod runs;
+mod screen;
 mod settings;
 mod slider_row;
 pub(crate) mod sliders;
@@ -38,7 +39,6 @@ pub mod source;
 mod stage;
 pub mod study;
 pub(crate) mod target;
-mod view;
 mod workspace;
 
 pub use netsplit_model::scenario::Tab;
@@ -54,15 +54,15 @@ pub(crate) use faults::part_control;
 pub use faults::{FaultList, plain_control};
 pub use inspector::Selection;
 pub(crate) use lesson::EntryContext;
-pub use lesson::Reveal;
 pub(crate) use opening::Environment;
+pub(crate) use panel::STATE_TIMELINES;
 pub use playback::Playback;
 pub use position::Step;
+pub(crate) use screen::Preferences;
+pub use screen::{Dialog, Section};
 pub use sliders::ActiveSlider;
 pub use source::{Ownership, SourceText};
 pub use study::{Range, SEEDS, Study, Topic};
-pub use view::Dialog;
-pub(crate) use view::Preferences;
 
 /// Sends actions to the reducer.
 pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
@@ -105,6 +105,6 @@ pub struct State {
     pub(crate) settings: settings::Settings,
     pub(crate) sliders: sliders::Sliders,
     pub(crate) studies: study::Studies,
-    pub(crate) view: view::View,
+    pub(crate) view: screen::Screen,
     pub(crate) workspace: workspace::Workspace,
 }

@@ -13,16 +13,16 @@ use super::finding::Findings;
 use super::inspector::Inspector;
 use super::lesson::Lesson;
 use super::message::{
-    EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, ViewMessage, effects,
+    EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, ScreenMessage, effects,
 };
 use super::panel::Panel;
 use super::pins::Pins;
 use super::race::Race;
 use super::runs::Runs;
+use super::screen::Screen;
 use super::settings::Settings;
 use super::sliders::Sliders;
 use super::study::Studies;
-use super::view::View;
 use super::workspace::Workspace;
 use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
 
@@ -82,7 +82,7 @@ impl State {
             settings: Settings::for_link(link, 0),
             sliders: Sliders::default(),
             studies: Studies::default(),
-            view: View::for_link(link, preferences),
+            view: Screen::for_link(link, preferences),
             workspace: Workspace::default(),
         }
     }
@@ -105,12 +105,12 @@ impl State {
         self.start_features(link, EntryContext::default())
     }
 
-    /// Chooses between the simple view and Explore, and then returns the start-up effects, which depend on that choice.
+    /// Returns the start-up effects. A challenge opens with its settings.
     fn start_features(&mut self, link: &OpenedLink, entry: EntryContext) -> Effects {
         let needs_panel = self.needs_panel();
-        let needs_explore =
-            needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();
-        self.deliver_with_effects(ViewMessage::Begin { needs_explore }.into());
+        if self.settings.is_challenge() && self.view.section().is_none() {
+            self.deliver_with_effects(ScreenMessage::OfferSettings.into());
+        }
         let mut effects =
             effects![PlaybackMessage::Begin { needs_panel }, LessonMessage::Begin(entry)];
         effects.extend(super::introduction::opening_message(self, link).map(Into::into));

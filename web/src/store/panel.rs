@@ -1,22 +1,25 @@
-//! The tabs below the figure, and the open verdict.
+//! The chart or other view below the figure, and the open verdict.
 
 use netsplit_analysis::views::{Explanation, Operations, RequestQuery, SpaceTime};
 use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::params::shorten;
 use netsplit_base::summary::Summary;
+use netsplit_session::internal::{chart_of, checks};
 use netsplit_session::session::OpenedLink;
 
 use super::message::{
-    Effects, ErrorsMessage, InspectorMessage, LessonMessage, Message, PlaybackMessage, effects,
+    Effects, ErrorsMessage, InspectorMessage, Message, PlaybackMessage, ScreenMessage, effects,
 };
 use super::opening::view_param;
 use super::runs::Runs;
 use super::{
-    EvidenceAction, EvidenceView, OpenVerdict, Playback, Reveal, SLO_KEY_PREFIX, Selection, Tab,
+    EvidenceAction, EvidenceView, OpenVerdict, Playback, SLO_KEY_PREFIX, Section, Selection, Tab,
     Window,
 };
 use crate::ui::shared::Shared;
 
+/// The chart id that stands for the state timelines.
+pub(crate) const STATE_TIMELINES: &str = "states";
 const MIN_RANGE_SECONDS: f64 = 1e-5;
 
 /// Margin kept beside the cursor during playback, as a fraction of the time range.
@@ -24,10 +27,12 @@ const CURSOR_MARGIN: f64 = 0.1;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Panel {
-    /// The active tab.
+    /// The open view. With [`Tab::Charts`], that is the open chart, if any.
     tab: Tab,
-    /// Id of the chart that the link points to.
+    /// Id of the open chart.
     linked_chart: Option<String>,
+    /// Id of the metric that the reader has clicked.
+    chosen_metric: Option<String>,
     /// The event log lines around the playback cursor.
     log: Shared<Vec<LogLine>>,
     log_filter: LogFilter,
@@ -52,7 +57,8 @@ pub(super) enum PanelMessage {
     OpenTab(Tab),
     /// Returns to the charts, and closes the verdict.
     Close,
-    ForgetChart,
+    OpenChart(Option<String>),
+    ToggleMetric(String),
     FilterLog(LogFilter),
     TraceRequests(RequestQuery),
     Evidence(EvidenceAction),
@@ -64,7 +70,7 @@ pub(super) enum PanelMessage {
     FollowCursor,
     /// Opens a verdict as soon as the run of the current settings is shown. `None` cancels the pending request.
     AwaitVerdict(Option<String>),
-    /// Looks up the awaited verdict and the linked chart in the results.
+    /// Looks up the awaited verdict in the results.
     OpenPending,
     RunArrived {
         previous: Option<Shared<Summary>>,
@@ -79,7 +85,8 @@ impl Panel {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         let window = link.stretch.map(|(from, to)| Window::Between(from, to));
         Self {
-            tab: Self::linked_tab(link),
+            tab: view_param(link, "tab").and_then(Tab::named).unwrap_or(Tab::Charts),
+            chosen_metric: None,
             linked_chart: view_param(link, "chart").map(str::to_owned),
             log: Shared::default(),
             log_filter: LogFilter::default(),
@@ -93,15 +100,11 @@ impl Panel {
         }
     }
 
-    pub(super) fn linked_tab(link: &OpenedLink) -> Tab {
-        view_param(link, "tab").and_then(Tab::named).unwrap_or(Tab::Charts)
-    }
-
     pub(super) fn update(&mut self, message: PanelMessage, context: &PanelContext<'_>) -> Effects {
         let cursor = context.playback.cursor();
         match message {
             PanelMessage::OpenTab(tab) => {
-                self.tab = tab;
+                self.open_tab(tab);
                 match &mut self.evidence.window {
                     Window::Around(at) => *at = cursor,
                     Window::Of(_) | Window::Between(..) => self.follow_cursor(context),
@@ -111,12 +114,17 @@ impl Panel {
                 self.tab = Tab::Charts;
                 return self.open_verdict(None);
             }
-            PanelMessage::ForgetChart => self.linked_chart = None,
+            PanelMessage::OpenChart(id) => self.open_chart(id),
+            PanelMessage::ToggleMetric(id) => return self.toggle_metric(id, context.runs),
             PanelMessage::FilterLog(filter) => self.log_filter = filter,
             PanelMessage::TraceRequests(requests) => {
-                (self.traced_requests, self.tab) = (requests, Tab::Latencies);
+                self.traced_requests = requests;
+                self.open_tab(Tab::Latencies);
             }
             PanelMessage::Evidence(action) => {
+                if let EvidenceAction::Verdict(Some(verdict)) = &action {
+                    self.open_chart(chart_of_check(verdict.id(), context.runs));
+                }
                 return self.apply_evidence_action(action, cursor, context.duration);
             }
             PanelMessage::ShowEvidence => return self.show_evidence(context.runs),
@@ -132,11 +140,7 @@ impl Panel {
                 self.pending_verdict = id;
                 return self.open_pending_verdict(context);
             }
-            PanelMessage::OpenPending => {
-                let mut effects = self.open_pending_verdict(context);
-                effects.extend(self.check_linked_chart(context.runs));
-                return effects;
-            }
+            PanelMessage::OpenPending => return self.open_pending_verdict(context),
             PanelMessage::RunArrived { previous } => {
                 if let Some(summary) = context.runs.summary() {
                     self.evidence = std::mem::take(&mut self.evidence).for_new_run(
@@ -145,6 +149,10 @@ impl Panel {
                         cursor,
                     );
                 }
+                // A later change may remove a chart, which is no error of the link.
+                return Effects::from_iter(
+                    self.check_linked_chart(context.runs).filter(|_| previous.is_none()),
+                );
             }
             PanelMessage::Log(lines) => self.log = Shared::new(lines),
             PanelMessage::Operations(operations) => self.evidence.operations = Some(operations),
@@ -152,6 +160,31 @@ impl Panel {
             PanelMessage::Breakdown(run, breakdown) => self.breakdown = Some((run, breakdown)),
         }
         Effects::new()
+    }
+
+    fn open_tab(&mut self, tab: Tab) {
+        if tab != Tab::Charts {
+            self.open_chart(None);
+        }
+        self.tab = tab;
+    }
+
+    fn open_chart(&mut self, id: Option<String>) {
+        self.tab = Tab::Charts;
+        self.linked_chart = id;
+        self.chosen_metric = None;
+    }
+
+    /// A metric without a chart opens the Metrics tab, which has its definition.
+    fn toggle_metric(&mut self, id: String, runs: &Runs) -> Effects {
+        let chosen = Some(id).filter(|id| self.chosen_metric.as_ref() != Some(id));
+        let chart = chosen.as_ref().and_then(|id| chart_of(runs.summary()?, id));
+        let lacks_chart = chosen.is_some() && chart.is_none();
+        self.open_chart(chart.map(|chart| chart.id.clone()));
+        self.chosen_metric = chosen;
+        Effects::from_iter(
+            lacks_chart.then(|| ScreenMessage::Explore(Some(Section::Metrics)).into()),
+        )
     }
 
     fn apply_evidence_action(
@@ -234,12 +267,12 @@ impl Panel {
         let process =
             index.and_then(|index| runs.summary()?.topology.processes.get(*index as usize));
         if !evidence.requests.is_empty() {
-            self.tab = Tab::Operations;
+            self.open_tab(Tab::Operations);
             self.evidence.store = process.map(|process| process.node);
             self.evidence.key_of = evidence.requests.first().copied();
             self.evidence.window = Window::Of(evidence.requests);
         } else if let Some(process) = process {
-            self.tab = Tab::SpaceTime;
+            self.open_tab(Tab::SpaceTime);
             self.evidence.window = Window::Around(evidence.at);
             let selection = Selection::Process(process.name.clone());
             return effects![InspectorMessage::Select(Some(selection))];
@@ -263,23 +296,17 @@ impl Panel {
         }
         let badge = if is_slo { format!("{SLO_KEY_PREFIX}{id}") } else { id };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
-        let target = match &evidence {
-            Some(violation)
-                if !violation.requests.is_empty() || !violation.processes.is_empty() =>
-            {
-                Reveal::Panel
-            }
-            _ => Reveal::Verdict,
-        };
-        let mut effects = self.open_verdict(Some(OpenVerdict { badge, evidence }));
-        effects.push(LessonMessage::Reveal(target).into());
-        effects
+        self.open_verdict(Some(OpenVerdict { badge, evidence }))
     }
 
     /// Reports a chart that the link names and the run lacks.
     fn check_linked_chart(&mut self, runs: &Runs) -> Option<Message> {
-        let charts = &runs.summary()?.charts;
-        let id = self.linked_chart.take_if(|id| charts.iter().all(|chart| chart.id != *id))?;
+        let summary = runs.summary()?;
+        let id = self.linked_chart.take_if(|id| {
+            id != STATE_TIMELINES
+                && summary.charts.iter().all(|chart| chart.id != *id)
+                && summary.curves.iter().all(|curve| curve.id != *id)
+        })?;
         let id = shorten(&id);
         let problem =
             format!("The link refers to the chart \"{id}\", but this run has no such chart.");
@@ -292,6 +319,10 @@ impl Panel {
 
     pub(crate) fn linked_chart(&self) -> Option<&str> {
         self.linked_chart.as_deref()
+    }
+
+    pub(crate) fn chosen_metric(&self) -> Option<&str> {
+        self.chosen_metric.as_deref()
     }
 
     pub(crate) fn log(&self) -> &Shared<Vec<LogLine>> {
@@ -316,12 +347,9 @@ impl Panel {
         (*breakdown_run == run).then_some(breakdown)
     }
 
-    /// True if a tab, a chart or a verdict was chosen.
+    /// True if a verdict, or a view other than a chart, is open.
     pub(super) fn is_in_use(&self) -> bool {
-        self.tab != Tab::Charts
-            || self.linked_chart.is_some()
-            || self.pending_verdict.is_some()
-            || self.evidence.proof.is_some()
+        self.tab != Tab::Charts || self.pending_verdict.is_some() || self.evidence.proof.is_some()
     }
 
     /// The active tab's time range in seconds, if known.
@@ -346,4 +374,11 @@ impl Panel {
         let violated_open_id = open_id.filter(|id| violated_ids.contains(id));
         violated_open_id.or(violated_ids.first().copied()).map(str::to_owned)
     }
+}
+
+/// The id of the chart on which an SLO or a verdict can be seen.
+fn chart_of_check(id: &str, runs: &Runs) -> Option<String> {
+    let summary = runs.summary()?;
+    let check = checks(summary, &[]).into_iter().find(|check| check.id == id)?;
+    Some(chart_of(summary, check.subject())?.id.clone())
 }

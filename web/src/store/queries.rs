@@ -87,7 +87,7 @@ impl State {
             {
                 start_of(Step::Try(*index))
             }
-            PendingChange::Amend(EditCommand::Set(..), _) => playback.result_time(&self.view),
+            PendingChange::Amend(EditCommand::Set(..), _) => playback.result_time(),
             _ => playback.cursor(),
         };
         Some(Move {
@@ -95,17 +95,16 @@ impl State {
             current: self.design().text().to_owned(),
             run: self.runs.newest_id() + 1,
             at,
-            takes_any_picture: self.view.is_simple() && change.setting().is_some(),
+            takes_any_picture: change.setting().is_some(),
         })
     }
 
-    /// True if something is open that only Explore shows.
+    /// True while the reader inspects or edits something. Playback then neither starts nor moves the cursor by itself.
     pub(super) fn needs_panel(&self) -> bool {
         self.panel.is_in_use()
             || self.inspector.selection().is_some()
             || self.studies.current().is_some()
             || self.workspace.is_open()
-            || self.settings.is_challenge()
     }
 
     /// The action that the step asks for. An embed's steps ask only for clicks.

@@ -12,11 +12,11 @@ use super::figure::FigureRules;
 use super::message::{
     AddressMessage, ComparisonMessage, EditsMessage, Effects, ErrorsMessage, FiguresMessage,
     FindingsMessage, InspectorMessage, LessonMessage, Message, PanelMessage, PinsMessage,
-    PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, ViewMessage, WorkspaceMessage,
+    PlaybackMessage, RaceMessage, RunsMessage, ScreenMessage, SlidersMessage, WorkspaceMessage,
     effects,
 };
 use super::panel::PanelContext;
-use super::{Action, HistoryMode, Intervention, State};
+use super::{Action, HistoryMode, Intervention, Section, Selection, State};
 use crate::ui::shared::Shared;
 
 impl yew::Reducible for State {
@@ -28,13 +28,14 @@ impl yew::Reducible for State {
             state.deliver_with_effects(WorkspaceMessage::Checkpoint.into());
         }
         if action.is_experiment() {
-            state.deliver_with_effects(ViewMessage::Acted.into());
+            state.deliver_with_effects(ScreenMessage::Acted.into());
         }
         for message in self.messages_for(action) {
             state.deliver_with_effects(message);
         }
-        if state.needs_panel() {
-            state.deliver_with_effects(ViewMessage::RequireExplore.into());
+        // A view of single events is unreadable in motion.
+        if state.needs_panel() && !self.needs_panel() && !state.view.is_embed() {
+            state.deliver_with_effects(PlaybackMessage::Stop.into());
         }
         if let Some(message) = super::introduction::page_turn_message(&state) {
             state.deliver_with_effects(message.into());
@@ -84,7 +85,7 @@ impl State {
             Message::Edits(message) => return edits.update(message, settings),
             Message::Errors(message) => return errors.update(message),
             Message::Figures(message) => {
-                let rules = FigureRules::new(settings, view, comparison, workspace, findings);
+                let rules = FigureRules::new(settings, comparison, workspace, findings);
                 return figures.update(message, rules, runs);
             }
             Message::Findings(message) => return findings.update(message, settings),
@@ -100,7 +101,7 @@ impl State {
             }
             Message::Runs(message) => return runs.update(message),
             Message::Settings(message) => return settings.update(message, workspace),
-            Message::View(message) => return view.update(message),
+            Message::Screen(message) => view.update(message),
             Message::Workspace(message) => return workspace.update(message),
             Message::Address(message) => address.update(message),
             Message::Pins(message) => pins.update(message),
@@ -140,7 +141,7 @@ impl State {
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
-            Action::Explore(is_open) => effects![ViewMessage::Explore(is_open)],
+            Action::Explore(section) => self.explore(section),
             Action::InjectFault(fault) => self.intervene(Intervention::start_fault(fault, cursor)),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
@@ -162,14 +163,17 @@ impl State {
             Action::ShowCheck(subject) => effects![PlaybackMessage::ShowCheck(subject)],
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
-            Action::Select(selection) => effects![InspectorMessage::Select(selection)],
+            Action::Select(selection) => self.select(selection),
+            Action::ShowState(node) => effects![InspectorMessage::Select(node)],
             Action::Figure(id) => effects![FiguresMessage::Choose(id)],
             Action::Tab(tab) => effects![PanelMessage::OpenTab(tab)],
+            Action::Chart(id) => effects![PanelMessage::OpenChart(id)],
+            Action::ShowMetric(id) => effects![PanelMessage::ToggleMetric(id)],
             Action::FilterLog(filter) => effects![PanelMessage::FilterLog(filter)],
             Action::TraceRequests(requests) => effects![PanelMessage::TraceRequests(requests)],
             Action::Evidence(action) => effects![PanelMessage::Evidence(action)],
             Action::Deselect => effects![PanelMessage::Deselect],
-            Action::ShowDialog(dialog) => effects![ViewMessage::ShowDialog(dialog)],
+            Action::ShowDialog(dialog) => effects![ScreenMessage::ShowDialog(dialog)],
             Action::Pin => effects![ComparisonMessage::Pin],
             Action::Unpin => effects![ComparisonMessage::Unpin],
             Action::Name(run, name) => effects![ComparisonMessage::Name(run, name)],
@@ -179,8 +183,28 @@ impl State {
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
-            Action::Theme(theme) => effects![ViewMessage::Theme(theme)],
+            Action::Theme(theme) => effects![ScreenMessage::Theme(theme)],
         }
+    }
+
+    /// Opens or closes Explore. Only the workspace can show a selection without it.
+    fn explore(&self, section: Option<Section>) -> Effects {
+        let mut effects = effects![ScreenMessage::Explore(section)];
+        if section.is_none() && !self.workspace.is_open() {
+            effects.push(InspectorMessage::Select(None).into());
+        }
+        effects
+    }
+
+    /// Selects a part, and opens its settings unless they would cover the canvas.
+    fn select(&self, selection: Option<Selection>) -> Effects {
+        let mut effects = match selection {
+            None => Effects::new(),
+            Some(_) if self.workspace.is_open() => effects![ScreenMessage::OfferSettings],
+            Some(_) => self.explore(Some(Section::Settings)),
+        };
+        effects.push(InspectorMessage::Select(selection).into());
+        effects
     }
 
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
@@ -192,10 +216,10 @@ impl State {
         enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
     }
 
-    /// Starts or pauses playback. Pausing in the simple view keeps the figure on its current request.
+    /// Starts or pauses playback. Pausing keeps the figure on its current request.
     fn playback_effects(&self, should_play: bool) -> Effects {
         let mut effects = effects![PlaybackMessage::Play(should_play)];
-        if !should_play && self.view.is_simple() {
+        if !should_play {
             let drawn_request = self.drawing().and_then(|drawing| drawing.focus);
             effects.push(PlaybackMessage::Follow(drawn_request).into());
         }

@@ -95,10 +95,7 @@ impl Runs {
             RunsMessage::Completed(run, summary, frame) => {
                 return self.show_results(run, summary, frame);
             }
-            RunsMessage::Refused(issues) => {
-                self.issues = Shared::new(issues);
-                return effects![PlaybackMessage::RunRefused];
-            }
+            RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
             RunsMessage::WorkerFailed(reason) => {
                 self.failure = Some(reason.clone());
                 return effects![PlaybackMessage::Stop, ErrorsMessage::Report(reason)];

@@ -22,19 +22,16 @@ pub(crate) struct Stage<'a> {
 impl<'a> Stage<'a> {
     pub(super) fn of(state: &'a State) -> Self {
         let playback = &state.playback;
-        let view = &state.view;
-        let wants_early = state.is_pending() && playback.takes_early_frame(view);
         Self {
             figures: &state.figures,
             rules: FigureRules::new(
                 &state.settings,
-                view,
                 &state.comparison,
                 &state.workspace,
                 &state.findings,
             ),
             runs: &state.runs,
-            early_time: wants_early.then(|| playback.result_time(view)),
+            early_time: state.is_pending().then(|| playback.result_time()),
         }
     }
 

@@ -4,8 +4,8 @@ use netsplit_model::scenario::{ControlState, Widget, read_json};
 use netsplit_session::internal::raised_part_sliders;
 use netsplit_session::session::{Design, EditCommand, TrySetting};
 
+use super::screen::Screen;
 use super::settings::Settings;
-use super::view::View;
 use super::{FaultList, Step};
 
 /// The action that a step asks for.
@@ -144,7 +144,16 @@ impl Settings {
     }
 
     /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
-    pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
+    pub(crate) fn step_controls(&self, count: usize, view: &Screen) -> Vec<ControlState> {
+        // The page hides the control for a fault's target, because the reader clicks the process in the figure instead.
+        let mut controls = self.all_step_controls();
+        controls.retain(|control| !control.name.ends_with(".target") || view.is_embed());
+        controls.truncate(count);
+        controls
+    }
+
+    /// Every control that the step changes, starting with the step's target.
+    pub(crate) fn all_step_controls(&self) -> Vec<ControlState> {
         let design = &self.lesson_position().described;
         let step = self.lesson_position().step;
         let target = target_setting(design, step).map(|(setting, _)| setting);
@@ -155,10 +164,6 @@ impl Settings {
             .into_iter()
             .chain(other_settings)
             .filter_map(|setting| find_control(design, &setting.name));
-        // The page's simple view hides the control for a fault's target, because the reader clicks the process in the figure instead.
-        let controls = controls.filter(|control| {
-            !control.name.ends_with(".target") || view.is_embed() || !view.is_simple()
-        });
-        controls.take(count).map(|control| with_current_value(self.design(), control)).collect()
+        controls.map(|control| with_current_value(self.design(), control)).collect()
     }
 }

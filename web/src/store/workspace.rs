@@ -3,7 +3,7 @@
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::session::OpenedLink;
 
-use super::message::{Effects, ErrorsMessage, FiguresMessage, ViewMessage, effects};
+use super::message::{Effects, ErrorsMessage, FiguresMessage, ScreenMessage, effects};
 use crate::ui::shared::Shared;
 
 const INVALID_DRAFT_MESSAGE: &str =
@@ -22,8 +22,6 @@ pub(crate) struct Workspace {
 pub(super) enum WorkspaceMessage {
     /// Opens or closes the workspace, and stays on the architecture diagram.
     Toggle(bool),
-    /// Closes the workspace without choosing a figure.
-    Leave,
     ShowText(bool),
     Checkpoint,
     /// A diagram edit was applied, and removed these dependent items.
@@ -46,9 +44,10 @@ impl Workspace {
         match message {
             WorkspaceMessage::Toggle(is_open) => {
                 self.notes = is_open.then(Shared::default);
-                return effects![FiguresMessage::Choose(DIAGRAM.to_owned())];
+                let mut effects = effects![FiguresMessage::Choose(DIAGRAM.to_owned())];
+                effects.extend(is_open.then(|| ScreenMessage::OfferSettings.into()));
+                return effects;
             }
-            WorkspaceMessage::Leave => self.notes = None,
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
             WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,
             WorkspaceMessage::Edited(dropped) => {
@@ -68,7 +67,7 @@ impl Workspace {
                 self.shows_text = true;
                 return effects![
                     WorkspaceMessage::Toggle(true),
-                    ViewMessage::ShowDialog(None),
+                    ScreenMessage::ShowDialog(None),
                     ErrorsMessage::Report(INVALID_DRAFT_MESSAGE.to_owned())
                 ];
             }

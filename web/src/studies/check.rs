@@ -13,7 +13,7 @@ use super::{
     StudyCardProps, format_margin, is_zero, shell_quote, status_with_button, use_links,
     use_scroll_into_view, use_task,
 };
-use crate::evidence::tiles::format_difference;
+use crate::evidence::value::format_difference;
 use crate::ui::copy::Snippet;
 
 /// The number of seeds on which each design runs.

@@ -19,7 +19,7 @@ use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use crate::browser::address;
-use crate::evidence::tiles::format_difference;
+use crate::evidence::value::format_difference;
 use crate::store::{Action, Dispatch, DispatchExt, Study, Topic};
 use crate::ui::focus::button_handlers;
 use crate::ui::icon::{Icon, icon_button};
@@ -61,7 +61,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
     }
     let close = props.dispatch.callback(|_| Action::Study(None));
     html! {
-        <section class="card study" aria-label={title} tabindex="-1" ref={node_ref}>
+        <section class="study" aria-label={title} tabindex="-1" ref={node_ref}>
             <link rel="stylesheet" href={format!("{}study.css", address::base())} />
             <div class="row">
                 <h2>{ title }</h2>

@@ -6,12 +6,10 @@ use yew::prelude::*;
 /// The stages of the first render, in order.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(crate) enum PaintStage {
-    /// The verdicts and metric tiles, which render as soon as a run finishes.
+    /// The stage, which renders as soon as a run finishes.
     Metrics,
-    /// The tabbed panel.
+    /// The views beside or below the figure.
     Panel,
-    Timeline,
-    Diagram,
     Complete,
 }
 
@@ -19,9 +17,7 @@ impl PaintStage {
     fn next(self) -> Option<Self> {
         match self {
             Self::Metrics => Some(Self::Panel),
-            Self::Panel => Some(Self::Timeline),
-            Self::Timeline => Some(Self::Diagram),
-            Self::Diagram => Some(Self::Complete),
+            Self::Panel => Some(Self::Complete),
             Self::Complete => None,
         }
     }

@@ -1,7 +1,8 @@
-//! Arrow key navigation between SVG elements, most of which are not tab stops.
+//! Moves the keyboard focus: after a render, and by arrow keys between SVG elements, most of which are not tab stops.
 
+use gloo_timers::callback::Timeout;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, SvgElement};
+use web_sys::{Element, HtmlElement, SvgElement};
 use yew::prelude::*;
 
 use crate::browser;
@@ -47,4 +48,15 @@ pub(crate) fn move_focus(event: &KeyboardEvent, selector: &str) {
         // Cannot fail for a visible element.
         let _ = next.focus();
     }
+}
+
+/// Focuses the first element that matches `selector`, once the page has rendered the current action.
+pub(crate) fn focus_after_render(selector: &'static str) {
+    let focus = move || {
+        if let Some(element) = browser::find(selector) {
+            let _ = element.unchecked_into::<HtmlElement>().focus();
+        }
+    };
+    // After a slow render, Yew resumes on a timer of its own, which the second timer follows.
+    Timeout::new(0, move || drop(Timeout::new(0, focus).forget())).forget();
 }

@@ -12,7 +12,6 @@ pub(crate) enum Icon {
     Redo,
     Dice,
     Theme,
-    Help,
     Share,
     Menu,
     Close,
@@ -32,8 +31,11 @@ pub(crate) enum Icon {
     Whole,
     /// A vertical line between two marks, representing the playback cursor.
     Here,
-    /// A box that is linked to two others.
-    Architecture,
+    Down,
+    /// A window with a side panel.
+    Panel,
+    /// Two panes side by side.
+    Compare,
 }
 
 impl Icon {
@@ -49,7 +51,6 @@ impl Icon {
                 "M2.5 4.5a2 2 0 0 1 2-2h7a2 2 0 0 1 2 2v7a2 2 0 0 1-2 2h-7a2 2 0 0 1-2-2zM5.4 5.5h.1M10.5 5.5h.1M8 8h.1M5.4 10.5h.1M10.5 10.5h.1"
             }
             Self::Theme => "M8 2a6 6 0 1 0 0 12zM8 2a6 6 0 0 1 0 12",
-            Self::Help => "M5.6 6a2.5 2.5 0 1 1 3.5 2.3C8.3 8.7 8 9.2 8 10M8 12.8h.1",
             Self::Share => "M8 10V2.5M5 5l3-2.8L11 5M3 8.5V13h10V8.5",
             Self::Menu => "M2.5 4h11M2.5 8h11M2.5 12h11",
             Self::Close => "M3.5 3.5l9 9M12.5 3.5l-9 9",
@@ -57,9 +58,9 @@ impl Icon {
             Self::Bad => "M8 1.8 14.6 13.8H1.4zM8 6.2v3.6M8 11.7v.1",
             Self::Unknown => "M8 1.8a6.2 6.2 0 1 0 0 12.4A6.2 6.2 0 0 0 8 1.8M5 8h6",
             Self::Pin => "M5.5 2.5h5M6.2 2.5v4L4 9h8L9.8 6.5v-4M8 9v5",
-            Self::Architecture => {
-                "M1.5 6h4v4h-4zM10.5 2h4v4h-4zM10.5 10h4v4h-4zM5.5 8H8M10.5 4H8v8h2.5"
-            }
+            Self::Down => "M4.5 6.5 8 10l3.5-3.5",
+            Self::Panel => "M2 3h12v10H2zM10 3v10",
+            Self::Compare => "M2 3h4.5v10H2zM9.5 3H14v10H9.5z",
             Self::ZoomIn => "M8 3v10M3 8h10",
             Self::ZoomOut => "M3 8h10",
             Self::Earlier => "M10 3 5 8l5 5",

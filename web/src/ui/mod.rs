@@ -85,9 +85,9 @@ pub(crate) fn labelled_dropdown(
     }
 }
 
-/// Whether the phone layout is active. Only that layout shows the bottom sheet buttons.
-pub(crate) fn is_phone() -> bool {
-    browser::find(".sheets").is_some_and(|buttons| buttons.client_height() > 0)
+/// True if the window is too narrow for Explore beside the stage. The width is also in `static/explore.css`.
+pub(crate) fn is_narrow() -> bool {
+    browser::matches_media("(max-width: 900px)")
 }
 
 #[cfg(test)]

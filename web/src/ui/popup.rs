@@ -15,25 +15,27 @@ pub(crate) struct PopupProps {
     pub children: Html,
 }
 
-/// A `details` element that closes on Escape, on a press outside it, and on a click on any of its buttons.
+/// A `details` element that closes on Escape, on a press outside it, and on a click on a link or a button in it, other than a glossary term.
 #[component]
 pub(crate) fn Popup(props: &PopupProps) -> Html {
     let node = use_node_ref();
     let popup = node.clone();
     use_listener("pointerdown", move |event: &Event| {
-        if closest_element(event, "details") != popup.cast::<Element>() {
+        let target = closest_element(event, "*");
+        if popup.get().is_some_and(|popup| !popup.contains(target.as_deref())) {
             close(&popup);
         }
     });
     let popup = node.clone();
     let onclick = move |event: MouseEvent| {
-        if closest_element(&event, "button").is_some() {
+        if closest_element(&event, "a, button:not([aria-describedby])").is_some() {
             close_and_focus(&popup);
         }
     };
     let popup = node.clone();
     let onkeydown = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
+        if event.key() == "Escape" && closest_element(&event, "details[open]").is_some() {
+            event.prevent_default();
             close_and_focus(&popup);
         }
     };

@@ -16,7 +16,6 @@ mod zones;
 use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
-use crate::browser;
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
 use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
 use inline_field::InlineField;
@@ -25,9 +24,10 @@ use palette::Palette;
 /// Pixels that a pointer must move to start a drag.
 const DRAG_THRESHOLD: f64 = 6.0;
 
-/// The workspace, with the SLOs and metrics in `results` below its canvas.
-pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
+/// The palette, the canvas and the text, which take the place of the stage's figure.
+pub(crate) fn draw(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();
+    let shows_text = state.workspace.shows_text();
     let failed_fields = state.edits.field_inputs().iter().filter(|entry| {
         ["title", "claim", "label", "positions", slos::NEW_SLO_PATH]
             .iter()
@@ -37,15 +37,18 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
     let messages: Vec<_> =
         messages.chain(failed_fields.filter_map(|entry| entry.problem.as_ref())).collect();
     html! {
-        <section class={classes!("workspace", state.workspace.shows_text().then_some("with-text"))} id="editor" aria-label="Edit the design">
-            { heading(state) }
-            <Palette at={state.inspector.insertion_point()} original={state.settings.original().clone()} {dispatch} />
+        <section class={classes!("workspace", shows_text.then_some("with-text"))} id="editor" aria-label="Edit the design">
+            <div class="toolbar">
+                <Palette at={state.inspector.insertion_point()} original={state.settings.original().clone()} dispatch={dispatch.clone()} />
+                <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
+                <button type="button" onclick={dispatch.callback(|_| Action::Editor(false))}>{ "Done" }</button>
+            </div>
             <div class="panes">
-                if state.workspace.shows_text() { { text::draw(state) } }
+                if shows_text { { text::draw(state) } }
                 <div class="canvas-pane">
                     { canvas::draw(state) }
                     <div class="messages">
-                        if !state.workspace.shows_text() { { validation_errors(state, STALE_RESULTS_NOTICE) } }
+                        if !shows_text { { validation_errors(state, STALE_RESULTS_NOTICE) } }
                         if !messages.is_empty() {
                             <ul class="caution" role="status">{ for messages.into_iter().map(|message| html! { <li>{ message }</li> }) }</ul>
                         }
@@ -53,25 +56,17 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
                 </div>
             </div>
             <div class="selection">{ selection::actions(state) }</div>
-            <div class="results">{ results }</div>
         </section>
     }
 }
 
-fn heading(state: &StateHandle) -> Html {
-    let dispatch = state.dispatcher();
-    let shows_text = state.workspace.shows_text();
-    let show_charts = |_: MouseEvent| {
-        browser::find(".main > .panel").inspect(browser::scroll_into_view);
-    };
+/// The stage's heading, with the title and the description as fields.
+pub(crate) fn heading(state: &StateHandle) -> Html {
     html! {
         <div class="heading">
             <h1 class="unseen">{ &state.outline().title }</h1>
             <InlineField label="Title" path="title" value={state.outline().title.clone()} dispatch={state.dispatcher()} />
             <InlineField label="Description" path="story.claim" value={state.outline().claim.clone()} dispatch={state.dispatcher()} />
-            <button type="button" class="to-charts" onclick={show_charts}>{ "Show charts" }</button>
-            <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
-            <button type="button" onclick={dispatch.callback(|_| Action::Editor(false))}>{ "Done" }</button>
         </div>
     }
 }

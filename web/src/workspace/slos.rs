@@ -1,4 +1,4 @@
-//! The form that adds an SLO. Existing SLOs are edited and removed through their badges.
+//! The form that adds an SLO. Existing SLOs are edited and removed in the Metrics tab.
 
 use web_sys::HtmlInputElement;
 use yew::prelude::*;

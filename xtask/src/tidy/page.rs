@@ -28,8 +28,9 @@ pub(super) fn check_scenario_parsing(source: &SourceFile) -> Vec<Finding> {
 }
 
 /// The folders of `web/src`, from the top layer down.
-const LAYERS: [&str; 14] = [
+const LAYERS: [&str; 15] = [
     "app",
+    "explore",
     "workspace",
     "share",
     "embed",

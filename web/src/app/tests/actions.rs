@@ -6,7 +6,7 @@ use netsplit_replay::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Finding, MessageTiming, Update};
 
 use super::*;
-use crate::store::{Environment, Intervention, Preferences, finding};
+use crate::store::{Environment, Intervention, finding};
 use crate::ui::shared::Shared;
 
 /// Delivers the real runs and the finding that the page waits for.
@@ -27,15 +27,14 @@ fn settle(mut state: Rc<State>) -> Rc<State> {
 }
 
 fn visit(query: &str) -> Rc<State> {
-    let preferences = Preferences { simple: true, ..Preferences::default() };
-    let environment = Environment { preferences, ..Environment::default() };
+    let environment = Environment::default();
     let opened = OpenedLink::of(&Link::open(query, "")).unwrap();
     settle(Rc::new(State::start(&opened, environment)).process_requests())
 }
 
 fn drawing_of(state: &State) -> Drawing {
     let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
-    let query = state.playback.figure_query("transaction:transfer", &state.view);
+    let query = state.playback.figure_query("transaction:transfer");
     let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
     let figure = Replay::new(run.plan, run.recording).figure(&query, at).unwrap();
     drawing::of(&figure).clone()

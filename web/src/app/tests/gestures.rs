@@ -7,11 +7,10 @@ use netsplit_session::internal::{Finder, FindingOptions};
 use super::links::{finish_runs, visit};
 use super::*;
 use crate::store::target::Target;
-use crate::store::{EntryContext, Environment, Preferences};
+use crate::store::{EntryContext, Environment};
 
 fn home() -> Rc<State> {
     let environment = Environment {
-        preferences: Preferences { simple: true, ..Preferences::default() },
         entry: EntryContext { is_home: true, ..EntryContext::default() },
         ..Environment::default()
     };

@@ -2,15 +2,9 @@
 
 use super::*;
 use crate::store::target::Target;
-use crate::store::{Environment, Preferences};
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
-    let environment = Environment {
-        preferences: Preferences { simple: true, ..Preferences::default() },
-        ..Environment::default()
-    };
-    Rc::new(State::start(&OpenedLink::of(&Link::open(query, "")).unwrap(), environment))
-        .process_requests()
+    Rc::new(open(&Link::open(query, ""))).process_requests()
 }
 
 #[test]
@@ -55,7 +49,7 @@ fn another_run_or_time_ends_the_introduction() {
         Action::Seed(2),
         Action::Seek(9.0),
         Action::InjectFault(crash),
-        Action::Explore(true),
+        Action::Explore(Some(Section::Settings)),
     ] {
         let state = open_simple_view("lab=leader-follower").after(action);
         assert_eq!((state.playback.introduction_page(), state.settings.step_index()), (None, None));

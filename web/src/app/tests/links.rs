@@ -1,7 +1,7 @@
 //! Tests that a link gives its recipient the sender's run, lesson step and comparison.
 
 use super::*;
-use crate::store::{Environment, Preferences};
+use crate::store::Environment;
 
 /// Completes all runs that the page requests.
 pub(super) fn finish_runs(state: Rc<State>) -> Rc<State> {
@@ -12,8 +12,7 @@ pub(super) fn finish_runs(state: Rc<State>) -> Rc<State> {
 /// Opens an address as a first-time visitor, who gets the simple view.
 pub(super) fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
-    let preferences = Preferences { simple: true, ..Preferences::default() };
-    let environment = Environment { preferences, ..Environment::default() };
+    let environment = Environment::default();
     finish_runs(
         Rc::new(State::start(&OpenedLink::of(&link).unwrap(), environment)).process_requests(),
     )
@@ -52,25 +51,11 @@ fn a_shared_link_includes_the_run_before_the_change() {
         {
             let sender = finish_runs(visit(start_address).after(action));
             let recipient = open_as_recipient(&sender);
-            assert!(recipient.view.is_simple() && recipient.view.has_acted());
+            assert!(recipient.view.section().is_none() && recipient.view.has_acted());
             assert!(recipient.comparison.reference_run().is_some());
             assert!(!sender.is_user_design(), "using a link saves no design");
         }
     }
-}
-
-#[test]
-fn only_the_choice_of_explore_opens_it_for_the_recipient() {
-    let with_selection = visit("?lab=start").after(Action::Select(Some(Selection::named("app"))));
-    assert!(
-        !with_selection.view.is_simple() && open_as_recipient(&with_selection).view.is_simple()
-    );
-    let in_explore = with_selection.after(Action::Explore(true));
-    assert!(!open_as_recipient(&in_explore).view.is_simple());
-    let with_baseline =
-        finish_runs(in_explore.after(Action::Pin).after(set_control("rate", "300/s", false)));
-    assert!(open_as_recipient(&with_baseline).comparison.baseline().is_some());
-    assert!(open_as_recipient(&with_baseline.after(Action::Explore(false))).view.is_simple());
 }
 
 #[test]

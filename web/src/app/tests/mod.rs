@@ -1,4 +1,5 @@
 mod actions;
+mod explore;
 mod gestures;
 mod introduction;
 mod links;
@@ -24,8 +25,8 @@ use serde_json::json;
 use yew::Reducible;
 
 use crate::store::{
-    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Selection, State, Step,
-    Tab, Topic, Window,
+    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Section, Selection, State,
+    Step, Tab, Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
@@ -179,8 +180,11 @@ fn invalid_settings_keep_the_previous_results() {
 }
 
 #[test]
-fn playback_stops_at_the_end_and_restarts_from_zero() {
-    let state = start_lab().after(run_result(1, 2.0)).after(Action::Play(true));
+fn beside_the_events_playback_stops_at_the_end_and_restarts_from_zero() {
+    let state = start_lab()
+        .after(Action::Explore(Some(Section::Events)))
+        .after(run_result(1, 2.0))
+        .after(Action::Play(true));
     let last_frame = Frame { at: 30.0, ..Frame::default() };
     let last_frame = crate::ui::shared::Shared::new(last_frame);
     let seeks = state.playback.seek_count();

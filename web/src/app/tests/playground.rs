@@ -4,7 +4,6 @@ use netsplit_session::session::EditCommand;
 
 use super::*;
 use crate::controls::hint::{prefetch_hint, wanted_points};
-use crate::store::Reveal;
 
 /// The first lab with a story that opens on the queue figure.
 fn with_figure(query: &str) -> Rc<State> {
@@ -73,10 +72,7 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
     let mut state = with_figure("").after(run_result(1, 0.0));
     for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
         state = state.after(Action::Step(Step::Try(index)));
-        assert_eq!(
-            (state.stage().wanted_figure(), state.lesson.scroll_request().1),
-            (figure, Reveal::Results)
-        );
+        assert_eq!(state.stage().wanted_figure(), figure);
     }
 }
 
@@ -134,23 +130,30 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     assert_eq!((state.stage().pictured_run(), state.is_pending()), (2, false));
 }
 
-#[test]
-fn only_a_visible_paused_page_prefetches() {
+/// The first lab, with the pointer on a slider of the Settings tab.
+fn hovering_in_settings() -> Rc<State> {
+    let kind = netsplit_base::params::Kind::Count;
+    let scale = netsplit_session::internal::Scale::new(kind, (1.0, 20.0), false, None);
+    let name = "nodes.app.replicas".to_owned();
+    let slider = crate::store::ActiveSlider { name, kind, scale, position: 2, last_move: 0 };
     let state = start_lab().after(run_result(1, 0.0));
+    state.after(Action::Explore(Some(Section::Settings))).after(Action::EnterSlider(slider))
+}
+
+#[test]
+fn only_a_visible_page_with_a_slider_in_use_prefetches() {
+    let state = hovering_in_settings();
     assert!(!prefetch_hint(&state, true, 3).changes.is_empty());
     assert!(prefetch_hint(&state, false, 3).changes.is_empty());
-    let playing = state.clone().after(Action::Play(true));
-    assert!(prefetch_hint(&playing, true, 3).changes.is_empty());
-    let reseeded = state.after(Action::Seed(2));
-    assert!(prefetch_hint(&reseeded, true, 3).changes.is_empty(), "no slider is in use");
+    assert!(prefetch_hint(&start_lab().after(run_result(1, 0.0)), true, 3).changes.is_empty());
 }
 
 #[test]
 fn the_simple_view_asks_only_for_the_curve_of_the_slider_in_use() {
     let state = super::introduction::open_simple_view("lab=start");
-    assert!(wanted_points(&state).unwrap().changes.is_empty());
+    assert!(wanted_points(&state).changes.is_empty());
     let state = state.after(set_control("attempts", "3", false));
-    let changes = wanted_points(&state).unwrap().changes;
+    let changes = wanted_points(&state).changes;
     let is_of_slider =
         |change: &EditCommand| matches!(change, EditCommand::Set(name, _) if name == "attempts");
     assert!(!changes.is_empty() && changes.iter().all(is_of_slider), "{changes:?}");
@@ -158,7 +161,7 @@ fn the_simple_view_asks_only_for_the_curve_of_the_slider_in_use() {
 
 #[test]
 fn a_smaller_prefetch_limit_gives_a_prefix_of_the_hint() {
-    let state = start_lab().after(run_result(1, 0.0));
+    let state = hovering_in_settings();
     let mut long_hint = prefetch_hint(&state, true, 48);
     assert!((4..=48).contains(&long_hint.changes.len()));
     long_hint.changes.truncate(3);

@@ -13,8 +13,8 @@ use super::comparison::PendingReference;
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
 use super::opening::{linked_run, view_param};
 use super::runs::Runs;
-use super::view::View;
-use super::{MAX_SPEED, MIN_SPEED, Step};
+use super::screen::Screen;
+use super::{MAX_SPEED, MIN_SPEED, Section, Step};
 use crate::ui::shared::Shared;
 use faults::EarlierScreen;
 
@@ -107,8 +107,6 @@ pub(super) enum PlaybackMessage {
     Frames(Vec<Frame>),
     /// The frame and the description of the event that the reader has stepped to.
     Stepped(Shared<Frame>, Option<String>),
-    /// The view has switched. Explore opens paused, and the simple view resumes its loop.
-    ViewChanged,
     /// Sets whether the loop continues from the frame that comes with the next result.
     FollowResult(bool),
     /// A run's result has arrived, with a frame for the time `at`.
@@ -116,7 +114,6 @@ pub(super) enum PlaybackMessage {
         at: f64,
         duration: f64,
     },
-    RunRefused,
 }
 
 impl Playback {
@@ -158,7 +155,7 @@ impl Playback {
         message: PlaybackMessage,
         design: &Design,
         runs: &Runs,
-        view: &View,
+        view: &Screen,
     ) -> Effects {
         match message {
             PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
@@ -177,7 +174,7 @@ impl Playback {
                 self.loop_state = LoopState::Found;
             }
             PlaybackMessage::Loop { clip, moves_cursor } => {
-                return self.adopt_loop(clip, moves_cursor, design, view);
+                return self.adopt_loop(clip, moves_cursor, design);
             }
             PlaybackMessage::Fault(at, request) => return self.start_fault(at, request, design),
             PlaybackMessage::SaveScreen(reference) => self.save_screen(reference, design),
@@ -212,25 +209,18 @@ impl Playback {
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
-            PlaybackMessage::ViewChanged => self.adapt_to_view(view),
-            PlaybackMessage::FollowResult(follows) => self.follow_result(follows, view),
+            PlaybackMessage::FollowResult(follows) => self.follow_result(follows),
             PlaybackMessage::RunArrived { at, duration } => {
                 self.remember_fault(design);
-                self.enter_run(at, duration, view);
+                self.enter_run(at, duration);
             }
-            PlaybackMessage::RunRefused => self.is_playing &= view.is_simple(),
         }
         Effects::new()
     }
 
-    fn adapt_to_view(&mut self, view: &View) {
-        self.is_playing = view.autoplays() && !self.is_held;
-        self.unfollow_request();
-    }
-
-    fn enter_run(&mut self, frame_time: f64, duration: f64, view: &View) {
+    fn enter_run(&mut self, frame_time: f64, duration: f64) {
         (self.cursor, self.shown_check) = (self.cursor.min(duration), None);
-        if std::mem::take(&mut self.follows_result) && self.is_looping(view) {
+        if std::mem::take(&mut self.follows_result) && self.is_playing {
             let (from, to) = self.clip.range;
             self.cursor = if (from..to).contains(&frame_time) { frame_time } else { from };
         }
@@ -242,7 +232,7 @@ impl Playback {
         (self.is_playing, self.is_held) = (false, true);
     }
 
-    fn begin(&mut self, needs_panel: bool, design: &Design, view: &View) -> Effects {
+    fn begin(&mut self, needs_panel: bool, design: &Design, view: &Screen) -> Effects {
         let (from, to) = self.bounds();
         self.cursor = self.cursor.min(to).max(from).min(design.outline.duration);
         if self.is_held {
@@ -256,7 +246,7 @@ impl Playback {
         Effects::new()
     }
 
-    fn present_step(&mut self, step: Step, design: &Design, view: &View) -> Effects {
+    fn present_step(&mut self, step: Step, design: &Design, view: &Screen) -> Effects {
         self.shown_check = None;
         let start = self.step_start_time(step, design, view);
         (self.clip, self.introduction_page) = (self.initial_clip(step, design), None);
@@ -267,13 +257,9 @@ impl Playback {
     }
 
     /// A changed control lets the next finding move a paused figure to its witness, unless the reader or the link has chosen the time.
-    fn follow_result(&mut self, follows: bool, view: &View) {
+    fn follow_result(&mut self, follows: bool) {
         self.follows_result = follows;
-        if follows
-            && view.is_simple()
-            && self.injected_fault.is_none()
-            && self.seeks_at_rest == self.seek_count
-        {
+        if follows && self.injected_fault.is_none() && self.seeks_at_rest == self.seek_count {
             (self.is_held, self.followed_request) = (false, None);
         }
     }
@@ -298,7 +284,7 @@ impl Playback {
         }
     }
 
-    fn show_introduction_page(&mut self, page: usize, design: &Design, view: &View) -> Effects {
+    fn show_introduction_page(&mut self, page: usize, design: &Design, view: &Screen) -> Effects {
         let effects = self.present_step(Step::Introduction(0), design, view);
         if page < introduction(design).len() {
             self.set_page(Some(page), design);
@@ -316,13 +302,7 @@ impl Playback {
     }
 
     /// Adopts a finding's loop. Playback continues without a seek if it is already showing the same event, or the effects of the reader's fault.
-    fn adopt_loop(
-        &mut self,
-        clip: Clip,
-        moves_cursor: bool,
-        design: &Design,
-        view: &View,
-    ) -> Effects {
+    fn adopt_loop(&mut self, clip: Clip, moves_cursor: bool, design: &Design) -> Effects {
         if let Some(at) = clip.message_time {
             return self.follow_message(clip, at, design);
         }
@@ -342,7 +322,7 @@ impl Playback {
             && self.followed_request.is_none();
         if self.is_held || self.injected_fault.is_some() || !moves_cursor {
             Effects::new()
-        } else if self.is_looping(view) && !(can_continue && (from..to).contains(&self.cursor)) {
+        } else if self.is_playing && !(can_continue && (from..to).contains(&self.cursor)) {
             self.seek(from, design)
         } else if is_untouched_pause && (self.cursor - still_time).abs() > 1e-9 {
             self.seeks_at_rest += 1;
@@ -359,7 +339,13 @@ impl Playback {
         effects![PanelMessage::FollowCursor]
     }
 
-    fn tick(&mut self, frame: Shared<Frame>, design: &Design, runs: &Runs, view: &View) -> Effects {
+    fn tick(
+        &mut self,
+        frame: Shared<Frame>,
+        design: &Design,
+        runs: &Runs,
+        view: &Screen,
+    ) -> Effects {
         if !self.is_playing {
             return Effects::new();
         }
@@ -367,7 +353,8 @@ impl Playback {
         self.last_timeline_time = self.timeline_time(design);
         let has_ended = self.cursor >= self.end_time(design);
         let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
-        if !view.is_simple() {
+        // The Events tab is about the whole run, so it plays to the end.
+        if view.section() == Some(Section::Events) {
             self.is_playing = !has_ended;
             return effects;
         }
@@ -437,10 +424,9 @@ impl Playback {
         self.loop_state == LoopState::Provisional
     }
 
-    /// The query for a figure at the cursor. Explore traces the finding's example request only if the loop has slow motion, so that its cached figures
-    /// otherwise stay valid.
-    pub(crate) fn figure_query(&self, figure: &str, view: &View) -> String {
-        if self.followed_request.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
+    /// The query for a figure at the cursor.
+    pub(crate) fn figure_query(&self, figure: &str) -> String {
+        if self.followed_request.is_some() {
             return self.clip.query_following(figure, self.followed_request, self.is_playing);
         }
         self.clip.query(figure, self.cursor, self.is_playing)
@@ -471,22 +457,13 @@ impl Playback {
         self.bounds().1.min(design.outline.duration)
     }
 
-    fn is_looping(&self, view: &View) -> bool {
-        view.is_simple() && self.is_playing
-    }
-
-    /// True if an early frame is useful. It is not while Explore plays, because the cursor moves on before the frame arrives.
-    pub(crate) fn takes_early_frame(&self, view: &View) -> bool {
-        view.is_simple() || !self.is_playing
-    }
-
     /// The time of the first frame to show after a control changes.
-    pub(crate) fn result_time(&self, view: &View) -> f64 {
-        if self.is_looping(view) { self.clip.still } else { self.cursor }
+    pub(crate) fn result_time(&self) -> f64 {
+        if self.is_playing { self.clip.still } else { self.cursor }
     }
 
     /// The time at which [`PlaybackMessage::Present`] begins.
-    pub(super) fn step_start_time(&self, step: Step, design: &Design, view: &View) -> f64 {
+    pub(super) fn step_start_time(&self, step: Step, design: &Design, view: &Screen) -> f64 {
         let clip = self.initial_clip(step, design);
         if view.autoplays() { clip.range.0 } else { clip.still }
     }

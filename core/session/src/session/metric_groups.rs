@@ -1,0 +1,94 @@
+//! The group under which the page lists a metric, and the chart that the metric opens.
+
+use netsplit_base::internal::split_metric_id;
+use netsplit_base::summary::{Chart, Summary};
+use netsplit_scenario::internal::Declaration;
+use netsplit_scenario::internal::cause::Family;
+
+/// The declarations are ordered by subject. Each entry names the first metric of a range of them, and the group of that range.
+const RANGES: &[(&str, &str)] = &[
+    ("availability", "Requests"),
+    ("p50", "Latency"),
+    ("amplification", "Retries"),
+    ("offered", "Requests"),
+    ("mean", "Latency"),
+    ("fallbacks", "Requests"),
+    ("peak", "Retries"),
+    ("messages", "Load"),
+    ("wasted", "Retries"),
+    ("unfinished", "Load"),
+    ("error_budget", "Error budget"),
+    ("stale_reads", "Staleness"),
+    ("store_peak", "Load"),
+    ("cost", "Cost"),
+    ("peak_replicas", "Scaling and rollouts"),
+    ("writes_lost", "Correctness"),
+    ("leaderless", "Leaders and consensus"),
+    ("lacking", "Replication"),
+    ("sagas_compensated", "Transactions"),
+    ("hit_ratio", "Caches"),
+    ("aborts", "Transactions"),
+    ("lock_wait", "Locks"),
+    ("busiest_shard", "Shards"),
+    ("in_doubt", "Transactions"),
+    ("event_p99", "Messaging"),
+    ("order_p99", "Transactions"),
+    ("replay_time", "Event sourcing"),
+    ("serving", "Instances"),
+    ("detection", "Failure detection"),
+    ("connections_tried", "Connections"),
+    ("recovery", "Requests"),
+    ("duplicates", "Retries"),
+    ("marked_down", "Failure detection"),
+    ("forgeries_accepted", "Correctness"),
+];
+
+/// The title of a metric's group.
+pub fn metric_group(id: &str) -> &'static str {
+    let (id, _) = split_metric_id(id);
+    let mut ranges = RANGES.iter().peekable();
+    let mut group = "";
+    for declaration in Declaration::all() {
+        if let Some((_, title)) = ranges.next_if(|(first, _)| *first == declaration.id) {
+            group = title;
+        }
+        if declaration.id == id {
+            return group;
+        }
+    }
+    "Other"
+}
+
+/// True if a chart has anything to plot.
+pub fn has_values(chart: &Chart) -> bool {
+    chart.lines.iter().flat_map(|line| &line.values).any(|value| !value.is_nan())
+}
+
+/// The chart with a metric's time series, or else with that of a metric of the same symptom.
+pub fn chart_of<'a>(summary: &'a Summary, id: &str) -> Option<&'a Chart> {
+    let related_id = match Family::of(id) {
+        Family::Latency => Some("p99"),
+        Family::Failures | Family::Resilience | Family::Leaderless => Some("availability"),
+        Family::Backlog => Some("backlog"),
+        Family::DataLoss | Family::WrongData | Family::Other => {
+            Declaration::of(id).and_then(|declaration| declaration.restated_metric)
+        }
+    };
+    [id, split_metric_id(id).0].into_iter().chain(related_id).find_map(|id| {
+        Some(summary.line_of(summary.metric(id)?)?.0).filter(|chart| has_values(chart))
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_ranges_follow_the_order_of_the_declarations() {
+        let mut declarations = Declaration::all();
+        for (first, _) in RANGES {
+            assert!(declarations.any(|declaration| declaration.id == *first), "{first}");
+        }
+        assert_eq!(["p999", "burn_rate"].map(metric_group), ["Latency", "Error budget"]);
+    }
+}

@@ -1,0 +1,40 @@
+//! The Analyse tab: questions that take more runs to answer.
+
+use yew::prelude::*;
+
+use super::rows;
+use crate::store::{Action, Dialog, DispatchExt, Range, StateHandle, Tab, Topic, finding};
+
+pub(super) fn draw(state: &StateHandle) -> Html {
+    let dispatch = state.dispatcher();
+    let dialog = |title, method, dialog: Dialog| {
+        let onclick = dispatch.callback(move |_| Action::ShowDialog(Some(dialog)));
+        rows::tool(title, method, None, onclick)
+    };
+    let study = |title, method, topic: Topic| {
+        let onclick = dispatch.callback(move |_| Action::Study(Some(topic.clone())));
+        rows::tool(title, method, None, onclick)
+    };
+    html! {
+        <div class="analysis">
+            <h2>{ "Improve" }</h2>
+            if finding::misses_own_slo(state) && !state.lacks_results() {
+                { dialog("How do I meet the SLOs?", "Find a fix, and see it beside the design", Dialog::Fix) }
+            }
+            <details class="fold">
+                <summary class="item tool"><span>{ "What breaks it? " }<small>{ "Find the weak points of the design" }</small></span></summary>
+                { dialog("Review the design", "Advice on risks and ineffective settings", Dialog::Advice) }
+                { dialog("Stress each part", "Crash and slow every dependency", Dialog::Stress) }
+                { study("Try random faults", "Find a failure, then shrink it", Topic::Search(None)) }
+            </details>
+            { study("How little can it cost?", "Find the cheapest design within the SLOs", Topic::Cheapest(None)) }
+            <h2>{ "Understand" }</h2>
+            { rows::tool("Why are requests slow or failing?", "Break down their time and their errors", None, dispatch.callback(|_| Action::Tab(Tab::Latencies))) }
+            if let Some(check) = state.panel.failed_check_id(&state.runs) {
+                { study("When was failure inevitable?", "Rerun from earlier moments", Topic::Inevitable(check)) }
+            }
+            { study("How much does a setting matter?", "Sweep a control over its range", Topic::Sweep(Range::default())) }
+            { study("Is the result just chance?", "Check 30 seeds, with confidence intervals", Topic::Check) }
+        </div>
+    }
+}

@@ -1,0 +1,143 @@
+//! The Settings tab: the inspector, the controls, the parts of the design, the faults and the seed.
+
+use netsplit_model::scenario::ControlState;
+use yew::prelude::*;
+
+use super::rows;
+use crate::browser;
+use crate::controls::faults::Faults;
+use crate::controls::field::Control;
+use crate::controls::inspector::Inspector;
+use crate::controls::parameters::Parameters;
+use crate::controls::pin::{PinSetting, PinnedSettings};
+use crate::store::target::{clicked_part, find_control, settings};
+use crate::store::{Action, DispatchExt, FieldInput, Selection, StateHandle};
+use crate::ui::focus::focus_after_render;
+use crate::ui::icon::{Icon, icon_button};
+use crate::ui::lock;
+use crate::ui::setting_name::setting_name;
+
+pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
+    let design = state.design();
+    let on_stage = state.shown_controls();
+    let pinned = PinnedSettings(on_stage.iter().map(|control| control.name.clone()).collect());
+    let list = |controls: &[ControlState]| -> Html {
+        let is_in_sight = |control: &ControlState| !is_sheet && pinned.0.contains(&control.name);
+        controls.iter().map(|control| setting(state, control, is_in_sight(control))).collect()
+    };
+    let mut own: Vec<ControlState> = Vec::new();
+    let step_controls = state.settings.all_step_controls();
+    for control in design.controls.iter().chain(&step_controls).chain(&on_stage) {
+        if own.iter().chain(&design.standard).all(|listed| listed.name != control.name) {
+            own.push(control.clone());
+        }
+    }
+    let mut standard = html! { <div class="standard">{ list(&design.standard) }</div> };
+    if state.settings.original().locks().is_some() {
+        standard = lock::locked_fieldset(standard);
+    }
+    let dispatch = state.dispatcher();
+    html! {
+        <ContextProvider<PinnedSettings> context={pinned.clone()}>
+            { inspector(state).unwrap_or_default() }
+            <section class="controls">
+                <h2>{ "Controls" }</h2>
+                <div>{ list(&own) }</div>
+                { other_step_settings(state) }
+                { rows::fold("Latency, failures and load", "", design.controls.is_empty() || is_sheet, standard) }
+            </section>
+            <h2>{ "Design" }</h2>
+            { parts(state).unwrap_or_default() }
+            if !state.workspace.is_open() { { rows::tool("Edit the design", "", None, dispatch.callback(|_| Action::Editor(true))) } }
+            <h2>{ "Run" }</h2>
+            { faults(state).unwrap_or_default() }
+            <p class="item seed"><span>{ "Seed" }</span><b>{ state.seed() }</b>{ icon_button(Icon::Dice, "New seed", false, dispatch.callback(|_| Action::Seed(browser::new_seed()))) }</p>
+        </ContextProvider<PinnedSettings>>
+    }
+}
+
+/// A control with its pin. If the stage shows the control, only its name is repeated here.
+fn setting(state: &StateHandle, control: &ControlState, is_in_sight: bool) -> Html {
+    let original = state.settings.original();
+    let field = html! {
+        if is_in_sight {
+            <p class="item"><span>{ &control.label }</span><i>{ "below the figure" }</i></p>
+        } else {
+            <Control control={control.clone()} in_panel=true entry={FieldInput::find(state.edits.field_inputs(), &control.name)} dispatch={state.dispatcher()} />
+        }
+    };
+    html! {
+        <div key={control.name.clone()} class="setting" data-setting={control.name.clone()}>
+            { lock::disable_if_locked(original, &control.name, field) }
+            <PinSetting name={control.name.clone()} label={control.label.clone()} dispatch={state.dispatcher()} />
+            if state.workspace.is_open() && original.locks().is_none() { { definition_editor(state, &control.name) } }
+        </div>
+    }
+}
+
+/// The editor for the range, step and label of a control that the scenario defines.
+fn definition_editor(state: &StateHandle, name: &str) -> Html {
+    let mut controls = state.design().controls.iter();
+    let Some(index) = controls.position(|control| control.name == name) else {
+        return Html::default();
+    };
+    html! {
+        <details class="part">
+            <summary>{ "Range and label" }</summary>
+            <Parameters paths={vec![format!("controls.{index}")]} design={state.design().clone()} original={state.settings.original().clone()}
+                entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+        </details>
+    }
+}
+
+/// Lists the settings of the current step that have no control.
+fn other_step_settings(state: &StateHandle) -> Html {
+    let position = state.settings.lesson_position();
+    let design = &position.described;
+    let others = settings(design, position.step).filter(|setting| {
+        clicked_part(setting).is_none() && find_control(design, &setting.name).is_none()
+    });
+    let texts: Vec<_> = others
+        .map(|setting| format!("{} {}", setting_name(design, &setting.name), setting.value))
+        .collect();
+    html! { if !texts.is_empty() { <p class="hint">{ "This step also sets: " }{ texts.join(" \u{b7} ") }</p> } }
+}
+
+/// The nodes and calls, each of which opens its inspector.
+fn parts(state: &StateHandle) -> Option<Html> {
+    let topology = &state.runs.summary()?.topology;
+    let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
+    let calls = topology.routes.iter().map(|route| (&route.name, &route.label));
+    let row = |(name, label): (&String, &String)| {
+        let selection = Selection::named(name);
+        let onclick = state.dispatcher().callback(move |_| {
+            focus_after_render(".inspector button");
+            Action::Select(Some(selection.clone()))
+        });
+        html! { <button type="button" class="item tool" data-select={name.clone()} {onclick}><span>{ label.replace("->", " \u{2192} ") }</span></button> }
+    };
+    Some(rows::fold("Nodes and calls", "", false, nodes.chain(calls).map(row).collect()))
+}
+
+fn faults(state: &StateHandle) -> Option<Html> {
+    let summary = state.runs.summary()?.clone();
+    let design = state.design().clone();
+    let original = state.settings.original();
+    let count = design.faults;
+    let list = html! {
+        <Faults key={state.runs.first_id()} {summary} {design} original={original.clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+    };
+    let content = lock::disable_if_locked(original, "faults", list);
+    Some(rows::fold("Faults", &count.to_string(), count > original.faults, content))
+}
+
+fn inspector(state: &StateHandle) -> Option<Html> {
+    let selection = state.inspector.selection()?.clone();
+    let summary = state.runs.summary()?.clone();
+    let frame = state.runs.frame()?.clone();
+    let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
+    Some(html! {
+        <Inspector {selection} {summary} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
+            original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+    })
+}

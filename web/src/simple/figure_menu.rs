@@ -1,0 +1,55 @@
+//! The menu that chooses the figure.
+
+use netsplit_model::figures::{DIAGRAM, FigureName};
+use netsplit_replay::internal::SYSTEM;
+use yew::prelude::*;
+
+use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
+use crate::ui::icon::Icon;
+use crate::ui::popup::Popup;
+use crate::ui::shared::Shared;
+
+/// Renders the menu. An embed keeps the figure that its author chose, and the workspace its canvas.
+pub(super) fn draw(state: &StateHandle) -> Html {
+    let stage = state.stage();
+    html! {
+        if !state.view.is_embed() && !state.workspace.is_open() {
+            <FigureMenu names={state.figures.names().clone()} shown={stage.wanted_figure().to_owned()}
+                prefers_diagram={stage.default_figure() == DIAGRAM} dispatch={state.dispatcher()} />
+        }
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct FigureMenuProps {
+    names: Shared<Vec<FigureName>>,
+    /// The id or family of the figure on screen.
+    shown: String,
+    /// True if the design opens on the diagram, as a very large one does.
+    prefers_diagram: bool,
+    dispatch: Dispatch,
+}
+
+/// The system figure and the diagram share the item "Architecture".
+#[component]
+fn FigureMenu(props: &FigureMenuProps) -> Html {
+    let find = |id: &str| props.names.iter().find(|name| name.matches(id));
+    let system = find(SYSTEM);
+    let shown = find(&props.shown);
+    let item = |id: &str, title: &str, is_shown: bool| {
+        let figure = id.to_owned();
+        let onclick = props.dispatch.callback(move |_| Action::Figure(figure.clone()));
+        html! { <button type="button" data-show={id.to_owned()} aria-pressed={is_shown.to_string()} {onclick}>{ title }</button> }
+    };
+    let architecture = system.filter(|_| !props.prefers_diagram).map_or(DIAGRAM, |name| &name.id);
+    let others = props.names.iter().filter(|name| Some(*name) != system);
+    html! {
+        <Popup class="menu figure-menu" is_open=false>
+            <summary>{ "Figure" }{ Icon::Down.draw() }</summary>
+            <div>
+                { item(architecture, "Architecture", shown.is_none() || shown == system) }
+                { for others.map(|name| item(&name.id, &name.title, Some(name) == shown)) }
+            </div>
+        </Popup>
+    }
+}
