@@ -57,7 +57,7 @@ async function weight(world) {
 
 /** How long one picture takes while a run plays: from its start to the moment at which the page is free again. */
 async function playing(world) {
-  const page = await world.open();
+  const page = await world.open("?lab=start&t=0s");
   await button(page, BUTTON.play).click();
   const times = await page.evaluate(watchFrames, FRAMES);
   await page.context().close();
@@ -121,7 +121,6 @@ async function firstLabSlider(page, lab) {
 
 /** One row of a lab: adjacent moves around its own value, jumps over all values, and a fast drag on a page that has just opened. */
 async function measureLab(world, lab) {
-  world.explores = false;
   const page = await world.open(`?lab=${lab}`);
   const name = await firstLabSlider(page, lab);
   await delay(PAUSE);
@@ -149,7 +148,7 @@ async function main() {
   const frames = await playing(world);
   console.log(`| a picture while playing, p50 and p95 of ${FRAMES} | ${percentiles(frames)} |`);
   console.log(`| edit to picture at 60 nodes, p50 and p95 | ${await timed(await editing(world, 60), (page) => edit(page, MOVES))} |`);
-  console.log(`| slider to complete result with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&baseline=attempts%3D2"), async (page) => (await drag(page, "rate", MOVES, 0.1)).map((move) => move.complete))} |`);
+  console.log(`| slider to complete result with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&controls=rate&baseline=attempts%3D2"), async (page) => (await drag(page, "rate", MOVES, 0.1)).map((move) => move.complete))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
   const stages = ["adjacent moves", "jumps"].flatMap((moves) => [`${moves}: first picture, p50 and p95`, `${moves}: numbers`, `${moves}: complete result`]);
   const columns = ["lab", "slider", ...stages, "fast drag: pictures, numbers and results per second", "sentence of a clear effect"];

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { chromium, firefox } from "playwright-core";
-import { settled } from "./page.mjs";
+import { settled, unfold } from "./page.mjs";
 
 const here = path.dirname(fileURLToPath(import.meta.url));
 
@@ -173,9 +173,9 @@ function dropHints() {
   };
 }
 
-/** Chooses Explore, as a returning reader may have. An embed stores nothing. */
+/** Leaves Explore open, as a returning reader may have, if it fits beside the stage. An embed stores nothing. */
 function chooseExplore() {
-  if (self === top && location.pathname.startsWith("/netsplit/") && !location.search.includes("embed=1")) localStorage.setItem("netsplit.view", "explore");
+  if (self === top && innerWidth > 900 && location.pathname.startsWith("/netsplit/") && !location.search.includes("embed=1")) localStorage.setItem("netsplit.view", "explore");
 }
 
 /** A new browser context. */
@@ -204,8 +204,8 @@ export class World {
     this.prefetches = true;
     /** True if the pages animate even without `--full`. */
     this.moves = false;
-    /** False if pages should open as they do for a newcomer, in the simple view. */
-    this.explores = true;
+    /** True if wide pages should open with Explore at its settings, and therefore paused. */
+    this.explores = false;
     /** A route turns off Firefox's HTTP cache. If this is true, requests to other hosts fail the test, but no route blocks them. */
     this.needsHttpCache = false;
     /** An empty `WarmProfile`, which the first page takes unless it needs other options than a viewport and a theme. */
@@ -246,6 +246,7 @@ export class World {
     // The bare address would start playing.
     await page.goto(link.startsWith("http") ? link : this.address(link || "?"));
     await settled(page);
+    if (this.explores) await unfold(page);
     return page;
   }
 

@@ -109,7 +109,7 @@ export const shows = (locator, pattern) => locator.filter({ hasText: pattern }).
 export const button = (page, name) => page.getByRole("button", { name }).first();
 
 export const control = (page, name) => page.locator(`[data-control="${name}"]`);
-export const slider = (page, name) => control(page, name).locator("input[type=range]");
+export const slider = (page, name) => control(page, name).locator("input[type=range]").first();
 export const typed = (page, name) => control(page, name).locator("input:not([type=range])").first();
 
 /** Drags a slider from its middle to its end with the mouse, and waits for the run. */
@@ -210,8 +210,7 @@ async function addAndRemove(edits) {
 /** A tree of so many nodes in the editor. */
 export async function editing(world, count) {
   const page = await world.open(tree(count, 1));
-  await button(page, /^edit$/i).click();
-  await page.locator("#editor").waitFor();
+  await startEditing(page);
   await page.locator('[data-node="s0"]').first().waitFor({ state: "attached" });
   return page;
 }
@@ -230,24 +229,75 @@ export async function memory(page) {
   return { ...bytes, heap: usedSize, nodes, listeners: jsEventListeners };
 }
 
-/** The tiles: what was measured, by metric. */
-export const metrics = (page) =>
-  page.$$eval("[data-metric]", (tiles) =>
-    Object.fromEntries(tiles.map((tile) => [tile.dataset.metric, tile.querySelector(".v")?.textContent.trim()])),
-  );
+const values = (page, key) =>
+  page.$$eval(`[data-${key}]`, (all, name) => Object.fromEntries(all.map((one) => [one.dataset[name], one.querySelector(".v")?.textContent.trim()])), key);
+
+/** The numbers on the stage, by metric. */
+export const stageMetrics = (page) => values(page, "metric");
+
+/** The numbers that the page offers: those on the stage or, while Explore is open, all of its Metrics tab. */
+export async function metrics(page) {
+  const [openTab] = await page.locator(".explore [role=tab][aria-selected=true]").allTextContents();
+  if (!openTab) return stageMetrics(page);
+  const press = (target) => target.dispatchEvent("click");
+  await explore(page, "Metrics", press);
+  const numbers = await values(page, "number");
+  await explore(page, openTab, press);
+  return numbers;
+}
+
+const click = (target) => target.click();
+
+export const panel = (page) => page.locator("aside.explore");
+
+/** Opens every folded row of the panel. */
+export const unfold = (page) => page.$$eval(".explore .fold", (folds) => folds.forEach((fold) => (fold.open = true)));
+
+/** Opens Explore at Settings, Metrics, Events or Analyse, with all rows unfolded. */
+export async function explore(page, name = "Settings", press = click) {
+  await rendered(page);
+  if (!(await panel(page).count())) await press(page.locator(".view-switch"));
+  await press(tab(page, name));
+  await page.locator(`#pane[aria-label=${name}]`).waitFor();
+  await unfold(page);
+}
+
+/** Opens the workspace. */
+export async function startEditing(page, press = click) {
+  await explore(page, "Settings", press);
+  await press(button(page, "Edit the design"));
+  await page.locator("#editor").waitFor();
+}
+
+/** Presses a button of the header, in its menu if it is there. */
+export async function fromHeader(page, name, press = click) {
+  const target = button(page.locator("#app .top"), name);
+  if (!(await target.isVisible())) await press(page.locator(".site-menu > summary"));
+  await press(target);
+}
+
+/** Chooses a figure by its id or family. Without one, chooses the architecture. */
+export async function showFigure(page, id = "") {
+  await page.locator(".figure-menu > summary").click();
+  await page.locator(id ? `[data-show^="${id}"]` : "[data-show]").first().click();
+}
+
+/** Opens the inspector of a node or call, from the list in Settings. */
+export async function inspect(page, name, press = click) {
+  await explore(page, "Settings", press);
+  await press(page.locator(`[data-select="${name}"]`));
+  await inspector(page).getByText(name, { exact: true }).first().waitFor();
+}
+
+const isEditing = (page) => page.locator("#editor").count();
 
 export const diagram = (page) => page.locator("svg[data-diagram]").first();
 export const node = (page, name) => page.locator(`svg[data-diagram] [data-node="${name}"]`).first();
 export const nodes = (page) => page.locator("svg[data-diagram] [data-node]");
-/** Clicks the name on a node's first card. The middle of a node may be a replica, or the space between its cards. */
-export const selectNode = (page, name) => node(page, name).locator(".f-target").first().click({ position: { x: 20, y: 10 } });
+/** Opens a node's inspector. On the canvas, clicks the name on its first card, because its middle may be a replica. */
+export const selectNode = async (page, name) =>
+  (await isEditing(page)) ? node(page, name).locator(".f-target").first().click({ position: { x: 20, y: 10 } }) : inspect(page, name);
 export const calls = (page) => page.locator("svg[data-diagram] [data-call]");
-
-/** Selects a call by a click on its centre. The call must be drawn straight, or its centre is not on its line. */
-export async function selectCall(page, name) {
-  await page.locator(`svg[data-diagram] [data-call="${name}"]`).first().click({ force: true });
-  await inspector(page).getByText(name, { exact: true }).waitFor();
-}
 
 export const timeline = (page) => page.locator('[data-timeline=""]');
 
@@ -264,26 +314,33 @@ export const end = async (page) => Number(await timeline(page).getAttribute("ari
 /** Goes to the try with this index through the list of all steps, and waits for its run. */
 export async function goToTry(page, index) {
   const item = page.locator(`[data-try="${index}"]`);
-  if (!(await item.isVisible())) await page.getByText("All steps", { exact: true }).click();
+  if (!(await item.isVisible())) await page.locator(".story > summary").click();
   await item.click();
   await page.locator(`.step[data-step="${index + 1}"]`).waitFor();
   await settled(page);
 }
 
-/** Chooses an item of the analysis menu. */
-export async function analyse(page, name, press = (target) => target.click()) {
-  await press(button(page, "Compare and analyse"));
+/** Starts an analysis, by a part of its question or description. */
+export async function analyse(page, name, press = click) {
+  await explore(page, "Analyse", press);
   await press(button(page.locator(".analysis"), name));
 }
 
 /** What is said of the part that is selected. */
 export const inspector = (page) => page.locator("section.inspector");
 
-/** The button of a sheet; only phones have them: `About`, `Controls`, `Charts`. */
-export const sheet = (page, name) => page.getByRole("navigation", { name: "More" }).getByRole("button", { name, exact: true });
+/** A tab of Explore. */
+export const tab = (page, name) => page.locator(".explore [role=tab]", { hasText: name });
 
-/** A tab of the panel below the diagram. */
-export const tab = (page, name) => page.getByRole("tab", { name });
+/** The view below the figure whose title starts with `name`: Operations, Space-time, State, Log or Latency. */
+export const detail = (page, name) => page.locator(`.detail[aria-label^="${name}"]`);
+
+/** Opens such a view from the panel. */
+export async function openDetail(page, name, press = click) {
+  await explore(page, name === "Latency" ? "Metrics" : "Events", press);
+  await press(panel(page).locator(".tool", { hasText: new RegExp(`^${name}`) }).first());
+  await detail(page, name).waitFor();
+}
 
 /** The view of a stretch of the run that stands in front. */
 export const view = (page) => page.locator("[data-stretch]");

@@ -22,6 +22,12 @@ const COLD = FULL || process.env.FIREFOX ? /^/ : /^(journeys|loading|memory|offl
 /** The suites of a plain `cargo xtask test`. They run the page as shipped, with prefetching and motion. */
 const JOURNEYS = /^(simple|controls|journeys|open|playground|time):/;
 
+/** These suites use controls beyond the stage's, or compare all metrics, so their pages open with Explore. */
+const EXPLORING = [
+  "access", "autosave", "cheapest", "controls", "faults", "figure-faults", "hostile", "imports", "links", "loading", "memory", "open",
+  "parameters", "pictures", "playground", "prefetch", "reader", "seeds", "steps", "system", "views", "watchdog", "why", "workspace",
+];
+
 const { NETSPLIT_TIER: tier = "all" } = process.env;
 const inTier = (name) => ({ all: true, journeys: JOURNEYS.test(name), rest: !JOURNEYS.test(name), serve: name.startsWith("serve:") })[tier];
 
@@ -56,7 +62,7 @@ async function attempt({ name, test }, browser, site, warm) {
   const world = new World(browser, site);
   world.moves = JOURNEYS.test(name);
   world.prefetches = FULL || JOURNEYS.test(name) || PREFETCHING.test(name);
-  world.explores = !/^(acting|simple|journeys):/.test(name);
+  world.explores = EXPLORING.includes(name.split(":")[0]);
   if (!COLD.test(name)) world.warm = warm;
   const start = performance.now();
   try {

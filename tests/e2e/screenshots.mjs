@@ -102,7 +102,6 @@ async function shareDialog(page) {
 /** @param {Page} page */
 async function tutorial(page) {
   const [[, design]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
-  await button(page, /^explore$/i).click();
   await write(page, design);
   await page.waitForTimeout(3000);
   await still(page, "workspace");

@@ -19,17 +19,13 @@ export async function go(page, direction) {
   if (await page.locator("[data-go=do]").count()) await afterRun(page, () => page.locator("[data-go=do]").dispatchEvent("click"));
 }
 
-/** The selectors of all that a step must show. `one` is its try in the lab file, and `previous` the try before it. */
-function required(story, one = {}, previous = {}) {
-  const figure = (one.figure ?? story.figure ?? "diagram") === "diagram" ? ".main .stage" : ".main .canvas";
+/** The selectors of all that a step must show. `one` is its try in the lab file. */
+function required(one = {}) {
   const shows = one.shows ?? [];
-  const metrics = shows.filter(({ metric }) => metric).map(({ metric }) => `[data-metric="${metric}"] .value`);
-  const changed = Object.keys(one.set ?? {}).filter((name) => one.set[name] !== previous.set?.[name] && !one.set[name].fault);
-  // Beyond three controls, and for the run's duration, the step lists its settings as text.
-  // A control keeps its released name, which is `lasts` for a fault's `duration`.
-  const control = (name) => (changed.length > 3 || name === "duration" ? ".step-controls .hint" : `[data-step-control="${name.replace(/\.duration$/, ".lasts")}"]`);
-  const verdicts = shows.some(({ verdict }) => verdict) ? [".badge.pointed"] : [];
-  return [".step-bar", ".step-text", figure, ...metrics, ...verdicts, ...changed.map(control)];
+  const metrics = shows.filter(({ metric }) => metric).slice(0, 2).map(({ metric }) => `[data-metric="${metric}"] .v`);
+  const verdicts = shows.some(({ verdict }) => verdict) ? [".c-checks > summary"] : [];
+  // The control that a step changes comes first.
+  return [".onward", ".step-text", ".c-stage", ...metrics, ...verdicts, ".c-controls > div:first-child > .field"];
 }
 
 /** Runs in the page. Returns the selectors that match nothing, or an element with an edge that is off screen or covered. */
@@ -41,8 +37,7 @@ async function outOfSight(selectors) {
     return edges.every((point) => element.contains(document.elementFromPoint(...point)));
   };
   const isHidden = (selector) => !document.querySelector(selector) || ![...document.querySelectorAll(selector)].every(isInSight);
-  if (innerWidth > 820 && document.querySelector(".badge.bad")) selectors.push(".badge.bad");
-  // The page scrolls a few frames after the run has arrived.
+  // The numbers settle a few frames after the run has arrived.
   for (let frame = 0; frame < 30 && (frame < 3 || selectors.some(isHidden)); frame += 1) await new Promise(requestAnimationFrame);
   return selectors.filter(isHidden);
 }
@@ -51,10 +46,11 @@ async function outOfSight(selectors) {
 export async function walk(page, lab) {
   const { story } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
   const problems = [];
+  if (await page.locator("[data-go=skip]").count()) await page.locator("[data-go=skip]").click();
   for (let step = 0; step < story.tries.length; ) {
     await go(page, "next");
     step = Number(await page.locator(".step").getAttribute("data-step"));
-    const hidden = await page.evaluate(outOfSight, required(story, story.tries[step - 1], story.tries[step - 2]));
+    const hidden = await page.evaluate(outOfSight, required(story.tries[step - 1]));
     const name = `${page.viewportSize().width}-${lab}-${step}`;
     problems.push(...hidden.map((selector) => `${name}: ${selector} is out of sight`));
     if (process.env.NETSPLIT_SHOTS) await page.screenshot({ path: path.join(process.env.NETSPLIT_SHOTS, `${name}.jpg`) });

@@ -1,6 +1,6 @@
 // Helpers for the tests of the workspace.
 
-import { afterRun, button, settled } from "./page.mjs";
+import { afterRun, button, settled, startEditing } from "./page.mjs";
 
 export const SHOP = `# Checkout, as deployed.
 v: 1
@@ -41,7 +41,7 @@ export async function replaceText(page, content) {
 
 /** Opens the workspace with this text. */
 export async function write(page, content = SHOP) {
-  await button(page, /^edit$/i).click();
+  await startEditing(page);
   await button(page, /^text$/i).click();
   await afterRun(page, () => replaceText(page, content));
   return page;

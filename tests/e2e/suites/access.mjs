@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { FULL } from "../harness.mjs";
-import { BUTTON, LAB, button, cursor, diagram, dialog, labs, node, openGallery, settled, timeline, violations } from "../page.mjs";
+import { BUTTON, LAB, button, cursor, dialog, explore, labs, node, openGallery, settled, showFigure, startEditing, timeline, violations } from "../page.mjs";
 
 function none(found) {
   if (found.length) assert.fail(found.join("\n"));
@@ -18,10 +18,10 @@ async function half(world, colorScheme, from) {
     await page.goto(world.address(`?lab=${lab}`));
     await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
     found.push(...(await violations(page)).map((sentence) => `${lab}: ${sentence}`));
-    if (await diagram(page).count()) continue;
-    await button(page, "Architecture diagram").click();
-    await diagram(page).waitFor();
-    found.push(...(await violations(page, ".main > .diagram")).map((sentence) => `${lab}, diagram: ${sentence}`));
+    await showFigure(page);
+    await explore(page, "Metrics");
+    await page.locator("[data-diagram], [data-figure^=system]").waitFor();
+    found.push(...(await violations(page, ".c-stage, .explore")).map((sentence) => `${lab}, architecture and metrics: ${sentence}`));
   }
   none(found);
 }
@@ -54,7 +54,7 @@ export const tests = {
 
   "axe finds nothing in the editor, with its text and a selected node": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await button(page, /^text$/i).click();
     await page.getByRole("textbox", { name: "The scenario as text" }).waitFor();
@@ -97,7 +97,7 @@ export const tests = {
   },
 
   "the keyboard reaches a node and what can be done to it": async (world) => {
-    const page = await world.open(`?lab=${LAB}`);
+    const page = await world.open(`?lab=${LAB}&figure=diagram`);
     const reached = async () => page.evaluate(() => Boolean(document.activeElement?.closest("[data-node]")));
     for (let press = 0; press < 80 && !(await reached()); press += 1) await page.keyboard.press("Tab");
     assert.ok(await reached(), "Tab comes to a node");

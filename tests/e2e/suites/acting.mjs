@@ -4,7 +4,7 @@
 /** @import { World } from "../harness.mjs" */
 
 import assert from "node:assert/strict";
-import { BUTTON, afterRun, button, control, cursor, end, settled, shared, shows, slider, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, control, cursor, end, settled, shared, showFigure, shows, slider, violations } from "../page.mjs";
 
 const MAX_CLICKS = 8;
 
@@ -82,13 +82,13 @@ class Reader {
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
 export const tests = {
-  "one click shows a protocol's architecture, and another its figure again": async (world) => {
+  "the Figure menu shows a protocol's architecture, and then its figure again": async (world) => {
     const page = await world.open("?lab=quorum&step=2");
     await page.locator('[data-figure^="replicas"]').waitFor();
-    await button(page, "Architecture").click();
+    await showFigure(page);
     await page.locator('[data-figure^="system"] .f-head').waitFor({ state: "attached" });
     assert.deepEqual(await violations(page), []);
-    await button(page, "Architecture").click();
+    await showFigure(page, "replicas");
     await page.locator('[data-figure^="replicas"]').waitFor();
   },
 
@@ -197,7 +197,7 @@ export const tests = {
     await home.locator(".c-actions.is-hint").waitFor();
     const step = await world.open("?lab=bulkhead&step=3", PAUSED);
     await shows(step.locator(".c-ends").first(), /^0\s*400$/);
-    assert.ok(await button(step, BUTTON.undo).isDisabled());
+    assert.equal(await button(step, BUTTON.undo).count(), 0);
   },
 
   "playback continues through the recovery, for the recipient too": async (world) => {

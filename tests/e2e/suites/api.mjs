@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { PREFIX } from "../harness.mjs";
-import { labs } from "../page.mjs";
+import { fromHeader, labs } from "../page.mjs";
 
 /** What every lab gives natively, by `lab seed`. */
 const frozen = new Map(
@@ -189,7 +189,7 @@ export const tests = {
 
   "the help leads to the interface": async (world) => {
     const page = await world.open();
-    await page.getByRole("button", { name: "Help" }).click();
+    await fromHeader(page, "Help");
     await page.getByRole("link", { name: "The JavaScript API" }).click();
     await page.getByRole("heading", { name: "JavaScript API" }).waitFor();
   },

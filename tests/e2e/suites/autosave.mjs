@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, analyse, button, dialog, settled, shared, slider, tree, violations } from "../page.mjs";
+import { afterRun, alert, analyse, button, dialog, fromHeader, settled, shared, slider, startEditing, tree, violations } from "../page.mjs";
 import { SHOP, append, text, write } from "../workspace.mjs";
 
 /** Frozen: later releases must open these versions. */
@@ -31,7 +31,7 @@ async function newTab(world, context, link = world.address(tree(2, 1))) {
 
 /** Opens a design by its position in the list, and returns its text. */
 async function reopen(page, index = 0) {
-  await button(page, "My designs").click();
+  await fromHeader(page, "My designs");
   await afterOpening(page, () => designs(page).nth(index).locator(".do").click());
   return text(page);
 }
@@ -86,7 +86,7 @@ export const tests = {
   "an own design has no Reset, the design before an undo can be restored, and a reload keeps a comparison": async (world) => {
     const page = await world.open(tree(2, 1));
     await analyse(page, "Pin this run");
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await afterRun(page, () => slider(page, "rate").press("End"));
     await page.waitForURL(/baseline=[^&]*rate/);
     await saved(page);
@@ -94,9 +94,9 @@ export const tests = {
     await saved(page);
     await analyse(page, "Stop comparing");
     await afterRun(page, () => slider(page, "rate").press("Home"));
-    assert.equal(await button(page, /^reset$/i).count(), 0);
+    assert.equal(await page.getByText("Reset all settings").count(), 0);
     await afterRun(page, () => button(page, "Undo").click());
-    await button(page, "My designs").click();
+    await fromHeader(page, "My designs");
     await dialog(page).getByText("Earlier versions (2)").click();
     await afterOpening(page, () => button(page, "Restore").click());
     assert.match(await text(page), /rate: 10\/s/);
@@ -108,7 +108,7 @@ export const tests = {
     const other = await newTab(world, one.context(), await shared(one));
     await afterRun(other, () => slider(other, "global.loss").press("ArrowRight"));
     assert.equal(await other.locator("netsplit-autosave").count(), 0, "a drag on a link saves nothing");
-    await button(other, "Edit").click();
+    await startEditing(other);
     await afterRun(other, () => slider(other, "global.loss").press("End"));
     await saved(other);
     assert.equal(await reopen(other, 1), SHOP);
@@ -118,7 +118,7 @@ export const tests = {
       await saved(page);
     }
     assert.deepEqual([await reopen(other, 0), await reopen(other, 1)], [`${SHOP}#B2`, `${SHOP}#A`]);
-    await button(other, "My designs").click();
+    await fromHeader(other, "My designs");
     await designs(other).nth(1).waitFor();
     const names = await designs(other).locator(".do").allTextContents();
     assert.ok(names.includes("Shop") && names.includes("Shop (2)"), names.join());
@@ -175,12 +175,12 @@ export const tests = {
     await page.evaluate(storeSample, SAMPLE);
     assert.match(await reopen(page, 0), /app: \[300, -80\]/);
     assert.equal(await reopen(page, 1), `${SHOP}faults: [`);
-    await button(page, "My designs").click();
+    await fromHeader(page, "My designs");
     await dialog(page).getByText("Earlier versions (1)").click();
     await afterOpening(page, () => button(page, "Restore").click());
     const restored = SHOP.replace("replicas: 2", "replicas: 3");
     assert.equal(await text(page), restored);
-    await button(page, "My designs").click();
+    await fromHeader(page, "My designs");
     for (const [index, ...names] of [[0, "Store", "Drawn"], [1, "<i>Plan", "Store"]]) {
       await button(designs(page).nth(index), "Rename").click();
       await page.keyboard.type(`${names[0]}\n`);

@@ -60,8 +60,8 @@ export const tests = {
     await shows(page.locator("netsplit-challenge details"), "Database: replication replicas, at least 2");
     const phone = await world.open("?lab=challenge-black-friday", { viewport: { width: 390, height: 844 } });
     await phone.locator(".goals li").nth(4).waitFor();
-    const [panel, goals] = await Promise.all([".challenge > .intro", ".goals"].map((part) => phone.locator(part).boundingBox()));
-    assert.ok(panel && goals && goals.y + goals.height <= panel.y + panel.height);
+    const goals = await phone.locator(".goals").boundingBox();
+    assert.ok(goals && goals.y + goals.height <= 844);
   },
 
   "the gallery opens on its learning paths, shows progress and loads no wasm": async (world) => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { BUTTON, afterRun, analyse, button, dialog, metrics, sheet, small, violations } from "../page.mjs";
+import { BUTTON, afterRun, analyse, button, dialog, explore, fromHeader, metrics, slider, small, violations } from "../page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {{ open: (link: string, options?: object) => Promise<Page> }} World */
@@ -43,7 +43,7 @@ export const tests = {
     assert.equal(await card(page).getByText("earlier design").count(), 0, "only a varied parameter has changed");
     await afterRun(page, () => button(page, BUTTON.undo).click());
     assert.equal((await metrics(page)).cost, "$420");
-    await afterRun(page, () => page.locator(".standard input[type=range]").first().press("PageUp"));
+    await afterRun(page, () => slider(page, "global.latency").press("PageUp"));
     await card(page).getByText("These results are for the earlier design").waitFor();
   },
 
@@ -55,7 +55,6 @@ export const tests = {
 
   "on a phone, a bad range is refused, a search is cancelled, and no design may pass": async (world) => {
     const page = await world.open(link([{ want: "p99 <= 10ms" }]), { viewport: { width: 390, height: 844 } });
-    await sheet(page, "Controls").click();
     await analyse(page, "Find the cheapest");
     const values = card(page).getByLabel("Values");
     await values.fill("5..it's");
@@ -79,11 +78,12 @@ export const tests = {
 
   "the help leads to the search, which says what a scenario lacks": async (world) => {
     const page = await world.open(link([], "$0"));
-    await button(page, /^help/i).click();
+    await fromHeader(page, /^help/i);
     await dialog(page).getByRole("button", { name: "Find the cheapest" }).click();
     await card(page).getByText("No node has a price").waitFor();
     await afterRun(page, () => card(page).getByRole("button", { name: /^Add SLOs/ }).click());
     await card(page).getByText("The optimizer needs at least one SLO").waitFor({ state: "detached" });
+    await explore(page, "Metrics");
     await page.getByRole("button", { name: /^p99 latency . 250ms/ }).waitFor();
   },
 };

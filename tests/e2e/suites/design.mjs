@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { replaceText, text } from "../workspace.mjs";
-import { afterRun, button, metrics, settled, shows, small, typed } from "../page.mjs";
+import { afterRun, button, fromHeader, metrics, settled, shows, small, startEditing, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -46,7 +46,7 @@ async function draw(page, { press, select, connect }) {
 
 /** Begins with an empty diagram. */
 async function begin(page, press) {
-  await press(button(page, "New design"));
+  await fromHeader(page, "New design", press);
   await afterRun(page, () => press(page.getByRole("button", { name: "Start with a blank diagram" })));
 }
 
@@ -93,7 +93,7 @@ export const tests = {
 
   "a part is renamed, duplicated and removed, and undo brings it back": async (world) => {
     const page = await world.open("?lab=own-architecture");
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => editor(page).getByLabel("Name", { exact: true }).fill("Purchases"));
     await page.keyboard.press("Tab");
@@ -125,7 +125,7 @@ export const tests = {
       await page.locator(`[data-call="${call}"]`).first().dispatchEvent("click");
       await afterRun(page, () => add(page, choice).click());
     }
-    await page.locator('[data-metric="backlog"]').waitFor();
+    assert.ok("backlog" in (await metrics(page)));
     await page.getByText("No effect unless attempts is above 1.").first().waitFor({ state: "attached" });
     await select("users");
     await page.locator('.primary-fields [data-control="workload.users.mix.reads"]').getByText("Read ratio").waitFor();
@@ -151,7 +151,7 @@ export const tests = {
 
   "a node spreads over zones": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => add(page, "Add zone").click());
     assert.match(await node(page, "app").textContent(), /home\/b/);
@@ -164,7 +164,7 @@ export const tests = {
 
   "a tidy layout forgets the places of the author": async (world) => {
     const page = await world.open("?lab=sharding");
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     const before = await metrics(page);
     await afterRun(page, () => add(page, "Tidy layout").click());
     assert.equal(await add(page, "Tidy layout").count(), 0);
@@ -173,7 +173,7 @@ export const tests = {
 
   "what cannot be is said": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await node(page, "db").click({ position: { x: 20, y: 12 } });
     await editor(page).getByRole("combobox", { name: "Connect to" }).selectOption("app");
     await shows(told(page), /Database cannot call other nodes/);
@@ -181,7 +181,7 @@ export const tests = {
 
   "the text and the diagram are one": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await add(page, "Text").click();
     const scenario = small();
     scenario.nodes.db.colour = "red";
@@ -196,14 +196,14 @@ export const tests = {
 
   "a parameter becomes a control": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await node(page, "app").click({ position: { x: 20, y: 12 } });
     await page.getByRole("button", { name: "Show Queue as a control" }).click();
     const control = page.locator(".controls [data-control=queue]");
     await control.waitFor();
     assert.match(await control.textContent(), /queue/i);
     // Its words and its range are the author's.
-    const own = page.locator(".controls [data-control=queue] + details");
+    const own = page.locator("[data-setting=queue] > details");
     await own.getByText("Range and label").click();
     const [, place] = (await own.locator("[data-control]").first().getAttribute("data-control")).split(".");
     const type = (name, text) => typed(page, `controls.${place}.${name}`).fill(text);

@@ -40,7 +40,6 @@ async function applyFix(page) {
 
 /** @type {(query: string) => (world: World) => Promise<void>} */
 const repairs = (query) => async (world) => {
-  world.explores = false;
   const page = await world.open(`?seed=5${query}${fragment(OUTAGE)}`);
   await shows(sentence(page), /Trigger:.*Cause:/);
   const requests = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
@@ -80,7 +79,6 @@ export const tests = {
   },
 
   "a design with a lab's id and steps is still the user's own": async (world) => {
-    world.explores = false;
     const story = { tries: [{ text: "Add a replica.", set: { "nodes.app.replicas": 3 } }] };
     const page = await world.open(fragment({ ...OUTAGE, id: "start", story }));
     await shows(sentence(page), /Trigger:.*Cause:/);
@@ -88,7 +86,6 @@ export const tests = {
   },
 
   "a design without a fix says so, and one without an SLO gets only a cause": async (world) => {
-    world.explores = false;
     const page = await world.open(fragment({ ...OUTAGE, faults: [], slos: ["p50 <= 1ms"] }));
     await button(page, "Find a fix").click();
     await dialog(page).getByText(/^No fix was found/).waitFor();

@@ -1,7 +1,7 @@
 // Interventions: what a person breaks by hand.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, MOMENT, NODE, afterRun, button, cursor, metrics, selectCall, selectNode, shared, timeline } from "../page.mjs";
+import { BUTTON, LAB, MOMENT, NODE, afterRun, button, cursor, inspect, metrics, selectNode, shared, timeline } from "../page.mjs";
 
 export const tests = {
   "a crash changes the future and undo takes it back": async (world) => {
@@ -17,12 +17,12 @@ export const tests = {
   "a call can be cut": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7&${MOMENT}`);
     const whole = await metrics(page);
-    await selectCall(page, "lb->app");
+    await inspect(page, "lb->app");
     await afterRun(page, () => button(page, BUTTON.cut).click());
     assert.notDeepEqual(await metrics(page), whole, "the cut shows in the numbers");
   },
 
-  "a fault is moved on the timeline by its name": async (world) => {
+  "a fault is moved on the timeline by its handle": async (world) => {
     const page = await world.open("?lab=start");
     const box = await timeline(page).locator("[data-fault]").first().boundingBox();
     const [x, y] = [box.x + 10, box.y + box.height / 2];

@@ -1,7 +1,7 @@
 // Faults that the user injects from a figure.
 
 import assert from "node:assert/strict";
-import { BUTTON, afterRun, button, cursor, metrics, shows, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, cursor, explore, metrics, shows, violations } from "../page.mjs";
 
 const part = (page, name) => page.locator(`.figure [data-part="${name}"]`);
 const menu = (page) => page.locator("dialog.fault-menu[open]");
@@ -70,6 +70,7 @@ export const tests = {
     assert.ok(x >= 0 && y >= 0 && x + width <= 390 && y + height <= 844);
     await page.mouse.click(4, 4);
     await menu(page).waitFor({ state: "detached" });
+    await explore(page);
     assert.equal(await page.locator(".faults li").count(), 1);
   },
 };

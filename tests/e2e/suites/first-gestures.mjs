@@ -1,7 +1,7 @@
 // What a new user tries first, and the downloads that can fail on a first visit.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, alert, button, cards, dialog, dragToEnd, metrics, node, nodes, openGallery, settled, shared, shows, slider, small, state } from "../page.mjs";
+import { LAB, afterRun, alert, button, cards, dialog, dragToEnd, fromHeader, metrics, node, nodes, openGallery, settled, shared, shows, slider, small, state } from "../page.mjs";
 import { write } from "../workspace.mjs";
 
 /** @typedef {import("../harness.mjs").World} World */
@@ -20,7 +20,7 @@ const earlierValues = (page) => page.locator("[data-metric] .was");
 /** @type {(world: World, options?: object) => Promise<Page>} */
 async function blankDesign(world, options) {
   const page = await world.open("", options);
-  await button(page, "New design").click();
+  await fromHeader(page, "New design");
   await afterRun(page, () => button(page, "Start with a blank diagram").click());
   await page.locator('.viewport [data-node="service"]').waitFor();
   return page;
@@ -110,7 +110,6 @@ export const tests = {
   },
 
   "one drag on the home page gives a short link": async (world) => {
-    world.explores = false;
     const page = await world.fresh();
     await page.goto(world.address());
     await shows(page.locator(".because"), /click App 2/);

@@ -1,7 +1,7 @@
 // Advice on what is open, and the way to a design of one's own.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, analyse, button, dialog, nodes, violations } from "../page.mjs";
+import { LAB, afterRun, analyse, button, dialog, fromHeader, nodes, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 780 } };
 
@@ -44,7 +44,7 @@ export const tests = {
   "a place to begin becomes a scenario, on a phone too": async (world) => {
     for (const options of [{}, PHONE]) {
       const page = await world.open("", options);
-      await button(page, "New design").click();
+      await fromHeader(page, "New design");
       await afterRun(page, () => dialog(page).getByRole("button", { name: /^Payments/ }).click());
       await page.getByRole("heading", { name: "Payments" }).waitFor();
       assert.ok((await nodes(page).count()) >= 5);

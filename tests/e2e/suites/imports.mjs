@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PREFIX } from "../harness.mjs";
-import { afterRun, alert, button, dialog, inspector, node, small, typed, violations, share } from "../page.mjs";
+import { afterRun, alert, button, dialog, inspector, node, share, small, startEditing, typed, violations } from "../page.mjs";
 import { replaceText } from "../workspace.mjs";
 
 /** The scenario of `small()`. */
@@ -85,7 +85,7 @@ export const tests = {
 
   "the text editor accepts YAML": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     await button(page, /^text$/i).click();
     await replaceText(page, INVALID);
     await page.getByText("Line 14: workload.users.to").waitFor();

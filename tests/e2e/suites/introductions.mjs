@@ -8,7 +8,6 @@ const stepText = (page) => page.locator(".step-text");
 
 export const tests = {
   "the keyboard follows one write to the question, and Back and Skip lead in and out": async (world) => {
-    world.explores = false;
     const page = await world.open("?lab=raft-election");
     assert.deepEqual(await violations(page), []);
     await page.locator("[data-go=next]").focus();
@@ -28,7 +27,6 @@ export const tests = {
   },
 
   "a drag ends the introduction, and shifts nothing": async (world) => {
-    world.explores = false;
     const page = await world.open("?lab=quorum");
     await shows(page.locator(".step-title"), /Introduction, 1 of/);
     const place = await page.locator(".c-stage").boundingBox();
@@ -39,7 +37,6 @@ export const tests = {
   },
 
   "a click on the marked service holds up the drawn refund, and the link repeats it": async (world) => {
-    world.explores = false;
     const page = await world.open("?lab=saga-orchestration&down=100ms&in-step=7");
     await shows(page.locator(".because"), /click Service A/);
     await afterRun(page, () => page.locator(".is-goal[role=button]").press("Enter"));

@@ -5,14 +5,14 @@ import { BUTTON, LAB, afterRun, alert, button, cards, dialog, labs, openGallery,
 
 const PHONE = { width: 390, height: 844 };
 
-/** Names of the files of labs that a page asks for, as they are asked for. */
+/** Names of the files of labs that a page asks for, as they are asked for. A slider's curves are not among them. */
 function asked(page) {
   const names = [];
-  page.on("request", (request) => names.push(...(new URL(request.url()).pathname.match(/labs\/.*json$/) ?? [])));
+  page.on("request", (request) => names.push(...(new URL(request.url()).pathname.match(/labs\/[^.]*\.json$/) ?? [])));
   return names;
 }
 
-const title = (page) => page.locator(".story h1, h1.crumb").first();
+const title = (page) => page.locator("#app h1").first();
 
 /** Every lab's own page, read by somebody whose browser runs no scripts. */
 async function read(world) {
@@ -45,24 +45,24 @@ export const tests = {
     await afterRun(page, () => dialog(page).locator(`.cards a[href="?lab=${LAB}"]`).click());
     await page.waitForURL(new RegExp(`lab=${LAB}`));
     assert.deepEqual(names, ["labs/index.json", `labs/${LAB}.json`]);
-    const there = await title(page).innerText();
+    const there = await title(page).textContent();
     await page.goBack();
-    await page.waitForFunction((there) => document.querySelector(".story h1").textContent !== there, there);
+    await page.waitForFunction((there) => document.querySelector("#app h1").textContent !== there, there);
     await page.goForward();
-    await page.waitForFunction((there) => document.querySelector(".story h1").textContent === there, there);
+    await page.waitForFunction((there) => document.querySelector("#app h1").textContent === there, there);
   },
 
   "a lab that cannot be fetched is said, and comes when it can": async (world) => {
     const page = await world.open();
-    const before = await title(page).innerText();
+    const before = await title(page).textContent();
     await page.context().setOffline(true);
     world.absent = /./;
     await page.evaluate((lab) => history.pushState(null, "", `?lab=${lab}`) ?? dispatchEvent(new PopStateEvent("popstate")), LAB);
     await alert(page).getByText(`the lab "${LAB}" could not be loaded`).waitFor();
-    assert.equal(await title(page).innerText(), before, "the lab that was open stays");
+    assert.equal(await title(page).textContent(), before, "the lab that was open stays");
     await page.context().setOffline(false);
     await page.getByRole("button", { name: "Try again" }).click();
-    await page.waitForFunction((before) => document.querySelector(".story h1").textContent !== before, before);
+    await page.waitForFunction((before) => document.querySelector("#app h1").textContent !== before, before);
     await settled(page);
     assert.equal(await alert(page).isVisible(), false, "nothing is wrong any more");
     world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
@@ -112,7 +112,7 @@ export const tests = {
     go();
     await settled(page);
     assert.equal(await page.locator("#shell").count(), 0);
-    assert.equal(await title(page).innerText(), told);
+    assert.equal(await title(page).textContent(), told);
     assert.match(page.url(), new RegExp(`/\\?lab=${LAB}`));
   },
 

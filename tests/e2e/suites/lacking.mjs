@@ -1,7 +1,7 @@
 // Browsers that lack something: the page works without it, or says what it needs.
 
 import assert from "node:assert/strict";
-import { BUTTON, alert, button, settled, state } from "../page.mjs";
+import { BUTTON, alert, explore, fromHeader, settled, state } from "../page.mjs";
 
 async function without(world, takeAway) {
   const page = await world.fresh();
@@ -13,8 +13,8 @@ async function without(world, takeAway) {
 
 async function changesItsTheme(page) {
   assert.equal(await state(page), "ready");
-  if (await page.locator(".simple").count()) await button(page, "Explore").click();
-  await button(page, BUTTON.theme).click();
+  await explore(page);
+  await fromHeader(page, BUTTON.theme);
   await page.locator("html[data-theme]").waitFor();
 }
 

@@ -1,7 +1,7 @@
 // Systems as large as a scenario may be.
 
 import assert from "node:assert/strict";
-import { afterRun, button, diagram, node, nodes, sheet, slider, state, tree } from "../page.mjs";
+import { afterRun, button, diagram, node, nodes, slider, state, tree } from "../page.mjs";
 
 /** Height of the smallest letters of a node, in pixels of the screen, as precise as a transformed box is. */
 const letters = (page) =>
@@ -16,7 +16,6 @@ async function drawn(world, replicas, options) {
   assert.equal(await nodes(page).count(), 200);
   assert.ok((await letters(page)) >= 11, `letters are ${await letters(page)} high`);
   assert.ok(await node(page, "users").isVisible(), "it starts where requests come from");
-  if (await sheet(page, "Controls").isVisible()) await sheet(page, "Controls").click();
   await afterRun(page, () => slider(page, "rate").press("Home"));
   return page;
 }

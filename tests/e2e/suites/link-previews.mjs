@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { metrics, settled, shared } from "../page.mjs";
 
-const title = (page) => page.locator(".story h1, h1.crumb").first();
+const title = (page) => page.locator("#app h1").first();
 
 /** @type {(html: string, name: string) => string | undefined} */
 const tag = (html, name) => new RegExp(`property="og:${name}" content="([^"]*)"`).exec(html)?.[1];
@@ -11,7 +11,7 @@ const tag = (html, name) => new RegExp(`property="og:${name}" content="([^"]*)"`
 export const tests = {
   "a shared link and the address bar unfurl as their lab and keep their settings": async (world) => {
     const page = await world.open("?lab=raft-election&global.latency=5ms&seed=7");
-    const [heading, numbers] = [await title(page).innerText(), await metrics(page)];
+    const [heading, numbers] = [await title(page).textContent(), await metrics(page)];
     await page.waitForURL(/\/labs\/raft-election\/\?/);
     for (const link of [page.url(), await shared(page)]) {
       const html = await (await fetch(link)).text();

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { existsSync, readFileSync, readdirSync } from "node:fs";
 import { deflateRawSync } from "node:zlib";
 import { Skipped } from "../harness.mjs";
-import { CONTROL, LAB, NODE, afterRun, alert, analyse, calling, inspector, metrics, selectNode, settled, shared, slider, small, state, tab, typed } from "../page.mjs";
+import { CONTROL, LAB, NODE, afterRun, alert, analyse, calling, detail, explore, inspector, metrics, openDetail, selectNode, settled, shared, slider, small, state, typed } from "../page.mjs";
 
 const markup = encodeURIComponent('<img src=x onerror="document.title=1">');
 
@@ -150,11 +150,12 @@ export const tests = {
     await page.keyboard.press("c");
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
     await selectNode(page, NODE);
-    await tab(page, /operations/i).click();
+    await openDetail(page, "Operations");
     const tiles = await page.locator("[data-metric]").allInnerTexts();
     const other = await world.open(await shared(page));
+    await detail(other, "Operations").waitFor();
+    await explore(other);
     await inspector(other).waitFor();
-    assert.equal(await tab(other, /operations/i).getAttribute("aria-selected"), "true");
     await other.waitForFunction(() => document.documentElement.dataset.run === "2" && document.documentElement.dataset.state === "ready");
     assert.deepEqual(await other.locator("[data-metric]").allInnerTexts(), tiles);
   },

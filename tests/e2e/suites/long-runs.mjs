@@ -13,13 +13,13 @@ import { afterRun, button, end, metrics, runs, settled, shows, slider } from "..
  */
 const dimmed = (page, selector) => page.waitForFunction((own) => Number(getComputedStyle(document.querySelector(own)).opacity) < 1, `#app ${selector}`);
 
-const SIMPLE = { explores: false, numbers: ".c-numbers", picture: ".c-stage", checks: ".c-checks summary", unchecked: /Not checked/ };
-const EXPLORE = { explores: true, numbers: ".tiles", picture: ":is(.mechanism, .stage)", checks: ".verdicts", unchecked: /out of date/ };
+const SIMPLE = { numbers: ".c-numbers", picture: ".c-stage", checks: ".c-checks summary", unchecked: /Not checked/ };
+const EXPLORE = { ...SIMPLE, numbers: ".metrics", checks: ".verdicts", unchecked: /out of date/ };
 
 /** @type {(query: string, view: typeof SIMPLE) => (world: World) => Promise<void>} */
 const stops = (query, view) => async (world) => {
   firefoxCannot("run scripts in a worker");
-  Object.assign(world, { explores: view.explores, prefetches: false });
+  world.prefetches = false;
   const page = await world.open(query + heavyLink());
   const availability = async () => (await metrics(page)).availability;
   const before = await availability();
@@ -57,5 +57,5 @@ export const tests = {
 
   "Stop leaves no result in the simple view": stops("", SIMPLE),
   "Stop leaves no result in an embed": stops("?embed=1", SIMPLE),
-  "Stop leaves no result in Explore": stops("", EXPLORE),
+  "Stop leaves no result in Explore": stops("?explore=metrics", EXPLORE),
 };

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, button, diagram, tab, timeline } from "../page.mjs";
+import { BUTTON, LAB, diagram, fromHeader, tab, timeline } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 const background = (page) => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -22,7 +22,7 @@ async function followsSystem(world) {
 
 export const tests = {
   "a phone needs no scrolling sideways": async (world) => {
-    const page = await world.open(`?lab=${LAB}`, { viewport: PHONE, hasTouch: true, isMobile: true });
+    const page = await world.open(`?lab=${LAB}&figure=diagram`, { viewport: PHONE, hasTouch: true, isMobile: true });
     const width = await page.evaluate(() => document.scrollingElement.scrollWidth);
     assert.ok(width <= PHONE.width, `the page is ${width} wide`);
     assert.ok(await diagram(page).isVisible(), "the diagram is to be seen");
@@ -33,17 +33,17 @@ export const tests = {
   "on a phone, the node that a link selects stands above its sheet": async (world) => {
     const page = await world.open("?lab=start&select=app", { viewport: { width: 390, height: 844 } });
     await page.waitForFunction(() => {
-      const [box, sheet] = ['[data-node="app"]', ".inspector"].map((part) => document.querySelector(part).getBoundingClientRect());
+      const [box, sheet] = ['[data-node="app"]', ".explore"].map((part) => document.querySelector(part).getBoundingClientRect());
       return box.top >= 0 && box.bottom <= sheet.top + 2;
     });
   },
 
   "nothing jumps with the cursor or the tab": async (world) => {
-    const page = await world.open(`?lab=${LAB}`, { viewport: { width: 1440, height: 900 } });
-    const places = () => page.$$eval("#app :is(.tiles, .diagram, .panel, .time)", (all) => all.map((one) => one.offsetTop));
+    const page = await world.open(`?lab=${LAB}&explore=settings`, { viewport: { width: 1440, height: 900 } });
+    const places = () => page.$$eval("#app :is(.c-results, .c-stage, .c-time, .c-controls)", (all) => all.map((one) => one.offsetTop));
     const before = await places();
     const moves = ["End", "Home"].map((key) => () => timeline(page).press(key));
-    const tabs = ["Latencies", "Operations", "Space-time", "Log"].map((name) => () => tab(page, name).click());
+    const tabs = ["Metrics", "Events", "Analyse"].map((name) => () => tab(page, name).click());
     for (const act of [...moves, ...tabs]) {
       await act();
       await page.waitForTimeout(300);
@@ -58,7 +58,7 @@ export const tests = {
     const before = await background(page);
     // Light, dark and as the system says follow each other, and two of the three look the same.
     for (let press = 0; press < 3 && (await background(page)) === before; press += 1) {
-      await button(page, BUTTON.theme).click();
+      await fromHeader(page, BUTTON.theme);
       await page.waitForTimeout(500);
     }
     const after = await background(page);

@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { PATIENCE, SITE, World, serve } from "../harness.mjs";
-import { afterRun, analyse, button, metrics, slider, state } from "../page.mjs";
+import { afterRun, analyse, button, explore, metrics, slider, state } from "../page.mjs";
 
 export const tests = {
   "after Make available offline, every lab and the tools open without a connection": async ({ browser }) => {
@@ -35,6 +35,7 @@ export const tests = {
       await page.reload();
       await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
       assert.deepEqual(await metrics(page), numbers);
+      await explore(page);
       await afterRun(page, () => slider(page, "rate").press("ArrowRight"));
       await analyse(page, "Check 30 seeds");
       await page.locator("[data-compared]").first().waitFor();

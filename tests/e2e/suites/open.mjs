@@ -21,12 +21,12 @@ export const tests = {
     const page = await world.open();
     assert.equal(await state(page), "ready");
     assert.ok((await runs(page)) >= 1, "a run was counted");
-    assert.ok(await page.locator(".mechanism svg").first().isVisible(), "the lab opens on its figure");
-    await button(page, "Architecture diagram").click();
+    assert.ok(await page.locator(".figure svg").first().isVisible(), "the lab opens on its figure");
+    await page.goto(world.address("?lab=start&figure=diagram"));
     await diagram(page).waitFor();
     assert.ok((await nodes(page).count()) >= 2, "the diagram has nodes");
     assert.ok((await calls(page).count()) >= 1, "the diagram has calls");
-    assert.ok(Object.values(await metrics(page)).every(Boolean), "every tile has a value");
+    assert.ok(Object.values(await metrics(page)).every(Boolean), "every metric has a value");
     assert.equal(await alert(page).isVisible(), false, "no error is shown");
   },
 
@@ -41,7 +41,7 @@ export const tests = {
   "the same link gives the same numbers": async (world) => {
     const [one, other] = [await world.open(`?lab=${LAB}&seed=7`), await world.open(`?lab=${LAB}&seed=7`)];
     const numbers = await metrics(one);
-    assert.ok(Object.keys(numbers).length > 0, "there are tiles");
+    assert.ok(Object.keys(numbers).length > 0, "there are numbers");
     assert.deepEqual(await metrics(other), numbers);
   },
 

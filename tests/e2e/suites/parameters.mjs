@@ -1,7 +1,7 @@
 // Everything can be added, edited and taken away where it is shown.
 
 import assert from "node:assert/strict";
-import { LAB, afterRun, alert, button, control, inspector, metrics, selectCall, selectNode, slider, violations } from "../page.mjs";
+import { LAB, afterRun, alert, button, control, inspect, inspector, metrics, selectNode, slider, violations } from "../page.mjs";
 
 const part = (page, path) => page.locator(`[data-part="${path}"]`);
 const offer = (page, path) => page.locator(`[data-add="${path}"]`);
@@ -78,7 +78,7 @@ export const tests = {
   "a fault of the lab is edited, moved and removed": async (world) => {
     const page = await world.open("?lab=start&t=14s");
     const before = await metrics(page);
-    const fault = page.locator("[data-fault]").first();
+    const fault = page.locator(".faults [data-fault]").first();
     await fault.getByRole("button", { expanded: false }).click();
     await afterRun(page, async () => {
       const at = control(page, "faults.crash.at").locator("input[type=text]");
@@ -96,7 +96,7 @@ export const tests = {
     await selectNode(page, "app");
     await afterRun(page, () => button(page, /^Errors$/).click());
     await afterRun(page, () => slider(page, "faults.1.share").press("End"));
-    await selectCall(page, "lb->app");
+    await inspect(page, "lb->app");
     await afterRun(page, () => inspector(page).getByRole("button", { name: "Slow", exact: true }).click());
     assert.equal(await alert(page).count(), 0);
   },

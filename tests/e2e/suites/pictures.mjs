@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, analyse, button, metrics, settled, share, slider, violations } from "../page.mjs";
+import { CONTROL, LAB, afterRun, analyse, button, settled, share, slider, violations } from "../page.mjs";
 import { shareAs } from "../share.mjs";
 
 const WIDE = { viewport: { width: 1900, height: 1000 } };
@@ -36,7 +36,7 @@ export const tests = {
   },
 
   "what is drawn is saved as SVG and PNG": async (world) => {
-    const page = await world.open(`?lab=${LAB}`);
+    const page = await world.open(`?lab=${LAB}&figure=diagram`);
     await share(page, "Picture");
     const svg = await saved(page, "SVG");
     assert.equal(svg.name, "diagram.svg");
@@ -98,7 +98,9 @@ export const tests = {
 
   "words of the field explain themselves": async (world) => {
     const page = await world.open("?lab=quorum");
-    const word = page.locator(".notes .term button, .intro .term button").locator("visible=true").first();
+    await page.locator(".story > summary").click();
+    await page.getByText("About this lab").click();
+    const word = page.locator(".notes .term button").locator("visible=true").first();
     await word.focus();
     const tip = page.locator(`#${await word.getAttribute("aria-describedby")}`);
     await tip.waitFor();

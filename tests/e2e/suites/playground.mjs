@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { afterRun, button, control, diagram, dialog, goToTry, inspector, metrics, selectNode, sheet, slider, small, typed, violations } from "../page.mjs";
+import { afterRun, button, control, dialog, explore, goToTry, inspector, metrics, selectNode, showFigure, slider, small, stageMetrics, typed, violations } from "../page.mjs";
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
 const PHONE = { viewport: { width: 390, height: 844 } };
@@ -46,24 +46,24 @@ export const tests = {
     assert.deepEqual(await range.boundingBox(), before);
   },
 
-  "a scenario opens on its figure, and the link follows the switcher": async (world) => {
+  "a scenario opens on its figure, and the link follows the Figure menu": async (world) => {
     const page = await world.open(link(), DESKTOP);
-    await inSight(page, ".mechanism");
+    await inSight(page, ".figure");
     assert.equal(await page.locator("[data-figure]").getAttribute("data-figure"), "queue:app");
-    assert.notEqual(await page.locator(".mechanism .f-callout").textContent(), "");
-    assert.deepEqual(Object.keys(await metrics(page)), ["p50", "availability", "p99"]);
+    assert.notEqual(await page.locator(".figure .f-callout").textContent(), "");
+    assert.deepEqual(Object.keys(await stageMetrics(page)), ["p50", "availability"]);
     assert.deepEqual(await violations(page), []);
-    await page.getByLabel("All figures").selectOption("queue:db");
+    await showFigure(page, "queue:db");
     await page.locator('[data-figure="queue:db"]').waitFor();
-    await button(page, "Architecture diagram").click();
-    await diagram(page).waitFor();
-    await page.waitForURL(/figure=diagram/);
+    await showFigure(page);
+    await page.locator("[data-figure^=system]").waitFor();
+    await page.waitForURL(/figure=system/);
   },
 
   "a run counts as shown only once its figure and its tiles are drawn": async (world) => {
     const page = await world.open(link(), DESKTOP);
     const watcher = await page.evaluateHandle(() => {
-      const read = () => [".mechanism .canvas", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
+      const read = () => [".c-stage", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
       const seen = { before: read(), read };
       new MutationObserver(() => (seen.counted ??= document.documentElement.dataset.run === "2" ? read() : undefined))
         .observe(document.documentElement, { attributeFilter: ["data-run"] });
@@ -76,11 +76,11 @@ export const tests = {
     assert.deepEqual(counted, after);
   },
 
-  "a selected node has its own sliders below the standard ones": async (world) => {
+  "a selected node has its own sliders beside the standard ones": async (world) => {
     const page = await world.open(link("select=app"), DESKTOP);
-    assert.equal(await page.locator(".standard input[type=range]").count(), 4);
+    assert.equal(await page.locator("[data-control^=global] input[type=range]").count(), 4);
     await inSight(page, '[data-control="errors@app"]');
-    await inSight(page, ".standard");
+    await inSight(page, ".c-controls");
     const before = await metrics(page);
     await afterRun(page, () => enter(typed(page, "errors@app"), "90%"));
     assert.ok(Number((await metrics(page)).availability) < 20, "a value beyond the slider's end applies");
@@ -92,11 +92,12 @@ export const tests = {
 
   "an SLO is edited in place": async (world) => {
     const page = await world.open(link(), DESKTOP);
-    await page.locator(".badge", { hasText: /1ms: failed$/ }).click();
+    await explore(page, "Metrics");
+    await page.locator(".verdict", { hasText: /1ms: failed$/ }).click();
     await enter(typed(page, "objectives.0.want"), "p99 <= soon");
     await control(page, "objectives.0.want").locator(".refusal", { hasText: "soon" }).waitFor();
     await afterRun(page, () => enter(typed(page, "objectives.0.want"), "p99 <= 1s"));
-    await page.locator(".badge[aria-expanded=true]", { hasText: /1s: passed with a warning$/ }).waitFor();
+    await page.locator(".verdict[aria-expanded=true]", { hasText: /1s: passed with a warning$/ }).waitFor();
   },
 
   "a fault is switched off and on": async (world) => {
@@ -116,33 +117,29 @@ export const tests = {
     assert.equal(await page.locator("[data-metric=p50] .was").textContent(), `${p50} → `);
     await goToTry(page, 1);
     await button(page, "Open log").click();
-    await inSight(page, ".panel .tabs");
-    await inSight(page, ".panel .log");
+    await inSight(page, ".detail .log");
   },
 
-  "a phone shows the sliders with the figure, and the broken node first": async (world) => {
+  "a phone shows the sliders with the numbers and the figure": async (world) => {
     const page = await world.open(link(), PHONE);
-    await sheet(page, "Controls").click();
-    await inSight(page, ".mechanism .canvas");
-    await inSight(page, ".standard");
-    // A locator's click would scroll the button to the middle of the screen in Firefox.
-    const box = await button(page, "Diagram").boundingBox();
-    await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
-    await inSight(page, '[data-diagram] [data-node="db"]');
+    await explore(page);
+    for (const part of [".c-numbers", ".c-stage", '[data-control="global.latency"]']) await inSight(page, part);
     assert.deepEqual(await violations(page), []);
   },
 
   "learning paths and the navigation bar lead on": async (world) => {
     const page = await world.open("?lab=quorum", PHONE);
     const path = page.getByRole("navigation", { name: "Learning path" });
+    await page.locator(".story > summary").click();
     await path.locator("[aria-current]", { hasText: "2" }).waitFor();
-    await path.getByRole("link", { name: "Lab 3" }).click();
+    await afterRun(page, () => path.getByRole("link", { name: "Lab 3" }).click());
+    await page.locator(".story > summary").click();
     await path.locator("[aria-current]", { hasText: "3" }).waitFor();
     const site = page.getByRole("navigation", { name: "Site" });
-    await site.getByRole("button", { name: "Menu" }).click();
+    await page.getByLabel("Menu", { exact: true }).click();
     await site.getByRole("link").first().waitFor();
     const addresses = await site.getByRole("link").evaluateAll((links) => links.map((one) => one.href));
-    assert.deepEqual(addresses, ["check/", "docs/", "validate/"].map((folder) => world.address(folder)));
+    assert.deepEqual(addresses, ["docs/", "check/", "validate/"].map((folder) => world.address(folder)));
     await site.getByRole("button", { name: "New design" }).click();
     await dialog(page).waitFor();
   },

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, afterRun, button, drag, metrics, settled, slider, tab, timeline, workerCounters } from "../page.mjs";
+import { BUTTON, afterRun, button, detail, drag, metrics, openDetail, settled, slider, timeline, workerCounters } from "../page.mjs";
 
 /** A link to the first lab at a low rate, so that its runs are short. */
 const LIGHT = "?lab=start&rate=20/s";
@@ -34,14 +34,14 @@ const step = (page, name, key) => afterRun(page, () => slider(page, name).press(
 /** Steps the rate up, and returns the numbers, the figure after scrubbing, the log and the link. */
 async function stepAndInspect(page) {
   await step(page, "rate", "ArrowRight");
-  const figure = page.locator(".mechanism");
+  const figure = page.locator(".figure");
   const first = await figure.innerHTML();
   await timeline(page).press("Home");
-  await page.waitForFunction((before) => document.querySelector(".mechanism").innerHTML !== before, first);
-  await tab(page, /^log$/i).click();
+  await page.waitForFunction((before) => document.querySelector(".figure").innerHTML !== before, first);
+  await openDetail(page, "Log");
   await workerCounters(page);
   await settled(page);
-  const log = await page.locator("#tab-body").innerText();
+  const log = await detail(page, "Log").innerText();
   return { first, scrubbed: await figure.innerHTML(), log, metrics: await metrics(page), rate: new URL(page.url()).searchParams.get("rate") };
 }
 
@@ -54,7 +54,7 @@ function watchEarlyFrames() {
     const isDimmed = (selector) => Number(getComputedStyle(document.querySelector(selector)).opacity) < 1;
     globalThis.early.push({
       busy: document.querySelector("#app main").ariaBusy,
-      dimmed: ["#app .tiles", "#app .verdicts", "#app .main > .panel"].every(isDimmed),
+      dimmed: ["#app .c-numbers", "#app .c-checks", "#app .c-course"].every(isDimmed),
       labelled: document.querySelector(".updating") !== null,
     });
   }).observe(root, { attributeFilter: ["data-picture"] });

@@ -1,7 +1,7 @@
 // The worker that looks into scenarios for the tools of the page, when it is slow and when it dies.
 
 import assert from "node:assert/strict";
-import { button, node, runs, settled, slider, typed } from "../page.mjs";
+import { button, inspect, runs, settled, slider, typed } from "../page.mjs";
 
 const PATH = "nodes.app.concurrency";
 
@@ -19,7 +19,7 @@ function watchReader() {
 async function unheard(world) {
   const page = await world.open("?lab=start&figure=diagram");
   await page.evaluate(watchReader);
-  await node(page, "app").dispatchEvent("click");
+  await inspect(page, "app");
   const value = Number(await typed(page, PATH).inputValue()) + 2;
   await settled(page);
   await page.evaluate(() => (globalThis.held = []));

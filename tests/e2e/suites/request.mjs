@@ -8,7 +8,7 @@ const FIGURE = '[data-figure="request:notable"]';
 /** @type {Record<string, (world: import("../harness.mjs").World) => Promise<void>>} */
 export const tests = {
   "the stepper shows other requests, and a link keeps the choice": async (world) => {
-    const page = await world.open("?lab=outbox");
+    const page = await world.open("?lab=outbox&autoplay=0");
     await shows(page.locator(FIGURE), /Missing event/);
     assert.deepEqual(await violations(page), []);
     await button(page, "Next request").press("Enter");

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PATIENCE } from "../harness.mjs";
-import { BUTTON, CONTROL, LAB, afterRun, analyse, button, sheet, slider, typed, violations } from "../page.mjs";
+import { BUTTON, CONTROL, LAB, afterRun, analyse, button, detail, explore, slider, typed, violations } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 } };
 
@@ -18,6 +18,7 @@ const values = (page) => page.locator("[data-value]");
 /** Types a value as a person would. */
 const type = (page, value) =>
   afterRun(page, async () => {
+    await explore(page);
     await typed(page, CONTROL.name).fill(value);
     await page.keyboard.press("Enter");
   });
@@ -43,7 +44,6 @@ export const tests = {
 
   "a check is made and cancelled by the keyboard": async (world) => {
     const page = await world.open(`?lab=${LAB}`, PHONE);
-    await sheet(page, "Controls").press("Enter");
     await analyse(page, "Check 30 seeds", (target) => target.press("Enter"));
     await within(page, "Cancel").waitFor();
     assert.ok(await card(page).evaluate((card) => card === document.activeElement), "the answer has the focus");
@@ -71,6 +71,7 @@ export const tests = {
     await ended(page);
     await card(page).getByText(/^On average, .+ passes at /).first().waitFor();
     assert.deepEqual(await violations(page), []);
+    await explore(page);
     const last = values(page).last();
     const chosen = await last.getAttribute("data-value");
     const name = await card(page).getByLabel("Control", { exact: true }).inputValue();
@@ -132,6 +133,7 @@ export const tests = {
     await card(page).getByLabel("Second control").selectOption({ index: 1 });
     await ended(page);
     assert.deepEqual(await violations(page), []);
+    await explore(page);
     const last = values(page).last();
     const chosen = (await last.getAttribute("data-value")).split("|");
     const names = [await card(page).getByLabel("X axis").inputValue(), await card(page).getByLabel("Y axis").inputValue()];
@@ -153,6 +155,6 @@ export const tests = {
     await card(page).getByText(/^(The failure (was determined between|does not depend on the seed|became more likely over time)|No single moment determined)/).waitFor();
     await values(page).first().focus();
     await page.keyboard.press("Enter");
-    assert.equal(await page.getByRole("tab", { name: "Log" }).getAttribute("aria-selected"), "true", "a moment leads to the log");
+    await detail(page, "Log").waitFor();
   },
 };

@@ -9,7 +9,7 @@ import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { FULL, RELEASE, Skipped } from "../harness.mjs";
-import { button, dialog, dragToEnd, metrics, settled, shared, slider, state } from "../page.mjs";
+import { button, dialog, dragToEnd, fromHeader, metrics, settled, shared, slider, state } from "../page.mjs";
 
 /** Stands in for Cargo, and holds back the builds that follow the page until the file `resume` exists. */
 const CARGO = `#!/bin/sh
@@ -83,14 +83,14 @@ async function worksAtOnce(world) {
   }
   await page.goto(`${address}?lab=quorum`);
   await settled(page);
-  await button(page, "New design").click();
+  await fromHeader(page, "New design");
   await dialog(page).getByText("the tools are still building").waitFor();
 
   server.resume();
   await server.printed(/The tools are ready/);
   await page.reload();
   await settled(page);
-  await button(page, "New design").click();
+  await fromHeader(page, "New design");
   await dialog(page).locator("netsplit-beginning button").first().waitFor();
   await server.printed(/The gallery and the manual are ready/);
   for (const name of ["", "labs/", "docs/", "check/"]) assert.doesNotMatch(await (await fetch(address + name)).text(), /data-building|is still building/);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, afterRun, button, control, cursor, dialog, metrics, openGallery, settled, shared, shows, slider, small, typed, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, control, cursor, dialog, explore, metrics, openGallery, panel, settled, shared, shows, slider, small, typed, violations } from "../page.mjs";
 import { SCREENS } from "../steps.mjs";
 
 const sentence = (page) => page.locator(".because");
@@ -199,8 +199,8 @@ export const tests = {
     const page = await world.open(`?t=1s#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
     await page.locator(".c-inconclusive").filter({ hasText: "passed with a warning" }).click();
     assert.match(await page.locator(".c-checks .caution").innerText(), /requests.*\[small-sample\]/);
-    await button(page, "Explore").click();
-    await page.locator(".badge.warn").filter({ hasText: "passed with a warning" }).waitFor();
+    await explore(page, "Metrics");
+    await page.locator(".verdict.warn").filter({ hasText: "passed with a warning" }).waitFor();
   },
 
   "only a pause puts the time into a link, which then gives a still": async (world) => {
@@ -224,19 +224,19 @@ export const tests = {
 
   "Explore shows the same run and is remembered, and some links open there": async (world) => {
     const page = await world.open("?lab=start&tab=log");
-    assert.equal(await page.locator(".simple").count(), 0);
+    await panel(page).waitFor();
     await page.goto(world.address("?lab=start&tab=charts"));
     await settled(page);
-    assert.equal(await page.locator(".simple").count(), 0);
+    await panel(page).waitFor();
     await page.goto(world.address("?lab=start&t=15s"));
     await settled(page);
     const simple = await metrics(page);
     await button(page, "Explore").click();
-    await page.locator(".tiles").waitFor();
+    await panel(page).waitFor();
     const all = await metrics(page);
     for (const id of ["availability", "p99"]) assert.equal(all[id], simple[id]);
     await page.goto(world.address("?lab=quorum"));
-    await page.locator(".tiles").waitFor();
+    await panel(page).waitFor();
   },
 
   "a phone gives the figure 45 % of its height, with the step's slider in sight": async (world) => {

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { FULL } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, button, cursor, goToTry, inspector, labs, metrics, settled, shows, slider, tab, typed, view } from "../page.mjs";
+import { BUTTON, LAB, afterRun, button, cursor, detail, explore, goToTry, inspector, labs, metrics, settled, shows, slider, typed, view } from "../page.mjs";
 import { SCREENS, go, walk } from "../steps.mjs";
 import { replaceText, write } from "../workspace.mjs";
 
@@ -28,7 +28,7 @@ function inSight(screen, sample) {
 
 export const tests = {
   "a story narrates only its own seed": async (world) => {
-    const narration = async (seed) => (await world.open(`?lab=raft-election&t=5.16s&seed=${seed}`)).locator(".t-narration");
+    const narration = async (seed) => (await world.open(`?lab=raft-election&t=5.16s&seed=${seed}&explore=events`)).locator(".c-actions");
     await shows(await narration(1), /Split vote/);
     await shows(await narration(2), /becomes leader/);
   },
@@ -54,7 +54,7 @@ export const tests = {
     await settled(page);
     await atStep(page, 3);
     assert.deepEqual([await metrics(page), await cursor(page)], [third, 13]);
-    await afterRun(page, () => page.locator("[data-step-control=timeout] [type=range]").press("PageUp"));
+    await afterRun(page, () => slider(page, "timeout").press("PageUp"));
     await page.waitForURL((url) => !url.searchParams.has("step"));
     await afterRun(page, () => button(page, BUTTON.undo).click());
     assert.deepEqual(await metrics(page), third);
@@ -65,16 +65,17 @@ export const tests = {
     const [defaults, opening] = [await metrics(page), await cursor(page)];
     await goToTry(page, 1);
     const still = await cursor(page);
-    await page.locator(".badge.bad.pointed").click();
+    await explore(page, "Metrics");
+    await page.locator(".verdict.bad.pointed").click();
     await view(page).waitFor();
-    assert.equal(await tab(page, "Operations").getAttribute("aria-selected"), "true");
+    await detail(page, "Operations").waitFor();
     const evidence = await cursor(page);
     assert.ok(evidence > 4 && evidence < still, `the cursor goes to the partition's first stale read, not to ${evidence} s`);
     await go(page, "back");
     assert.deepEqual([await metrics(page), await cursor(page)], [defaults, 6]);
     await button(page, "Inspect Database").click();
     await inspector(page).waitFor();
-    assert.ok(await page.locator(".mechanism").isVisible(), "the figure stays");
+    assert.ok(await page.locator(".figure").isVisible(), "the figure stays");
     await afterRun(page, () => slider(page, "election").press("PageUp"));
     await go(page, "back");
     assert.deepEqual([await metrics(page), await cursor(page)], [defaults, opening]);
@@ -82,7 +83,7 @@ export const tests = {
 
   "a link opens a tab and selects": async (world) => {
     const page = await world.open(`?lab=${LAB}&tab=log&select=lb->app`);
-    assert.equal(await tab(page, "Log").getAttribute("aria-selected"), "true");
+    await detail(page, "Log").waitFor();
     await inspector(page).waitFor();
   },
 
@@ -90,8 +91,9 @@ export const tests = {
     const tutorial = readFileSync(new URL("../../../docs/tutorial.md", import.meta.url), "utf8");
     const [broken, fixed] = [...tutorial.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
     const page = await write(await world.open(), fixed);
+    await explore(page, "Metrics");
     const isQuoted = async (metric) => {
-      const value = await page.locator(`[data-metric=${metric}] .value`).textContent().then((text) => text.split("→ ").at(-1));
+      const value = await page.locator(`[data-number=${metric}] b`).textContent().then((text) => text.split("→ ").at(-1));
       assert.ok(tutorial.includes(`is ${value}`), value);
     };
     await isQuoted("p99");
@@ -99,7 +101,7 @@ export const tests = {
     for (const [text, metric, failed] of [[broken, "availability", 1], [hung, "p99", 0], [fixed, "availability", 0]]) {
       await afterRun(page, () => replaceText(page, text));
       await isQuoted(metric);
-      assert.equal(await page.locator(".badge.bad", { hasText: /[≤≥]/ }).count(), failed);
+      assert.equal(await page.locator(".verdict.bad", { hasText: /[≤≥]/ }).count(), failed);
     }
   },
 };

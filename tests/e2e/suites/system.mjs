@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { deflateRawSync, gzipSync } from "node:zlib";
 import { firefoxCannot } from "../harness.mjs";
-import { BUTTON, LAB, afterRun, analyse, button, dialog, inspector, metrics, node, selectNode, settled, small, typed, violations } from "../page.mjs";
+import { BUTTON, LAB, afterRun, analyse, button, dialog, fromHeader, inspector, metrics, node, selectNode, settled, small, typed, violations } from "../page.mjs";
 
 /** Zipkin traces, ten a second, in which `front` calls `back`. */
 function traces(count = 100, first = 0) {
@@ -33,10 +33,10 @@ const drop = (page, files) =>
     Object.entries(files).map(([name, contents]) => [name, [...Buffer.from(contents)]]),
   );
 
-const title = (page) => page.locator(".app.page .crumb").textContent();
+const title = (page) => page.locator("#app h1").textContent();
 
 async function openImport(page) {
-  await button(page, "New design").click();
+  await fromHeader(page, "New design");
   await dialog(page).getByRole("button", { name: "Import your system" }).click();
   await dialog(page).getByText("Nothing is uploaded: the model").waitFor();
 }
@@ -86,7 +86,7 @@ export const tests = {
 
   "the example is shipped, and help leads to it": async (world) => {
     const page = await world.open();
-    await button(page, "Help").click();
+    await fromHeader(page, "Help");
     await dialog(page).getByRole("button", { name: "Import your system" }).click();
     await button(page, "Try an example").click();
     await dialog(page).locator(".entry-fit svg").first().waitFor();
@@ -98,7 +98,7 @@ export const tests = {
     await drop(page, { "cut.json": traces().slice(0, 1000) });
     await dialog(page).getByRole("alert").getByText("cut.json").waitFor();
     assert.equal(await title(page), before);
-    assert.ok(await button(page, BUTTON.undo).isDisabled());
+    assert.equal(await button(page, BUTTON.undo).count(), 0);
   },
 
   "an import can be cancelled": async (world) => {
@@ -122,7 +122,7 @@ export const tests = {
   "a dropped scenario opens at once, in the workspace": async (world) => {
     const page = await world.open();
     await afterRun(page, () => drop(page, { "mine.json": JSON.stringify({ ...small(), title: "Mine" }) }));
-    assert.equal(await page.getByRole("region", { name: "Edit the design" }).getByLabel("Title").inputValue(), "Mine");
+    assert.equal(await page.getByLabel("Title", { exact: true }).inputValue(), "Mine");
   },
 
   "the inspector shows provenance, and an edited value is declared": async (world) => {
@@ -151,7 +151,7 @@ export const tests = {
 
   "the stress test ranks findings, opens a run and applies a fix": async (world) => {
     const page = await world.open(link({ ...small(), duration: "6s", objectives: [{ want: "availability >= 90%" }] }));
-    await analyse(page, "What breaks it?");
+    await analyse(page, "Stress each part");
     const finding = dialog(page).locator(".findings > li", { hasText: "Single point of failure" }).first();
     await finding.getByText("Breaks the SLO availability >= 90%").waitFor();
     await dialog(page).getByRole("progressbar").waitFor({ state: "hidden", timeout: 120_000 });
@@ -159,7 +159,7 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => finding.getByRole("button", { name: "Open this run" }).click());
     await page.locator(".between").waitFor();
-    await analyse(page, "What breaks it?");
+    await analyse(page, "Stress each part");
     await dialog(page).getByText("results of the last stress test").waitFor();
     await afterRun(page, () => finding.getByRole("button", { name: "Apply the fix" }).click());
     assert.equal(await dialog(page).count(), 0);

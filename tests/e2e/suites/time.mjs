@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { BUTTON, LAB, button, cursor, end, runs, small, timeline } from "../page.mjs";
+import { BUTTON, LAB, button, cursor, end, explore, runs, small, timeline } from "../page.mjs";
 
 const moved = (page, from) =>
   page.waitForFunction(
@@ -14,9 +14,11 @@ export const tests = {
   "a short event can be jumped to, scrubbed and played in slow motion": async (world) => {
     const cues = [{ at: "1s", lasts: "5ms", says: "An election" }];
     const page = await world.open(`?t=0s#s1=${deflateRawSync(JSON.stringify({ ...small(), story: { cues } })).toString("base64url")}`);
-    await button(page, "Next cue").click();
-    await page.locator(".t-narration").getByText("An election").waitFor();
+    await explore(page, "Events");
+    await button(page, "An election").click();
+    await page.locator(".c-actions").getByText("An election").waitFor();
     assert.equal(await cursor(page), 1);
+    await page.locator(".speed > summary").click();
     await page.getByRole("slider", { name: "Time within this event" }).press("ArrowRight");
     const scrubbed = await cursor(page);
     assert.ok(scrubbed > 1 && scrubbed < 1.0002, `scrubbed to ${scrubbed} s`);
@@ -25,7 +27,7 @@ export const tests = {
   },
 
   "plays and pauses": async (world) => {
-    const page = await world.open(`?lab=${LAB}&t=0s`);
+    const page = await world.open(`?lab=${LAB}&t=0s&explore=events`);
     const start = await cursor(page);
     await button(page, BUTTON.play).click();
     await moved(page, start);
@@ -38,7 +40,7 @@ export const tests = {
   },
 
   "steps from event to event and back": async (world) => {
-    const page = await world.open(`?lab=${LAB}&t=1s`);
+    const page = await world.open(`?lab=${LAB}&t=1s&explore=events`);
     const start = await cursor(page);
     await button(page, BUTTON.next).click();
     await moved(page, start);
@@ -52,7 +54,7 @@ export const tests = {
   "scrubbing moves the cursor and never runs again": async (world) => {
     const page = await world.open(`?lab=${LAB}&t=0s`);
     const before = await runs(page);
-    const box = await timeline(page).boundingBox();
+    const box = await page.locator(".c-course").boundingBox();
     await page.mouse.click(box.x + box.width * 0.5, box.y + box.height / 2);
     await moved(page, 0);
     const middle = await cursor(page);

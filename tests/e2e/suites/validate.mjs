@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFileSync, readdirSync } from "node:fs";
 import path from "node:path";
 import { FULL, SITE } from "../harness.mjs";
-import { settled, violations } from "../page.mjs";
+import { explore, metrics, settled, violations } from "../page.mjs";
 
 /** What the topic "calls" gives natively, by the name of the row. */
 const native = new Map(
@@ -161,8 +161,11 @@ export const tests = {
     await page.waitForURL(({ pathname }) => !pathname.endsWith("/validate/"));
     await settled(page);
     assert.equal(await page.locator("html").getAttribute("data-state"), "ready");
-    await page.locator(".claim").getByText("The expected results across those runs are: attempts at the first layer 4,").waitFor();
-    assert.equal(await page.locator('[data-metric="amplification"] .v').innerText(), "64.00");
+    await page.locator(".story > summary").click();
+    await page.getByText("About this lab").click();
+    await page.locator(".notes").getByText("The expected results across those runs are: attempts at the first layer 4,").waitFor();
+    await explore(page, "Metrics");
+    assert.equal((await metrics(page)).amplification, "64.00");
   },
 
   "a run can be stopped and started again": async (world) => {

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { LAB, button, cursor, rendered, selectNode, sheet, shows, stretch, tab, view, violations } from "../page.mjs";
+import { LAB, button, cursor, detail, explore, openDetail, rendered, selectNode, shows, stretch, view, violations } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 
@@ -33,11 +33,10 @@ const STALE = {
 
 const address = (scenario) => `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
 
-/** The page with a tab in front, once it is drawn. */
+/** The page with a view below its figure, once it is drawn. */
 async function opened(world, name, link = `?lab=${LAB}&t=8s`, options = {}) {
   const page = await world.open(link, options);
-  if (options.viewport === PHONE) await sheet(page, "Charts").click();
-  await tab(page, name).click();
+  await openDetail(page, name);
   await view(page).waitFor();
   return page;
 }
@@ -142,14 +141,15 @@ export const tests = {
     assert.equal(after[0], 0);
   },
 
-  "a badge opens its evidence and moves the cursor there": async (world) => {
+  "a failed check opens its evidence and moves the cursor there": async (world) => {
     const page = await world.open(address(STALE));
-    const badge = page.locator(".badge.bad", { hasText: "Linearizability: failed" });
+    await explore(page, "Metrics");
+    const badge = page.locator(".verdict.bad", { hasText: "Linearizability: failed" });
     const before = await cursor(page);
     await badge.focus();
     await page.keyboard.press("Enter");
     await view(page).waitFor();
-    assert.equal(await tab(page, "Operations").getAttribute("aria-selected"), "true");
+    await detail(page, "Operations").waitFor();
     assert.notEqual(await cursor(page), before);
     const proof = view(page).locator(".is-proof");
     await proof.first().waitFor();

@@ -1,7 +1,7 @@
-// Why slow requests are slow: from the tile of p99 to the parts of their time, and to single requests.
+// Why slow requests are slow: from a question to the parts of their time, and to single requests.
 
 import assert from "node:assert/strict";
-import { afterRun, button, cursor, tab, violations } from "../page.mjs";
+import { afterRun, analyse, button, cursor, detail, explore, openDetail, violations } from "../page.mjs";
 
 /** One of its servers is slow. */
 const LAB = "?lab=load-balancing";
@@ -10,20 +10,20 @@ const PHONE = { viewport: { width: 390, height: 844 } };
 const answer = (page) => page.locator(".why");
 const requests = (page) => page.getByRole("group", { name: "The slowest requests" }).getByRole("button");
 
-/** The page with the answer, asked for at the tile. */
+/** The page with the answer, asked for in Analyse. */
 async function asked(world, options = {}) {
   const page = await world.open(LAB, options);
-  await button(page, /^p99 latency: why/).click();
+  await analyse(page, "Why are requests slow");
   await requests(page).first().waitFor();
   await answer(page).locator(".p-waterfall").waitFor();
   return page;
 }
 
 export const tests = {
-  "the tile of p99 leads to the server that is to blame": async (world) => {
+  "a question leads to the server that is to blame": async (world) => {
     const page = await asked(world);
     assert.match(await answer(page).innerText(), /Server 1/);
-    assert.equal(await tab(page, "Latencies").getAttribute("aria-selected"), "true");
+    await detail(page, "Latency").waitFor();
     assert.equal(await answer(page).locator("svg").count(), 2, "two bars, and a waterfall");
     assert.deepEqual(await violations(page), []);
   },
@@ -51,10 +51,11 @@ export const tests = {
     await shown(`Requests that took ${words.split(" took ")[1]}`);
     await button(page, "Show the slowest requests").click();
     await shown("The slowest requests");
-    await tab(page, "Charts").click();
-    await button(page, /why were requests slow at the selected time\?$/).click();
+    await explore(page, "Metrics");
+    await page.locator("[data-number=p99] .item").click();
+    await button(page, /Why were requests slow at the selected time\?$/).click();
     await shown(/^The slowest requests at [\d.]+ s$/);
-    await tab(page, "Log").click();
+    await openDetail(page, "Log");
     await button(page, /^Latency breakdown of request \d+$/).click();
     await shown(/^Request #\d+$/);
     await answer(page).locator(".p-waterfall").waitFor();
@@ -72,6 +73,7 @@ export const tests = {
   "another run has another answer": async (world) => {
     const page = await asked(world);
     const before = await answer(page).innerText();
+    await explore(page);
     await afterRun(page, () => button(page, /new seed/i).click());
     await page.waitForFunction((text) => {
       const now = document.querySelector(".why");

@@ -1,7 +1,7 @@
 // The canvas, the inspector and the text of the workspace.
 
 import assert from "node:assert/strict";
-import { afterRun, alert, button, editing, inspector, metrics, node, rendered, settled, shared, slider, typed, violations } from "../page.mjs";
+import { afterRun, alert, editing, explore, inspector, metrics, node, rendered, settled, shared, slider, startEditing, typed, violations } from "../page.mjs";
 import { SHOP, append, replaceText, text, textBox, write } from "../workspace.mjs";
 
 /** A node's box. The canvas learns its size at the end of a frame, and then renders again. */
@@ -35,7 +35,7 @@ async function enter(page, name, value) {
 export const tests = {
   "a dragged node stays where it is dropped, in the link too, and changes no result": async (world) => {
     const page = await world.open();
-    await button(page, /^edit$/i).click();
+    await startEditing(page);
     const [results, app, db] = [await metrics(page), await box(page, "app"), await box(page, "db")];
     await afterRun(page, () => dragBy(page, app, -20, -130));
     near((await box(page, "app")).y, app.y - 130);
@@ -68,7 +68,7 @@ export const tests = {
 
   "fingers move a node and pinch, with the sliders and SLOs in view": async (world) => {
     const page = await world.open("", { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
-    await button(page, /^edit$/i).tap();
+    await startEditing(page, (target) => target.tap());
     await page.getByRole("group", { name: "Canvas" }).locator('[data-node="app"]').first().waitFor();
     await settled(page);
     const [session, before] = [await page.context().newCDPSession(page), await box(page, "app")];
@@ -83,7 +83,7 @@ export const tests = {
     near(centre(moved).x, centre(before).x + 60);
     await touch([20, 100], [20, 180]);
     near((await box(page, "app")).width, 2 * moved.width);
-    assert.ok((await isInView(slider(page, "global.loss"))) && (await isInView(page.locator(".badge"))));
+    assert.ok((await isInView(slider(page, "global.loss"))) && (await isInView(page.locator(".c-checks summary"))));
   },
 
   "thirty nodes are readable at 1280x720": async (world) => {
@@ -114,17 +114,18 @@ export const tests = {
 
   "an error is marked at its line, and no result is green": async (world) => {
     const page = await write(await world.open());
-    await page.locator(".badge.ok").first().waitFor();
+    await explore(page, "Metrics");
+    await page.locator(".verdict.ok").first().waitFor();
     const invalid = SHOP.replace("replicas", "replcas");
     await replaceText(page, invalid);
     assert.ok(await isInView(page.getByText(/^Line 11: .*replcas.*replicas/)));
     assert.match((await page.locator(".cm-lintRange-error").allTextContents()).join(""), /^replcas/);
-    assert.equal(await page.locator(".badge.ok").count(), 0);
+    assert.equal(await page.locator(".verdict.ok, .c-passed").count(), 0);
     await slider(page, "global.loss").press("ArrowRight");
     await alert(page).getByText("the text has an error").waitFor();
     assert.equal(await text(page), invalid);
     await replaceText(page, SHOP);
-    await page.locator(".badge.ok").first().waitFor();
+    await page.locator(".verdict.ok").first().waitFor();
     assert.deepEqual(await violations(page), []);
   },
 
