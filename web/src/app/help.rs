@@ -25,27 +25,26 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
     html! {
         <Modal title="Help" on_close={close}>
             <p>
-                { "Netsplit simulates a distributed system in your browser. Drag a slider to change a setting, or select a node or call in the \
-                   architecture diagram to inject a fault. Every change reruns the simulation from the start and updates all \
-                   metrics, charts and verdicts. Below a protocol's figure, Architecture shows the nodes and calls. Runs are deterministic: the same link always gives the same results." }
+                { "Netsplit simulates a distributed system in your browser. Drag a slider to change a setting, or click a part of the figure \
+                   to slow or break it. Every change reruns the simulation from the start. Figure, beside the timeline, offers the architecture and other figures. Runs are deterministic: the same link always gives the same results." }
             </p>
             { crate::workspace::import::import_prompt(&props.dispatch) }
             <p>
                 <button type="button" class="do" onclick={find_cheapest}>{ "Find the cheapest" }</button>
-                { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are under Compare and analyse." }
+                { " design that meets the SLOs, for example how many replicas you need. The optimizer, parameter sweeps and the failure search are in Explore, under Analyse." }
             </p>
             { changes_section() }
             <h3>{ "Steps" }</h3>
             <p>
                 { "Each step of a lab asks a question, marks one control or process, and waits for you to change it. \
-                   The last step marks the lab as completed in this browser." }
+                   The lab's name opens all its steps and notes. The last step marks the lab as completed in this browser." }
             </p>
             <h3>{ "Inject a fault" }</h3>
             <p>
                 { "Click a process in a figure to crash, restart, pause or isolate it at the cursor, or a connection to partition or slow it. \
-                   Click a message to lose it. After a pause, the buttons below the figure step from message to message. \
+                   Click a message to lose it. After a pause, the buttons beside Play step from message to message. \
                    With the keyboard, Tab to the figure, move with the arrow keys and press Enter. Undo removes the fault. \
-                   To see one request as a waterfall, choose Follow a request under More figures." }
+                   To see one request as a waterfall, choose Follow a request under Figure." }
             </p>
             <h3>{ "Challenges" }</h3>
             <p>
@@ -54,9 +53,9 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Your own design" }</h3>
             <p>
-                { "New design, or Edit above any figure, opens the workspace. Drag a node to move it, or onto another node to connect the two. \
+                { "New design, or Edit the design in Settings, opens the workspace. Drag a node to move it, or onto another node to connect the two. \
                    Drag the background to pan, and pinch or use Ctrl and the wheel to zoom. Text shows the design as YAML or JSON; \
-                   Ctrl + Space lists the keys. Every change is saved in this browser, under My designs." }
+                   Ctrl + Space lists the keys. Every change is saved in this browser, under My designs in the menu." }
             </p>
             <p>{ "On the canvas, the arrow keys pan, + and \u{2212} zoom, and 0 fits the design. On a node, Shift and an arrow key move it, and F2 renames it." }</p>
             <h3>{ "Offline use" }</h3>
@@ -71,7 +70,8 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Playback" }</h3>
             <p>
-                { "Diamonds on the timeline mark this run's key moments (cues). Playback slows down around each of these moments. To step through a very short event, such as an election, use the slider that appears below the clock." }
+                { "Playback slows down around a run's key moments, which Events lists. While Events is open, the run plays to its end instead of in a loop. \
+                   Click the speed to change it, or to scrub through a very short event such as an election." }
             </p>
             { further_reading() }
         </Modal>
@@ -85,7 +85,13 @@ fn changes_section() -> Html {
             <p>
                 { "After a change, each number shows its old and new value, one sentence says why, and the earlier run stays as a dashed line. \
                    The curve behind a slider is the first number that it changes, at each position. The track is dashed where an SLO or check fails. \
-                   Explore opens every control, chart and tool on the same run." }
+                   Click a number to open its chart." }
+            </p>
+            <h3>{ "Explore" }</h3>
+            <p>
+                { "Explore opens a panel beside the figure. Settings has every control, node, call and fault. Metrics has the checks with their evidence, \
+                   and every number. Events shows single operations and messages. Analyse answers questions over many runs. \
+                   A pin keeps a number or a setting beside the figure." }
             </p>
         </>
     }
