@@ -251,7 +251,8 @@ pub(crate) struct Selection {
     pub(crate) source: String,
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated. Every scenario also accepts
     /// "global.latency=50ms" (one-way latency added to every link), "global.loss=1%" (packet loss), "global.errors=5%" (error
-    /// rate) and "global.load=2" (load multiplier).
+    /// rate) and "global.load=2" (load multiplier). For one node, instance or link, write "errors@app/2=5%", "latency@db=20ms" or
+    /// "loss@app/1->db=1%".
     #[arg(long, value_name = "NAME=VALUE", value_parser = parse_setting)]
     set: Vec<(String, String)>,
     /// Random seed. Defaults to the link's seed, or 1.

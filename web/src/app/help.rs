@@ -41,7 +41,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Inject a fault" }</h3>
             <p>
-                { "Click a process in a figure to crash, restart, pause or isolate it at the cursor, or a connection to partition or slow it. \
+                { "Click a node or link in a figure. Its sliders affect the whole run, and its buttons start a fault at the cursor. \
                    Click a message to lose it. After a pause, the buttons beside Play step from message to message. \
                    With the keyboard, Tab to the figure, move with the arrow keys and press Enter. Undo removes the fault. \
                    To see one request as a waterfall, choose Follow a request under Figure." }

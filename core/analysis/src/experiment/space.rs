@@ -2,6 +2,7 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::params::{Issue, Issues};
+use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -223,7 +224,8 @@ impl Space {
         for Axis { name, .. } in &self.axes {
             let control = scenario.controls.iter().find(|control| control.name == *name);
             let path = control.and_then(|control| control.path.as_ref()).unwrap_or(name);
-            if let Some(other) = axis_by_path.insert(path, name) {
+            let path = PartSlider::parse(name).map_or_else(|| path.clone(), |slider| slider.name());
+            if let Some(other) = axis_by_path.insert(path.clone(), name) {
                 let problem =
                     format!("{other} and {name} both set {path}; put all its values in one list");
                 let path = name.clone();

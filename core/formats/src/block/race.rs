@@ -132,7 +132,10 @@ pub(super) fn check_not_overridden(
     path: &Path,
     issues: &mut Issues,
 ) {
-    if let Some(variant) = variants.iter().find(|variant| variant.fixed.contains(name)) {
+    let slider = netsplit_scenario::internal::PartSlider::parse;
+    let is_same =
+        |other: &String| other == name || slider(name).is_some_and(|it| slider(other) == Some(it));
+    if let Some(variant) = variants.iter().find(|variant| variant.fixed.iter().any(is_same)) {
         let design = &variant.name;
         let problem = format!(
             "expected a setting that all compared designs share, found `{name}`, which \"{design}\" sets"

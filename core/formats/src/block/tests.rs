@@ -22,6 +22,16 @@ fn a_lab_without_steps_has_a_readable_link() {
 }
 
 #[test]
+fn a_block_sets_and_lists_the_sliders_of_parts() {
+    let block = resolve(
+        "lab: start\nset: { latency@db->app/1: 27ms }\ncontrols: [latency@app/1->db, errors@app/2]",
+    );
+    let text = block_text(&block.link);
+    assert!(text.contains("latency@app/1->db") && text.lines().count() < 8, "{text}");
+    assert_eq!(resolve(&text).link.document.get("faults.1.add"), Some(&"27ms".into()));
+}
+
+#[test]
 fn steps_start_from_the_block_settings() {
     for keys in ["steps: [{ says: Look., t: 3s }]", "steps: true", "step: 2"] {
         let block = resolve(&format!("lab: start\nset: {{ replicas: 5 }}\n{keys}"));
