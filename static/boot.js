@@ -125,6 +125,12 @@
   /** Loads what few need. */
   const late = (script) => import(address(versioned(script)));
 
+  /** @param {Event} event Fetches the search for a fix when it reaches the button. A click reports a failed download. */
+  const prefetchFixSearch = ({ target }) => {
+    if (target instanceof Element && target.closest(".find-fix")) late("guidance").then((script) => script.prefetchFixSearch()).catch(() => {});
+  };
+  for (const type of ["pointerover", "focusin"]) addEventListener(type, prefetchFixSearch);
+
   /** Keeps the site for visits without a connection, after everything else; a frame is somebody else's page. */
   const keeps = () => !framed && self === top && !opaque && navigator.serviceWorker;
   const keep = async (binary) => (await late("offline-cache")).cacheVisit(binary, address(`./worker-boot.js?${pageJs.split("/").pop()}`).href);

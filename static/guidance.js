@@ -108,35 +108,45 @@ class Advice extends Guidance {
   }
 }
 
-/** Searches for a fix of each failed SLO of the attributes `scenario` and `seed`. It passes the fixed scenario to the page. */
-class Fixes extends Guidance {
-  #worker = new ToolsWorker("the search for a fix");
+const fixWorker = new ToolsWorker("the search for a fix");
 
+/** Downloads and starts the search before it is asked for. */
+export const prefetchFixSearch = () => fixWorker.request({ method: "load" });
+
+/** Searches for one fix of the failed SLOs of the attributes `scenario` and `seed`, and passes it to the page at once. */
+class Fixes extends Guidance {
   disconnectedCallback() {
-    this.#worker.cancel();
+    fixWorker.cancel();
   }
 
   async show() {
-    this.firstChild.textContent = "Testing changes to the design…";
-    const values = [this.getAttribute("scenario"), Number(this.getAttribute("seed"))];
-    const answers = await this.#worker.request({ method: "call", name: "findFixes", values });
-    this.replaceChildren(element("div", { role: "status" }, ...answers.map((answer) => this.#answer(answer))));
-    this.querySelector("button")?.focus();
+    const status = element("p", { role: "status", textContent: "Loading the search…" });
+    const count = element("p", { className: "hint", textContent: "No runs yet" });
+    this.replaceChildren(status, element("progress", { ariaLabel: "Search for a fix" }), count);
+    await prefetchFixSearch();
+    status.textContent = "Testing changes that remove the cause…";
+    let runs = 0;
+    const onRun = () => {
+      runs += 1;
+      count.textContent = `${runs} ${runs === 1 ? "run" : "runs"} so far`;
+    };
+    const job = { method: "findFixes", scenario: this.getAttribute("scenario"), seed: Number(this.getAttribute("seed")) };
+    const { fix, unfixed } = await fixWorker.request(job, onRun);
+    if (fix) this.choose(...fix);
+    else this.replaceChildren(element("div", { role: "status" }, ...unfixed.map((answer) => this.#answer(answer))));
   }
 
-  /** @param {{ slos: string[], parts: [string, string][], stoppedEarly: boolean, fixed: string | null }} answer */
-  #answer({ slos, parts, stoppedEarly, fixed }) {
+  /** @param {{ slos: string[], parts: [string, string][], stoppedEarly: boolean }} answer */
+  #answer({ slos, parts, stoppedEarly }) {
     const noFix = stoppedEarly
       ? "No fix was found before the search reached its limit. The command netsplit lint searches further."
       : "No fix was found. None of the changes that Netsplit knows makes this pass without harming another check.";
-    const rows = [...parts, ...(fixed ? [] : [["Fix", noFix]])];
-    const apply = element("button", { type: "button", className: "primary", textContent: "Apply the fix", onclick: () => this.choose(fixed) });
+    const rows = [...parts, ["Fix", noFix]];
     return element(
       "section",
       { className: "diagnosis" },
       element("h3", { textContent: `Failed: ${slos.join(", ")}` }),
       element("dl", {}, ...rows.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, text)])),
-      ...(fixed ? [apply] : []),
     );
   }
 }

@@ -20,7 +20,7 @@ export function run(scenario: ScenarioInput | string, options?: Options): Promis
  * Runs a scenario, and finds the trigger, the cause and a tested fix of each failed SLO. If no SLO fails, the result has the cause of
  * the worst symptom, or is empty. It equals the `diagnosis` of `netsplit run --json`.
  *
- * The arguments and errors are those of {@link run}. The analysis tools load on first use, and up to 20 reruns block the calling thread.
+ * The arguments and errors are those of {@link run}. The analysis tools load on first use, and the reruns block the calling thread.
  */
 export function diagnose(scenario: ScenarioInput | string, options?: Options): Promise<Diagnosis[]>;
 

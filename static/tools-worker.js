@@ -42,7 +42,13 @@ const call = ({ name, values }) => JSON.parse(tools[name](...values));
 /** @param {{ challenge: string, solution: string }} job */
 const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challenge, solution, report));
 
-const METHODS = { buildModel, stressTest, grade, call };
+/** @param {{ scenario: string, seed: number }} job */
+const findFixes = ({ scenario, seed }) => JSON.parse(tools.findFixes(scenario, seed, () => report({ ran: true })));
+
+/** Only starts the worker. */
+const load = () => true;
+
+const METHODS = { buildModel, stressTest, grade, findFixes, load, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

@@ -93,6 +93,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
         }
     }
     let mut printed_warnings = Vec::new();
+    let mut is_fix_printed = false;
     for (answer, members) in groups {
         for slo in members {
             write_slo(out, &report.summary, slo);
@@ -103,7 +104,16 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
                 }
             }
         }
-        answer.inspect(|answer| write_answer(out, answer));
+        if let Some(mut answer) = answer.cloned() {
+            if let Some(fix) = &mut answer.fix
+                && std::mem::replace(&mut is_fix_printed, true)
+            {
+                fix.text = format!("The same change. {}", fix.result);
+                fix.cost = None;
+                fix.set.clear();
+            }
+            write_answer(out, &answer);
+        }
     }
 }
 
@@ -130,7 +140,7 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
         };
         out.paragraph(INDENT, Tone::Strong, &label, text);
     }
-    if let Some(fix) = &answer.fix {
+    if let Some(fix) = answer.fix.as_ref().filter(|fix| !fix.set.is_empty()) {
         out.unwrapped_line(&format!("{INDENT}{:9}{}", "", super::set_flags(fix)));
     }
     if answer.stopped_early {

@@ -1,8 +1,8 @@
 //! Items that only other Netsplit crates need. They are not part of the public API and may change in any release.
 
 pub use crate::diagnosis::answer::{
-    Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
-    default_caveats, unset_defaults,
+    Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE, default_caveats,
+    unset_defaults,
 };
 pub use crate::diagnosis::cause::callouts::measure_causes;
 pub use crate::diagnosis::cause::change::{
@@ -10,6 +10,7 @@ pub use crate::diagnosis::cause::change::{
     Scope,
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
+pub use crate::diagnosis::fix::words::Fix;
 pub use crate::diagnosis::trigger::{Triggers, find_triggers};
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;

@@ -2,6 +2,7 @@
 //!
 //! Arguments and results are JSON.
 
+use js_sys::Function;
 use netsplit_core::experiment;
 use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
@@ -13,6 +14,7 @@ use netsplit_core::internal::session::apply_fix;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
+use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// The event budget for measuring one piece of advice: a few seconds in a browser.
@@ -35,10 +37,15 @@ fn with_simulator(
     to_json_result(try_measure())
 }
 
-fn answers(document: &Document, seed: u32, sample: Option<u32>) -> Result<Vec<Answer>, Issues> {
+fn answers(
+    document: &Document,
+    seed: u32,
+    sample: Option<u32>,
+    on_run: &dyn Fn(),
+) -> Result<Vec<Answer>, Issues> {
     let run = experiment::run_sampled(document, seed, sample)?;
     let mut diagnosis = Diagnosis::of(&run, seed);
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).inspect(|_| on_run()).collect();
     diagnosis.experiment(document, (&run, seed), &run_jobs, &|| false);
     Ok(diagnosis.answers)
 }
@@ -49,35 +56,33 @@ fn answers(document: &Document, seed: u32, sample: Option<u32>) -> Result<Vec<An
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
 pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String, String> {
-    let answers = parse_marked(scenario).and_then(|document| answers(&document, seed, sample));
+    let answers =
+        parse_marked(scenario).and_then(|document| answers(&document, seed, sample, &|| {}));
     to_json_result(answers.map(|answers| json!(answers)))
 }
 
-/// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `fixed` is the scenario with the fix.
+/// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
+/// `fix` lists the fixed scenario, its name, a statement and the path of the trigger's setting.
 ///
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(js_name = findFixes, skip_typescript)]
-pub fn find_fixes(scenario: &str, seed: u32) -> Result<String, String> {
+pub fn find_fixes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
+    let on_run = || drop(on_run.call0(&JsValue::NULL));
     to_json_result(parse_marked(scenario).and_then(|document| {
-        let mut remaining = answers(&document, seed, None)?;
-        let mut groups = Vec::new();
-        while let Some(answer) = remaining.first().cloned() {
-            let slos: Vec<_> = remaining
-                .extract_if(.., |other| answer.covers(other))
-                .map(|other| other.slo)
-                .collect();
-            let fixed =
-                answer.fix.as_ref().map(|fix| apply_fix(&document, &fix.set)).transpose()?;
-            groups.push(json!({
-                "slos": slos,
-                "parts": answer.parts(),
-                "stoppedEarly": answer.stopped_early,
-                "fixed": fixed.map(|design| design.text()),
-            }));
-        }
-        Ok(groups.into())
-    }))
+let mut remaining = answers(&document, seed, None, &on_run)?;
+if let Some(fix) = remaining.iter().find_map(|answer| answer.fix.as_ref()) {
+let fixed = apply_fix(&document, &fix.set)?.text();
+let slider = fix.trigger_setting.as_deref().unwrap_or_default();
+return Ok(json!({ "fix": [fixed, fix.name, fix.statement, slider], "unfixed": [] }));
+}
+let mut groups = Vec::new();
+while let Some(answer) = remaining.first().cloned() {
+let slos: Vec<_> = remaining.extract_if(.., |other| answer.covers(other)).map(|other| other.slo).collect();
+groups.push(json!({ "slos": slos, "parts": answer.parts(), "stoppedEarly": answer.stopped_early }));
+}
+Ok(json!({ "fix": null, "unfixed": groups }))
+}))
 }
 
 /// A scenario's failed checks with their causes and fixes, and its advice without measurements.

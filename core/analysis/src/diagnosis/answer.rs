@@ -3,27 +3,24 @@
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
-use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::internal::cause::Cause;
-use netsplit_scenario::internal::{
-    default_notices, input_text, is_custom_design, standard_entry, standard_path, symptom_ids,
-};
+use netsplit_scenario::internal::{default_notices, is_custom_design, symptom_ids};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::ser::{Serialize, SerializeStruct, Serializer};
-use serde_json::Value;
 
 use super::check::Check;
-use crate::diagnosis::fix::cures::{CandidateFix, Leads};
-use crate::diagnosis::fix::mechanisms::mechanism_settings;
-use crate::diagnosis::fix::search::FixSearch;
-use crate::diagnosis::trigger::{TriggerSearch, Triggers};
+use super::fix::mechanisms::mechanism_settings;
+use super::fix::words::Fix;
+use super::goal::Goal;
+use super::reruns::{Budget, Reruns};
+use super::trigger::Triggers;
+use super::{Findings, diagnose};
 use crate::experiment;
-use crate::experiment::seeds::Design;
-use crate::guidance::effect::MeasuredEffect;
-use crate::guidance::simulator::{Job, Sample, Simulator};
+use crate::guidance::simulator::{Job, Simulator};
 use crate::internal::{CauseChain, Profile};
 
 /// The most events that [`Diagnosis::of`] repeats with tracing.
@@ -32,10 +29,7 @@ pub const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 /// The number of seeds on which a fix must pass.
 const FIX_SEEDS: u32 = 3;
 
-/// The most reruns for triggers and fixes. The traced rerun and two trials of unset defaults bring the total to 20.
-pub const MAX_EXPERIMENTS: u32 = 17;
-
-/// The most events of those reruns together.
+/// The budget of the reruns for triggers and a fix, in events.
 pub const EXPERIMENT_EVENT_BUDGET: f64 = 1e7;
 
 /// The explanation of a run. It is empty for a healthy run.
@@ -61,17 +55,6 @@ pub struct Answer {
     pub fix: Option<Fix>,
     /// True if a budget ended the search while a part of the answer was unknown.
     pub stopped_early: bool,
-}
-
-/// A change that makes an SLO pass on three seeds, and worsens no other SLO or verdict.
-#[derive(Clone, PartialEq, Debug, serde::Serialize)]
-pub struct Fix {
-    /// The change and its result, in sentences.
-    pub text: String,
-    /// A sentence on each metric whose mean over those seeds gets clearly worse.
-    pub cost: Option<String>,
-    /// The change as `PATH=VALUE` arguments of `--set`.
-    pub set: Vec<String>,
 }
 
 impl Diagnosis {
@@ -121,21 +104,7 @@ impl Diagnosis {
         Self { answers, caveats, profile }
     }
 
-    /// The cause of a check that failed, or of the worst symptom if the check is inconclusive.
-    pub(super) fn cause_of(
-        &self,
-        check: &Check,
-        summary: &Summary,
-        cleared: &[u32],
-    ) -> Option<CauseChain> {
-        if check.outcome(summary) == Some(CheckOutcome::No) {
-            self.profile.as_ref()?.explain_without(check.id(), cleared)
-        } else {
-            self.answers.first()?.cause.clone()
-        }
-    }
-
-    /// Finds the triggers and a fix of each failed SLO by experiment. `run` must be the run of `document` that was diagnosed.
+    /// Finds the triggers of each failed SLO, and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
     ///
     /// `run_jobs` executes the reruns. The search also ends once `is_cancelled` returns true.
     pub fn experiment(
@@ -146,43 +115,28 @@ impl Diagnosis {
         is_cancelled: &dyn Fn() -> bool,
     ) {
         let checks = failed_slos(&run.summary).map(|index| Check::of_slo(&run.plan, index));
-        let mut failures: Vec<_> = checks.zip(&mut self.answers).collect();
-        if failures.is_empty() || run.summary.truncated.is_some() || run.recording.sampled > 0 {
+        let goal = Goal::passing(checks);
+        if goal.targets.is_empty() || run.summary.truncated.is_some() || run.recording.sampled > 0 {
             return;
         }
-        let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs).repeating(
-            document,
-            (run, seed),
-            MAX_EXPERIMENTS,
+        let mut simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
+        let failing = simulator.start_from(document, run, seed);
+        let budget = Budget {
+            events: EXPERIMENT_EVENT_BUDGET,
+            traced_events: MAX_EVENTS_TO_TRACE,
             is_cancelled,
-        );
-        let rerun = |document: &Document, seed| simulator.summary(document, seed);
-        for (check, answer) in &mut failures {
-            let search =
-                TriggerSearch { check, document, summary: &run.summary, seed, rerun: &rerun };
-            match search.run() {
-                Some(triggers) => {
-                    let profile = self.profile.as_ref();
-                    answer.cause = profile
-                        .and_then(|profile| profile.explain_without(check.id(), &triggers.cleared));
-                    answer.triggers = triggers;
-                }
-                None => answer.stopped_early = true,
-            }
-        }
-        let baseline = simulator.run_all_seeds(document).ok();
-        let mut known_fixes = Vec::new();
-        for (check, answer) in failures {
-            if let Some(baseline) = baseline.as_ref().filter(|sample| !sample.is_truncated()) {
-                let leads = Leads::new(&run.plan, answer.causes(), &answer.triggers);
-                let result = FixSearch::new(&check, baseline, leads, &simulator).run(&known_fixes);
-                let change = result.best_fix.filter(|_| result.passes);
-                answer.fix = change
-                    .as_ref()
-                    .and_then(|change| Fix::of(change, &check, baseline, &simulator));
-                known_fixes.extend(change);
-            }
-            answer.stopped_early |= answer.fix.is_none() && simulator.is_exhausted();
+        };
+        let reruns = Reruns::new(&simulator, budget, &failing);
+        reruns.add_profile(&failing, self.profile.take());
+        let Findings { explanations, search } = diagnose(&goal, &failing, &reruns);
+        for (index, (answer, explanation)) in self.answers.iter_mut().zip(explanations).enumerate()
+        {
+            answer.fix =
+                Fix::of(&search, (index, &goal.targets[index].check), document, &simulator);
+            answer.stopped_early |=
+                explanation.triggers.is_none() || answer.fix.is_none() && reruns.is_exhausted();
+            answer.triggers = explanation.triggers.unwrap_or_default();
+            answer.cause = explanation.cause;
         }
     }
 }
@@ -235,49 +189,6 @@ impl Serialize for Answer {
         fields.serialize_field("stopped_early", &self.stopped_early)?;
         fields.end()
     }
-}
-
-impl Fix {
-    /// Describes a change that has passed on all seeds; `None` if `--set` would refuse it.
-    fn of(
-        candidate: &CandidateFix,
-        check: &Check,
-        baseline: &Sample,
-        simulator: &Simulator<'_>,
-    ) -> Option<Self> {
-        let fixed = simulator.run_all_seeds(&candidate.apply_to(&baseline.document)?).ok()?;
-        let settings =
-            set_arguments([&baseline.document, &fixed.document], &candidate.change.settings);
-        Design::with(&baseline.document, &settings).ok()?;
-        let result = match check.goal {
-            Slo::Metric { .. } => format!("{}, and the SLO", check.result_clause(&fixed.runs[0])),
-            Slo::Verdict(_) => check.name.clone(),
-        };
-        let costs = MeasuredEffect::from_samples(baseline, &fixed, &[]).costs;
-        Some(Self {
-            text: format!(
-                "{}. Then {result} passes on {FIX_SEEDS} of {FIX_SEEDS} seeds.",
-                candidate.change.description
-            ),
-            cost: (!costs.is_empty()).then(|| costs.join(" ")),
-            set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
-        })
-    }
-}
-
-/// The settings in standard terms, without those that change nothing or that a later one overwrites.
-fn set_arguments(
-    [original, fixed]: [&Document; 2],
-    settings: &[(String, Value)],
-) -> Vec<(String, String)> {
-    let mut arguments: Vec<(String, String)> = Vec::new();
-    for (path, value) in settings.iter().filter(|(path, _)| original.get(path) != fixed.get(path)) {
-        let (_, value) = standard_entry(fixed.value(), path, value);
-        let path = standard_path(path);
-        arguments.retain(|(earlier_path, _)| *earlier_path != path);
-        arguments.push((path, input_text(&value)));
-    }
-    arguments
 }
 
 /// The notices about default settings that contribute to a run's bad results. A lab has none, because its defaults are deliberate.

@@ -1,6 +1,6 @@
 //! An objective or verdict under diagnosis, and how far a run is from passing it.
 
-use super::Failure;
+use super::failure::Failure;
 use crate::guidance::simulator::{Sample, check_results};
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{CheckOutcome, Summary};
@@ -59,11 +59,6 @@ impl Check {
         unmet_checks
     }
 
-    /// A placeholder check for a degradation that violates no SLO.
-    pub(super) fn placeholder() -> Self {
-        Self { name: String::new(), slo_index: None, goal: Slo::Verdict("contained".to_owned()) }
-    }
-
     /// The id of the checked metric or verdict.
     pub(super) fn id(&self) -> &str {
         let (Slo::Metric { id, .. } | Slo::Verdict(id)) = &self.goal;
@@ -73,14 +68,6 @@ impl Check {
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         Declaration::of(self.id()).is_some_and(Declaration::checks_correctness)
-    }
-
-    /// The threshold in seconds, if the check limits a duration.
-    pub(super) fn time_limit(&self, run: &Summary) -> Option<f64> {
-        let Slo::Metric { id, bound, .. } = &self.goal else {
-            return None;
-        };
-        (run.metric(id)?.unit == Unit::Seconds).then_some(*bound)
     }
 
     pub(super) fn outcome(&self, run: &Summary) -> Option<CheckOutcome> {
@@ -159,17 +146,12 @@ impl Check {
                 let value = run.metric(id).and_then(|metric| metric.value);
                 value.map_or(UNMEASURED_GAP, |value| (value - bound).abs().max(f64::MIN_POSITIVE))
             }
+            (Slo::Verdict(id), Some(CheckOutcome::No)) => {
+                let size = Harm::metric_of_verdict(id).and_then(|metric| run.metric(metric)?.value);
+                size.map_or(UNMEASURED_GAP, |size| size.max(f64::EPSILON))
+            }
             _ => UNMEASURED_GAP,
         }
-    }
-
-    /// The first seed on which the check fails, or else the first on which it is inconclusive.
-    pub(super) fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
-        let first_failure =
-            sample.runs.iter().find(|run| self.outcome(run) == Some(CheckOutcome::No));
-        let first_not_passed =
-            || sample.runs.iter().find(|run| self.outcome(run) != Some(CheckOutcome::Yes));
-        first_failure.or_else(first_not_passed).map(|run| run.seed)
     }
 
     /// Describes the failure on `seed`. The caller adds the causes and the fix.

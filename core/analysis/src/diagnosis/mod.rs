@@ -1,202 +1,77 @@
-//! Diagnoses each objective or verdict that did not pass: its trigger, its cause and a measured fix.
+//! Diagnoses the objectives and verdicts that did not pass: the trigger and the cause of each, and one tested fix for all.
 //!
-//! [`answer`] does so for one run, with few reruns. [`diagnose`] uses the same steps on more seeds, with a larger budget.
+//! `run` and the page (`answer`), `lint` (`failure`) and `report` (`guidance::stress`) all call [`diagnose`], and differ in goal and budget.
 
 pub(crate) mod answer;
 pub(crate) mod cause;
 mod check;
+pub(crate) mod failure;
 pub(crate) mod fix;
+pub(crate) mod goal;
+pub(crate) mod reruns;
 pub(crate) mod trigger;
 
-use netsplit_base::internal::SortedMap;
-use netsplit_base::params::Issues;
-use netsplit_base::summary::CheckOutcome;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_scenario::scenario::Document;
-use serde_json::Value;
 
-use crate::experiment;
-use crate::guidance::advisor::resources::Resource;
-use crate::guidance::advisor::{Advice, Change};
-use crate::guidance::assessment::{Assessment, Rating, assess};
-use crate::guidance::simulator::{Run, Sample, Simulator};
-use answer::Diagnosis;
-use check::Check;
-use fix::cures::Leads;
-use fix::search::FixSearch;
+use crate::distinct::distinct;
+use crate::guidance::simulator::{Sample, without_lesson};
+use crate::internal::CauseChain;
+use fix::search::{SearchResult, search};
+use fix::trials::Trials;
+use goal::{Goal, Target};
+use reruns::Reruns;
 use trigger::{TriggerSearch, Triggers};
 
-/// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
-#[derive(Clone, Debug)]
-#[non_exhaustive]
-pub struct Failure {
-    /// The lint rule under which the failure is reported: `slo-failed`, `verdict-failed` or `inconclusive`.
-    pub rule: &'static str,
-    /// The check's dotted path: `objectives.<index>` for an SLO, or `verdicts.<id>` for a built-in check that is not listed as an SLO.
-    pub path: String,
-    /// The SLO as written in the scenario, or the id of the built-in check.
-    pub check: String,
-    /// [`CheckOutcome::No`] if the check failed on any seed; otherwise [`CheckOutcome::Undecided`] (inconclusive).
-    pub holds: CheckOutcome,
-    /// A message that says on how many seeds the check did not pass, and what was measured.
-    pub problem: String,
-    /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
-    pub trigger: Option<String>,
-    /// The measured cause in one run in which the check did not pass, in the same form. Empty if the cause is unknown.
-    pub causes: Vec<String>,
-    /// A fix that makes the check pass on every seed; `None` if no such fix was found.
-    #[doc(alias = "fix")]
-    pub cure: Option<Assessment>,
-    /// The best partial fix, if no complete fix was found and some change still gave a net improvement.
-    pub mitigation: Option<Assessment>,
-    /// A message that explains why no complete fix is offered; `None` if [`Self::cure`] holds a fix.
-    pub no_cure: Option<String>,
+/// The fraction of a budget that the search for triggers may use, so that many faults leave enough for the fix.
+const TRIGGER_BUDGET_RATIO: f64 = 1.0 / 3.0;
+
+/// Why one target is missed.
+struct Explanation {
+    /// `None` if the budget did not suffice.
+    triggers: Option<Triggers>,
+    cause: Option<CauseChain>,
 }
 
-impl Failure {
-    pub(crate) fn is_passed_by(&self, sample: &Sample) -> bool {
-        let mut unmet_checks = Check::unmet_in(sample).into_iter();
-        unmet_checks.all(|check| check.name != self.check)
-    }
-
-    /// Adds the trigger and the cause on the seed of `diagnosis`, and returns their places.
-    fn explain(
-        &mut self,
-        check: &Check,
-        baseline: &Sample,
-        (diagnosis, seed): (&Diagnosis, u32),
-        simulator: &Simulator<'_>,
-    ) -> Leads {
-        let summary = baseline.run(seed);
-        let rerun = |document: &Document, seed| simulator.summary(document, seed);
-        let search =
-            TriggerSearch { check, document: &baseline.document, summary, seed, rerun: &rerun };
-        let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
-        let triggers: Triggers = triggers.unwrap_or_default();
-        let cause = diagnosis.cause_of(check, summary, &triggers.cleared);
-        let without_full_stop = |text: &String| text.trim_end_matches('.').to_owned();
-        self.trigger = triggers.text.as_ref().map(without_full_stop);
-        self.causes = cause.iter().map(|chain| without_full_stop(&chain.text)).collect();
-        Leads::new(&baseline.plan, cause.as_ref().map_or(&[], |chain| &chain.causes), &triggers)
-    }
-
-    fn advice(&self, change: Change, lab: &'static str) -> Advice {
-        Advice {
-            rule: self.rule,
-            path: self.path.clone(),
-            problem: self.problem.clone(),
-            remedy: change.description,
-            fix: change.settings,
-            lab,
-            source: "Simulation of this scenario",
-            milder: Vec::new(),
-            exposing_fault: Value::Null,
-            key_metrics: &[],
-        }
-    }
+/// The result of [`diagnose`].
+pub(crate) struct Findings {
+    /// One for each target, unless the goal states the triggers.
+    explanations: Vec<Explanation>,
+    pub(crate) search: SearchResult,
 }
 
-/// Simulates a scenario, and searches for the causes of and a fix for each SLO or built-in check that does not pass.
-///
-/// SLOs are listed first. The list is empty if `simulator` has zero seeds.
-///
-/// # Errors
-/// Every validation error in the scenario.
-pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
-    let baseline = simulator.run_all_seeds(document)?;
-    let mut diagnoses = SortedMap::new();
-    let mut failures = Vec::new();
-    let mut known_fixes = Vec::new();
-    for check in Check::unmet_in(&baseline) {
-        let Some(seed) = check.first_unmet_seed(&baseline) else {
-            continue;
-        };
-        let mut failure = check.describe_failure(&baseline, seed);
-        let unconfirmed_slos = &baseline.run(seed).unconfirmed_slos;
-        if check.slo_index.is_some_and(|index| unconfirmed_slos.contains(&index)) {
-            failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
-            failures.push(failure);
-            continue;
-        }
-        let mut leads = Leads::default();
-        if failure.holds == CheckOutcome::No || check.slo_index.is_some() {
-            if !diagnoses.contains_key(&seed) {
-                let run = experiment::run(document, seed)?;
-                diagnoses
-                    .insert(seed, Diagnosis::tracing_at_most(&run, seed, f64::INFINITY, &|| false));
-            }
-            leads = failure.explain(&check, &baseline, (&diagnoses[&seed], seed), simulator);
-        }
-        if baseline.is_truncated() {
-            let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
-            failure.no_cure = Some(advice.to_owned());
-        } else if failure.holds == CheckOutcome::No || check.slo_index.is_some() {
-            let result = FixSearch::new(&check, &baseline, leads, simulator).run(&known_fixes);
-            let candidate = result.best_fix.as_ref().map(|steps| {
-                assess(document, &failure.advice(steps.change.clone(), steps.lab), simulator)
-            });
-            let candidate = candidate.filter(|assessment| assessment.rating != Rating::Harmful);
-            if result.passes && candidate.is_some() {
-                failure.cure = candidate;
-                known_fixes.extend(result.best_fix);
-            } else {
-                failure.mitigation = candidate.filter(|assessment| assessment.benefit > 0.0);
-                failure.no_cure = Some(result.to_string());
-            }
-        } else {
-            failure.no_cure = Some(
-                "Netsplit did not search for a fix, because this check is not an SLO; add the check to `slos` to enable the search".to_owned(),
-            );
-        }
-        failures.push(failure);
-    }
-    Ok(failures)
+/// Explains each target of `goal`, which some run of `failing` misses, and searches for one change that meets as many as possible.
+pub(crate) fn diagnose(goal: &Goal<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Findings {
+    let failing = Sample { document: without_lesson(&failing.document), ..failing.clone() };
+    let unexplained = goal.targets.iter().filter(|_| goal.triggers.is_none());
+    let explanations: Vec<_> =
+        unexplained.map(|target| explain(target, &failing, reruns)).collect();
+    let found = explanations.iter().filter_map(|explanation| explanation.triggers.as_ref());
+    let paths = found.flat_map(|triggers| &triggers.paths).chain(goal.triggers.iter().flatten());
+    let trials = Trials::new(goal, &failing, &distinct(paths.cloned()), reruns);
+    Findings { search: trials.as_ref().map(search).unwrap_or_default(), explanations }
 }
 
-/// A degradation that a stress test caused.
-pub(crate) struct Incident<'a> {
-    pub(crate) title: &'a str,
-    /// The SLOs that the incident violates.
-    pub(crate) violated_slos: &'a [String],
-    pub(crate) bottleneck: Option<Resource>,
-    /// Scores the degradation that remains in a run.
-    pub(crate) degradation_score: &'a dyn Fn(&Run) -> f64,
-}
-
-/// Returns the best fix for an incident, and whether it removes the degradation on every seed.
-pub(crate) fn find_incident_fix(
-    sample: &Sample,
-    incident: &Incident<'_>,
-    simulator: &Simulator<'_>,
-) -> Option<(Assessment, bool)> {
-    let seed = sample.runs.first()?.seed;
-    let mut checks = Check::unmet_in(sample).into_iter();
-    let check = checks
-        .find(|check| incident.violated_slos.contains(&check.name))
-        .unwrap_or_else(Check::placeholder);
-    let mut failure = check.describe_failure(sample, seed);
-    if check.slo_index.is_none() {
-        (failure.rule, failure.path, failure.problem) =
-            ("harm", String::new(), incident.title.to_owned());
-    }
-    let result =
-        FixSearch::new(&check, sample, Leads::default(), simulator).for_incident(incident).run(&[]);
-    let steps = result.best_fix?;
-    let mut fix = assess(&sample.document, &failure.advice(steps.change, steps.lab), simulator);
-    // Keep a working fix even if it is rated harmful: the rating uses totals, in which a rarely used endpoint or a backlog may count for less than the
-    // fix's cost.
-    if fix.rating == Rating::Harmful {
-        if !result.passes {
-            return None;
-        }
-        fix.rating = Rating::TradeOff;
-    }
-    if let Some((_, difference)) = fix.trials.first_mut().filter(|_| result.passes) {
-        if difference.better.is_empty() {
-            difference.better.push("the harm ends".to_owned());
-        }
-        if fix.rating == Rating::TradeOff && !difference.worse.is_empty() {
-            fix.warning = Some(format!("it is a trade-off: {}", difference.worse.join(", ")));
-        }
-    }
-    Some((fix, result.passes))
+fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explanation {
+    let check = &target.check;
+    let seed = target.failing_seed(failing);
+    let sample = failing.on_seed(seed);
+    let summary = &sample.runs[0];
+    let rerun = |document: &Document, seed| {
+        let is_affordable =
+            reruns.can_afford(1, TRIGGER_BUDGET_RATIO) || reruns.simulator.has_run(document, seed);
+        Some(Summary::clone(&is_affordable.then(|| reruns.run(document, seed))??.runs[0]))
+    };
+    let search = TriggerSearch { check, document: &sample.document, summary, seed, rerun: &rerun };
+    let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
+    let cause = if check.outcome(summary) == Some(CheckOutcome::No) {
+        reruns.cause(
+            &sample,
+            check.id(),
+            triggers.as_ref().map_or(&[], |triggers| &triggers.cleared),
+        )
+    } else {
+        reruns.cause_of_harm(&sample).filter(|cause| cause.subject == "availability")
+    };
+    Explanation { triggers, cause }
 }

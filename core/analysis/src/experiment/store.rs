@@ -24,6 +24,7 @@ use netsplit_scenario::scenario::{Document, POSITIONS};
 
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
+use crate::guidance::simulator::Run as MeasuredRun;
 use crate::views::Viewer;
 
 /// Estimated bytes of a run's metrics, verdicts and figure.
@@ -144,6 +145,8 @@ pub struct StoredRun {
     pub profile: Option<Arc<Profile>>,
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
+    /// The results that advice and the search for a fix compare.
+    measured: Option<Arc<MeasuredRun>>,
 }
 
 impl StoredRun {
@@ -305,6 +308,17 @@ impl RunStore {
         self.trim();
     }
 
+    /// The results of a run that a [`Simulator`](crate::guidance::Simulator) has added. It marks the run as recently used.
+    pub(crate) fn measured(&mut self, key: &RunKey) -> Option<Arc<MeasuredRun>> {
+        self.find(key)?;
+        self.entry(key).measured.clone()
+    }
+
+    pub(crate) fn insert_measured(&mut self, key: &RunKey, run: Arc<MeasuredRun>) {
+        self.entry(key).measured = Some(run);
+        self.trim();
+    }
+
     /// Protects a run from eviction, in place of the last pinned run.
     pub fn pin(&mut self, key: &RunKey) {
         self.pinned = Some(key.clone());
@@ -437,7 +451,9 @@ impl RunStore {
             |key, run| (key.scenario.len() + run.result_bytes()) as u64,
             |run| *run = StoredRun::default(),
         );
-        self.runs.retain(|(_, run)| run.answers.is_some() || run.recorded.is_some());
+        self.runs.retain(|(_, run)| {
+            run.answers.is_some() || run.measured.is_some() || run.recorded.is_some()
+        });
     }
 
     /// Releases one part of the least recently used runs, until that part's total size is within `limit`.

@@ -10,7 +10,7 @@ use super::advisor::{self, Advice};
 use super::assessment::{Assessment, assess, ranked};
 use super::effect::MeasuredEffect;
 use super::simulator::Simulator;
-use crate::diagnosis::{Failure, diagnose};
+use crate::diagnosis::failure::{Failure, diagnose};
 
 /// The maximum number of passes in each stage. A change may expose a mistake, or make another change safe.
 const MAX_PASSES: usize = 8;

@@ -15,7 +15,7 @@ mod needs;
 pub(crate) mod simulator;
 pub(crate) mod stress;
 
-pub use crate::diagnosis::{Failure, diagnose};
+pub use crate::diagnosis::failure::{Failure, diagnose};
 pub use assessment::{Assessment, Rating, assess, ranked};
 pub use design::design;
 pub use difference::{Difference, FixTrial, PairedRuns, affordable_seeds, measure_fix};

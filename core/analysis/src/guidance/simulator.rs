@@ -1,11 +1,10 @@
-//! Runs scenarios for a diagnosis or for lint. Every design uses the same seeds, and results are cached.
+//! Runs scenarios for a diagnosis or for lint. Every design uses the same seeds, and a [`RunStore`] keeps the results.
 
 use std::cell::{Cell, RefCell};
-use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 
-use netsplit_base::internal::{Caveat, SortedMap};
-use netsplit_base::params::{Issue, Issues};
+use netsplit_base::internal::Caveat;
+use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -15,13 +14,24 @@ use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
 
 use super::measurements::Measurements;
+use crate::experiment::store::{PlannedRun, RunKey, RunStore};
 use crate::experiment::{self, seeds::RunResults};
 
-/// The cache is cleared when it holds more summaries than this.
-const MAX_CACHED_RUNS: usize = 4000;
+/// Planning takes about as long as this many events, and one more for each byte of the scenario.
+const PLANNING_EVENTS: u64 = 1000;
 
-/// A scenario as text, and a seed.
-type RunKey = (String, u32);
+/// The keys that teach with a design, and do not affect its runs.
+const LESSON_KEYS: [&str; 9] = [
+    "id",
+    "story",
+    "controls",
+    "claims",
+    "challenge",
+    "default_sliders",
+    "immune_to",
+    "introduction",
+    "question",
+];
 
 /// A simulation run to execute: a compiled scenario and a seed.
 #[derive(Clone, Debug)]
@@ -35,6 +45,7 @@ pub struct Job {
 /// The result of a job.
 pub(crate) struct Run {
     summary: Summary,
+    plan: Arc<Plan>,
     pub(crate) seed: u32,
     pub(super) measurements: Arc<Measurements>,
     /// The indices of the SLOs that were met, but whose result depends on an assumed capacity.
@@ -50,13 +61,14 @@ impl std::ops::Deref for Run {
 }
 
 impl Run {
-    fn new(plan: &Plan, summary: Summary, seed: u32, measurements: Arc<Measurements>) -> Self {
+    fn new(plan: &Arc<Plan>, summary: Summary, seed: u32, measurements: Arc<Measurements>) -> Self {
         let slo_indices = 0..summary.objectives.len();
         Self {
             unconfirmed_slos: slo_indices
                 .filter(|index| is_unconfirmed_pass(plan, &summary, *index))
                 .collect(),
             summary: without_series(summary),
+            plan: Arc::clone(plan),
             seed,
             measurements,
         }
@@ -108,19 +120,9 @@ pub struct Simulator<'a> {
     seeds: u32,
     event_budget: f64,
     run_jobs: &'a dyn Fn(&[Job]) -> Vec<Summary>,
-    cache: RefCell<SortedMap<RunKey, Rc<Run>>>,
-    simulated_events: Cell<u64>,
+    store: RefCell<RunStore>,
+    spent_events: Cell<u64>,
     first_seed: u32,
-    run_limit: Option<RunLimit<'a>>,
-}
-
-/// A hard limit on the runs of a simulator. Its event budget is then a hard limit too.
-struct RunLimit<'a> {
-    remaining_runs: Cell<u32>,
-    /// The expected events of one run.
-    events_per_run: u64,
-    is_cancelled: &'a dyn Fn() -> bool,
-    has_refused_a_run: Cell<bool>,
 }
 
 /// A design and its runs.
@@ -129,7 +131,7 @@ pub(crate) struct Sample {
     pub(crate) document: Document,
     pub(crate) plan: Arc<Plan>,
     /// One summary for each seed, in the order of the seeds.
-    pub(crate) runs: Vec<Rc<Run>>,
+    pub(crate) runs: Vec<Arc<Run>>,
 }
 
 impl<'a> Simulator<'a> {
@@ -142,54 +144,24 @@ impl<'a> Simulator<'a> {
             seeds,
             event_budget: budget,
             run_jobs: run,
-            cache: RefCell::default(),
-            simulated_events: Cell::new(0),
+            store: RefCell::default(),
+            spent_events: Cell::new(0),
             first_seed: 1,
-            run_limit: None,
         }
     }
 
-    /// Starts the seeds at that of a finished run of `document`, reuses that run, and allows at most `max_runs` others.
-    pub(crate) fn repeating(
-        mut self,
+    /// Starts the seeds at that of a finished run of `document`, and reuses that run.
+    pub(crate) fn start_from(
+        &mut self,
         document: &Document,
-        (run, seed): (&experiment::Run, u32),
-        max_runs: u32,
-        is_cancelled: &'a dyn Fn() -> bool,
-    ) -> Self {
+        run: &experiment::Run,
+        seed: u32,
+    ) -> Sample {
         let measurements = Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary));
-        let known_run = Run::new(&run.plan, run.summary.clone(), seed, measurements);
-        self.cache.get_mut().insert((document.text(), seed), Rc::new(known_run));
-        let run_limit = RunLimit {
-            remaining_runs: Cell::new(max_runs),
-            events_per_run: run.summary.events.max(1),
-            is_cancelled,
-            has_refused_a_run: Cell::new(false),
-        };
-        Self { first_seed: seed, run_limit: Some(run_limit), ..self }
-    }
-
-    pub(crate) fn limits_runs(&self) -> bool {
-        self.run_limit.is_some()
-    }
-
-    /// True if the limit has prevented a run.
-    pub(crate) fn is_exhausted(&self) -> bool {
-        self.run_limit.as_ref().is_some_and(|limit| limit.has_refused_a_run.get())
-    }
-
-    /// Returns how many of `wanted` new runs may start while `reserve` more remain possible, and charges them to the limit.
-    fn admit(&self, wanted: usize, reserve: u32) -> usize {
-        let Some(limit) = &self.run_limit else {
-            return wanted;
-        };
-        let affordable =
-            (self.event_budget - self.simulated_events()) / limit.events_per_run as f64;
-        let available = limit.remaining_runs.get().min(affordable as u32).saturating_sub(reserve);
-        let admitted = if (limit.is_cancelled)() { 0 } else { wanted.min(available as usize) };
-        limit.remaining_runs.set(limit.remaining_runs.get() - admitted as u32);
-        limit.has_refused_a_run.set(self.is_exhausted() || admitted < wanted);
-        admitted
+        let known_run = Arc::new(Run::new(&run.plan, run.summary.clone(), seed, measurements));
+        self.first_seed = seed;
+        self.store.get_mut().insert_measured(&key_of(document, seed), Arc::clone(&known_run));
+        Sample { document: document.clone(), plan: Arc::clone(&run.plan), runs: vec![known_run] }
     }
 
     /// The number of seeds on which each scenario is simulated. Zero disables the measurement of fixes.
@@ -202,79 +174,90 @@ impl<'a> Simulator<'a> {
         self.event_budget
     }
 
-    /// Events simulated so far.
-    pub(crate) fn simulated_events(&self) -> f64 {
-        self.simulated_events.get() as f64
+    /// The events simulated so far, with the price of planning and tracing.
+    pub(crate) fn spent_events(&self) -> f64 {
+        self.spent_events.get() as f64
+    }
+
+    pub(crate) fn charge(&self, events: u64) {
+        self.spent_events.set(self.spent_events.get() + events);
+    }
+
+    pub(crate) fn has_run(&self, document: &Document, seed: u32) -> bool {
+        self.store.borrow_mut().measured(&key_of(document, seed)).is_some()
     }
 
     /// Runs a design on all seeds.
     pub(crate) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
-        let mut sample = Sample::without_runs(document)?;
-        let seeds = (0..self.seeds).map(|offset| self.first_seed.wrapping_add(offset));
-        let jobs: Vec<_> = seeds.map(|seed| (&sample, seed)).collect();
-        let runs: Option<_> = self.run_cached(&jobs, 0).into_iter().collect();
-        sample.runs = runs.ok_or_else(|| Issue::whole("the budget for reruns is spent"))?;
-        Ok(sample)
+        let first = self.plan(document, self.first_seed)?;
+        let runs: Vec<_> = (0..self.seeds)
+            .map(|offset| first.with_seed(self.first_seed.wrapping_add(offset)))
+            .collect();
+        Ok(Sample { document: document.clone(), plan: first.plan, runs: self.complete(&runs) })
     }
 
-    /// Runs designs on one seed; `None` for each design that is invalid or exceeds the limit.
-    pub(super) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        self.run_reserving(documents, seed, 0)
-    }
-
-    /// Like [`Self::run_on_seed`], but leaves enough runs to confirm one design on the other seeds.
-    pub(crate) fn screen(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        self.run_reserving(documents, seed, self.seeds.saturating_sub(1))
-    }
-
-    /// The summary of one run, without its series.
-    pub(crate) fn summary(&self, document: &Document, seed: u32) -> Option<Summary> {
-        let sample = self.run_on_seed(std::slice::from_ref(document), seed).pop()??;
-        Some(sample.runs[0].summary.clone())
-    }
-
-    fn run_reserving(
-        &self,
-        documents: &[Document],
-        seed: u32,
-        reserve: u32,
-    ) -> Vec<Option<Sample>> {
-        let planned_samples = documents.iter().map(|document| Sample::without_runs(document).ok());
-        let samples: Vec<_> = planned_samples.collect();
-        let jobs: Vec<_> = samples.iter().flatten().map(|sample| (sample, seed)).collect();
-        let mut runs = self.run_cached(&jobs, reserve).into_iter();
-        let with_run = |sample: Option<Sample>| {
-            let sample = sample?;
-            Some(Sample { runs: vec![runs.next()??], ..sample })
-        };
-        samples.into_iter().map(with_run).collect()
-    }
-
-    fn run_cached(&self, requests: &[(&Sample, u32)], reserve: u32) -> Vec<Option<Rc<Run>>> {
-        let mut cache = self.cache.borrow_mut();
-        if cache.len() > MAX_CACHED_RUNS {
-            cache.clear();
-        }
-        let key = |(sample, seed): &(&Sample, u32)| (sample.document.text(), *seed);
-        let keys: Vec<_> = requests.iter().map(key).collect();
-        let keyed_requests = keys.iter().zip(requests);
-        let cache_misses = keyed_requests.filter(|(key, _)| !cache.contains_key(*key));
-        let (missing_keys, mut jobs): (Vec<_>, Vec<_>) = cache_misses
-            .map(|(key, (sample, seed))| {
-                let plan = Arc::clone(&sample.plan);
-                let seed = *seed;
-                (key.clone(), Job { plan, seed, measurements: Arc::default() })
+    /// Runs designs on one seed; `None` for each design that is invalid.
+    pub(crate) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+        let planned: Vec<_> =
+            documents.iter().map(|document| self.plan(document, seed).ok()).collect();
+        let valid: Vec<_> = planned.iter().flatten().cloned().collect();
+        let mut runs = self.complete(&valid).into_iter();
+        let sample = |(document, planned): (&Document, Option<PlannedRun>)| {
+            Some(Sample {
+                plan: planned?.plan,
+                document: document.clone(),
+                runs: vec![runs.next()?],
             })
-            .unzip();
-        jobs.truncate(self.admit(jobs.len(), reserve));
-        for ((key, job), summary) in missing_keys.into_iter().zip(&jobs).zip((self.run_jobs)(&jobs))
-        {
-            self.simulated_events.set(self.simulated_events.get() + summary.events);
-            let measurements = job.measurements.get().cloned().unwrap_or_default();
-            cache.insert(key, Rc::new(Run::new(&job.plan, summary, job.seed, measurements)));
-        }
-        keys.iter().map(|key| cache.get(key).cloned()).collect()
+        };
+        documents.iter().zip(planned).map(sample).collect()
     }
+
+    fn plan(&self, document: &Document, seed: u32) -> Result<PlannedRun, Issues> {
+        let design = without_lesson(document);
+        let key = RunKey::of(&design, seed);
+        if let Some(run) = self.store.borrow_mut().measured(&key) {
+            return Ok(PlannedRun { key, plan: Arc::clone(&run.plan) });
+        }
+        self.charge(PLANNING_EVENTS + key.scenario.len() as u64);
+        Ok(PlannedRun { key, plan: Arc::new(experiment::plan(&design)?) })
+    }
+
+    /// Takes each run from the store, or else simulates it.
+    fn complete(&self, planned: &[PlannedRun]) -> Vec<Arc<Run>> {
+        let mut store = self.store.borrow_mut();
+        let mut runs: Vec<_> = planned.iter().map(|run| store.measured(&run.key)).collect();
+        let missing: Vec<_> =
+            planned.iter().zip(&mut runs).filter(|(_, run)| run.is_none()).collect();
+        let to_job = |run: &PlannedRun| Job {
+            plan: Arc::clone(&run.plan),
+            seed: run.key.seed,
+            measurements: Arc::default(),
+        };
+        let jobs: Vec<_> = missing.iter().map(|(run, _)| to_job(run)).collect();
+        for (((planned, slot), job), summary) in
+            missing.into_iter().zip(&jobs).zip((self.run_jobs)(&jobs))
+        {
+            self.charge(summary.events);
+            let measurements = job.measurements.get().cloned().unwrap_or_default();
+            let run = slot.insert(Arc::new(Run::new(&job.plan, summary, job.seed, measurements)));
+            store.insert_measured(&planned.key, Arc::clone(run));
+        }
+        runs.into_iter().flatten().collect()
+    }
+}
+
+fn key_of(document: &Document, seed: u32) -> RunKey {
+    RunKey::of(&without_lesson(document), seed)
+}
+
+/// The design alone. It plans much faster than a lab, whose every control is checked.
+pub(crate) fn without_lesson(document: &Document) -> Document {
+    let mut design = document.clone();
+    for key in LESSON_KEYS.into_iter().filter(|key| document.value().get(key).is_some()) {
+        // Cannot fail: the key is at the top level.
+        let _ = design.set(key, serde_json::Value::Null);
+    }
+    design
 }
 
 /// Removes the charts, curves, timelines and topology from a summary. They are large, and lint does not read them.
@@ -305,16 +288,13 @@ pub(crate) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, CheckO
 }
 
 impl Sample {
-    fn without_runs(document: &Document) -> Result<Self, Issues> {
-        Ok(Self {
-            plan: Arc::new(experiment::plan(document)?),
-            document: document.clone(),
-            runs: Vec::new(),
-        })
+    /// The key of the first run.
+    pub(crate) fn key(&self) -> RunKey {
+        key_of(&self.document, self.runs[0].seed)
     }
 
     /// The run for `seed`. `self` must contain the runs of all seeds.
-    pub(crate) fn run(&self, seed: u32) -> &Rc<Run> {
+    pub(crate) fn run(&self, seed: u32) -> &Arc<Run> {
         &self.runs[seed.wrapping_sub(self.runs[0].seed) as usize]
     }
 
@@ -323,7 +303,7 @@ impl Sample {
         Self {
             document: self.document.clone(),
             plan: Arc::clone(&self.plan),
-            runs: vec![Rc::clone(self.run(seed))],
+            runs: vec![Arc::clone(self.run(seed))],
         }
     }
 
@@ -332,7 +312,7 @@ impl Sample {
     }
 
     pub(super) fn run_results(&self) -> Vec<RunResults> {
-        let to_results = |run: &Rc<Run>| RunResults {
+        let to_results = |run: &Arc<Run>| RunResults {
             metrics: run.metrics.clone(),
             holds: check_results(run).map(|(name, holds, _)| (name.to_owned(), holds)).collect(),
         };

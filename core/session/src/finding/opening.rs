@@ -4,7 +4,7 @@ use std::cell::RefCell;
 
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::{
-    Detail, Diagnosis, EXPERIMENT_EVENT_BUDGET, MAX_EXPERIMENTS, RunStore, find_triggers,
+    Detail, Diagnosis, EXPERIMENT_EVENT_BUDGET, RunStore, find_triggers,
 };
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
@@ -17,8 +17,7 @@ use netsplit_scenario::scenario::Document;
 pub fn trigger_and_cause(document: &Document, seed: u32) -> Result<Vec<(String, String)>, Issues> {
     let run = experiment::run(document, seed)?;
     let mut answer = Diagnosis::of(&run, seed).answers.into_iter().next().unwrap_or_default();
-    let max_reruns =
-        MAX_EXPERIMENTS.min((EXPERIMENT_EVENT_BUDGET / run.summary.events.max(1) as f64) as u32);
+    let max_reruns = (EXPERIMENT_EVENT_BUDGET / 3.0 / run.summary.events.max(1) as f64) as u32;
     let store = RefCell::new(RunStore::for_studies());
     let rerun = |document: &Document, seed| {
         let mut store = store.borrow_mut();

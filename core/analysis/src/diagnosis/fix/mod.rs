@@ -1,6 +1,15 @@
-//! Finds a change of the design that makes a failed check pass, and confirms it by reruns.
+//! Finds a change of the design that removes the cause of a failure, and confirms it by reruns.
+//!
+//! `mechanisms` names the cures of each mechanism, `cures` turns a cure into settings, and `leads` does both for one run. `search` combines the
+//! candidates, and `trials` grades them, also under the incidents of `harder`.
 
-pub(super) mod cures;
+mod candidate;
+mod cures;
+mod harder;
+mod leads;
 pub(crate) mod mechanisms;
 pub(super) mod search;
-pub(super) mod symptoms;
+pub(super) mod trials;
+pub(crate) mod words;
+
+pub(super) use candidate::Candidate;

@@ -1,409 +1,245 @@
-//! Greedy search for changes that make a check pass. The "gap" is a run's distance from passing.
+//! Builds one fix for all targets, a cure at a time.
 //!
-//! Candidates are screened on one failing seed. A candidate that passes on that seed is then confirmed on all seeds. A candidate that only narrows the
-//! gap is kept, and the search continues from the symptoms of its run.
+//! Each round tries the cures of one failing run. A candidate that passes there is graded. If none lasts, the next round adds to the candidate
+//! that came closest, with the cures of the cause that remains.
 
-use std::fmt;
+use super::Candidate;
+use super::cures::Class;
+use super::harder::Severity;
+use super::leads::candidates;
+use super::trials::{Grade, TestedFix, Trial, Trials};
+use crate::diagnosis::goal::Target;
+use crate::guidance::simulator::Sample;
 
-use netsplit_base::internal::SortedSet;
-use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::internal::node_weaknesses;
-use netsplit_scenario::scenario::Document;
+/// The most cures that are combined for one target.
+const MAX_ROUNDS: usize = 4;
 
-use super::cures::{self, CandidateFix, Leads};
-use crate::diagnosis::Incident;
-use crate::diagnosis::check::Check;
-use crate::guidance::advisor::system::System;
-use crate::guidance::effect::{MeasuredEffect, RegressionSeverity};
-use crate::guidance::simulator::{Run, Sample, Simulator};
+/// A candidate is worth adding to if it leaves at most this fraction of the gap, and useless if it leaves more than the second.
+const PROGRESS_RATIO: f64 = 0.75;
+const USELESS_RATIO: f64 = 0.97;
 
-/// The maximum number of changes to combine.
-const MAX_COMBINED_FIXES: usize = 5;
+/// The passes of the search: the last class of cures that each may use, and the grade that makes it needless.
+/// So nothing is raised or scaled if a policy meets the target.
+const PASSES: [(Class, Grade); 3] = [
+    (Class::Redundancy, Grade::Lasting),
+    (Class::Degradation, Grade::Lasting),
+    (Class::Capacity, Grade::AsWritten),
+];
 
-/// The number of candidates that run in parallel. It is fixed so that the result does not depend on the thread count.
-const BATCH_SIZE: usize = 4;
-
-/// A search with few reruns uses smaller batches, and continues from the first batch that leaves at most this fraction of the gap.
-const SHORT_BATCH_SIZE: usize = 2;
-const SHORT_SEARCH_RATIO: f64 = 0.5;
-
-/// A step makes progress if at most this fraction of the gap remains.
-const PROGRESS_RATIO: f64 = 0.9;
-
-/// The fraction of the baseline's availability that a fix must keep. Correctness fixes may lose more, for example to aborted transactions.
-const MIN_AVAILABILITY_KEPT: f64 = 0.9;
-const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
-
-/// Limits for a latency fix: the availability that it may lose, and the fraction of requests that may fail fast.
-const MAX_AVAILABILITY_LOSS: f64 = 0.001;
-const MAX_FAIL_FAST_RATIO: f64 = 0.01;
-
-/// A fix that multiplies latency or cost by more than this factor is a last resort.
-const MAX_REGRESSION_FACTOR: f64 = 2.0;
-
-/// A change that makes p99 much worse, and longer than this many seconds, only waits for the fault to end.
-const MAX_ACCEPTABLE_P99: f64 = 5.0;
-
-/// When fixing an incident, a candidate that leaves at most this fraction of the gap is accepted without trying the rest.
-const EARLY_ACCEPT_RATIO: f64 = 0.7;
-
-/// The search budget for an incident, in runs. Scenarios with short runs get at least `MIN_EVENT_BUDGET` events.
-const INCIDENT_RUN_BUDGET: f64 = 12.0;
-const MIN_EVENT_BUDGET: f64 = 5e5;
-
-/// The search for one check.
-pub(crate) struct FixSearch<'a> {
-    check: &'a Check,
-    baseline: &'a Sample,
-    leads: Leads,
-    simulator: &'a Simulator<'a>,
-    /// If set, the goal is to remove this incident's degradation, and the check only selects the candidates.
-    incident: Option<&'a Incident<'a>>,
-    /// The simulator's event count at which the search stops.
-    event_limit: f64,
-    /// The scenario text of each design tried so far.
-    tried_designs: SortedSet<String>,
-    /// The text of each design that passed on one seed, but worsened another check on another.
-    rejected_designs: SortedSet<String>,
-    /// If true, the search skips candidates that make latency or cost much worse.
-    is_strict: bool,
-}
-
-/// The result of a search.
+#[derive(Default)]
 pub(crate) struct SearchResult {
-    /// The best combination of changes, if any helped.
-    pub(crate) best_fix: Option<CandidateFix>,
-    /// True if these changes make the check pass on every seed.
-    pub(crate) passes: bool,
-    tried_count: usize,
-    is_exhausted: bool,
+    fix: Option<TestedFix>,
+    /// The candidates that came closest, each with the index of its target.
+    partial_fixes: Vec<(usize, Candidate)>,
+    pub(crate) tried_count: usize,
+    /// The path of a trigger's strength or length.
+    pub(super) trigger_setting: Option<String>,
 }
 
-impl fmt::Display for SearchResult {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(formatter, "No fix was found (changes tried: {})", self.tried_count)?;
-        if self.is_exhausted {
-            write!(formatter, "; the search stopped because it used up its simulation budget")?;
-        }
-        Ok(())
+impl SearchResult {
+    /// The fix, if it meets the target at `index` on every seed.
+    pub(crate) fn fix_of(&self, index: usize) -> Option<&TestedFix> {
+        self.fix.as_ref().filter(|fix| fix.marks[index].grade > Grade::Missed)
+    }
+
+    pub(crate) fn partial_fix_of(&self, index: usize) -> Option<&Candidate> {
+        self.partial_fixes
+            .iter()
+            .rfind(|(target, _)| *target == index)
+            .map(|(_, candidate)| candidate)
     }
 }
 
-impl<'a> FixSearch<'a> {
-    pub(crate) fn new(
-        check: &'a Check,
-        baseline: &'a Sample,
-        leads: Leads,
-        simulator: &'a Simulator<'a>,
-    ) -> Self {
-        let budget_ratio = if check.slo_index.is_some() { 1.0 } else { 0.25 };
-        Self {
-            check,
-            baseline,
-            leads,
-            simulator,
-            incident: None,
-            event_limit: simulator.simulated_events() + budget_ratio * simulator.event_budget(),
-            tried_designs: SortedSet::new(),
-            rejected_designs: SortedSet::new(),
-            is_strict: false,
+pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
+    let targets = &trials.goal.targets;
+    // Guarantees come first, because they change what the other targets need.
+    let (correctness, others): (Vec<_>, Vec<_>) =
+        (0..targets.len()).partition(|index| targets[*index].check.is_about_data());
+    let mut search =
+        Search { trials, best: trials.unchanged(), tried: Vec::new(), partial_fixes: Vec::new() };
+    for (max_class, enough) in PASSES {
+        for index in correctness.iter().chain(&others) {
+            if search.best.marks[*index].grade < enough {
+                search.improve(*index, max_class);
+            }
         }
     }
-
-    /// Configures the search to stop at the first change that resolves an incident.
-    pub(crate) fn for_incident(self, incident: &'a Incident<'a>) -> Self {
-        let events =
-            (INCIDENT_RUN_BUDGET * self.baseline.runs[0].events as f64).max(MIN_EVENT_BUDGET);
-        Self {
-            incident: Some(incident),
-            event_limit: self.simulator.simulated_events()
-                + events.min(self.simulator.event_budget()),
-            ..self
-        }
+    search.prune();
+    SearchResult {
+        fix: Some(search.best),
+        partial_fixes: search.partial_fixes,
+        tried_count: search.tried.len(),
+        trigger_setting: trials.incident.slider_path(),
     }
+}
 
-    fn gap_to_passing(&self, run: &Run) -> f64 {
-        self.incident.map_or_else(
-            || self.check.gap_to_passing(run),
-            |incident| (incident.degradation_score)(run),
-        )
-    }
+struct Search<'a> {
+    trials: &'a Trials<'a>,
+    best: TestedFix,
+    tried: Vec<Candidate>,
+    partial_fixes: Vec<(usize, Candidate)>,
+}
 
-    fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
-        if self.incident.is_none() {
-            return self.check.first_unmet_seed(sample);
-        }
-        Some(sample.runs.iter().find(|run| self.gap_to_passing(run) > 0.0)?.seed)
-    }
+/// A candidate, and a trial that it does not pass yet.
+struct Attempt {
+    candidate: Candidate,
+    trial: Trial,
+}
 
-    /// Returns the candidates for the next step. If the incident has a bottleneck, the first step must add capacity to it.
-    fn candidates(
-        &self,
-        system: &System<'_>,
-        current: &Sample,
-        is_first: bool,
-    ) -> Vec<CandidateFix> {
-        let run = &current.runs[0];
-        let Some(incident) = self.incident else {
-            return cures::candidate_fixes(
-                system,
-                self.check,
-                run,
-                self.check.time_limit(run),
-                Some(&self.leads),
-            );
+/// The work on one target in one pass.
+struct Climb {
+    index: usize,
+    max_class: Class,
+    /// The additions that have not helped.
+    useless: Vec<Candidate>,
+}
+
+impl Search<'_> {
+    fn improve(&mut self, index: usize, max_class: Class) {
+        let mut climb = Climb { index, max_class, useless: Vec::new() };
+        let mut attempt = Attempt {
+            candidate: self.best.candidate.clone(),
+            trial: self.best.marks[index].weakness,
         };
-        let mut candidates = incident
-            .bottleneck
-            .map_or_else(Vec::new, |resource| cures::bottleneck_fixes(system, resource));
-        if candidates.is_empty() || !is_first {
-            let limit = Check::unmet_in(current).iter().find_map(|check| check.time_limit(run));
-            candidates.splice(0..0, cures::candidate_fixes(system, self.check, run, limit, None));
-        }
-        candidates
-    }
-
-    /// Searches for a fix that loses no requests or data, and falls back to a lossy fix. `known_fixes`, which fixed other checks, are tried first.
-    pub(crate) fn run(mut self, known_fixes: &[CandidateFix]) -> SearchResult {
-        // Allow losses for an incident, because its gap already counts lost requests and data.
-        let max_harm =
-            self.incident.map_or(RegressionSeverity::Overhead, |_| RegressionSeverity::Loss);
-        let (mut steps, mut passes) = self.hill_climb(known_fixes, max_harm);
-        if passes && self.incident.is_none() && self.has_large_regression(&steps) {
-            self.is_strict = true;
-            if let (cheaper_steps, true) = self.hill_climb(known_fixes, max_harm) {
-                steps = cheaper_steps;
+        for _ in 0..MAX_ROUNDS {
+            let had_fix = self.best.marks[index].grade > Grade::Missed;
+            let next = self.round(&mut climb, &attempt);
+            // A fix that passes as written gets one more cure to make it last.
+            match next.filter(|_| !had_fix && self.best.marks[index].grade < Grade::Lasting) {
+                Some(next) => attempt = next,
+                None => return,
+            }
+            if attempt.trial.severity == Severity::AsWritten {
+                self.partial_fixes.push((index, attempt.candidate.clone()));
             }
         }
-        if !passes && max_harm < RegressionSeverity::Loss {
-            let (lossy_steps, lossy_passes) =
-                self.hill_climb(known_fixes, RegressionSeverity::Loss);
-            if lossy_passes || steps.is_empty() {
-                (steps, passes) = (lossy_steps, lossy_passes);
-            }
-        }
-        if passes {
-            self.prune_redundant_steps(&mut steps);
-        }
-        SearchResult {
-            best_fix: CandidateFix::merge_all(&steps),
-            passes,
-            tried_count: self.tried_designs.len(),
-            is_exhausted: self.is_over_budget(),
-        }
     }
 
-    /// True if the changes make latency or cost much worse.
-    fn has_large_regression(&self, steps: &[CandidateFix]) -> bool {
-        let sample = self
-            .design_with_fixes(steps)
-            .and_then(|design| self.simulator.run_all_seeds(&design).ok());
-        sample.is_some_and(|sample| is_much_worse(&self.baseline.runs[0], &sample.runs[0]))
-    }
-
-    fn is_over_budget(&self) -> bool {
-        self.simulator.simulated_events() > self.event_limit
-    }
-
-    /// Returns the changes that come closest to passing without exceeding `max_harm`, and whether they pass on all seeds.
-    fn hill_climb(
-        &mut self,
-        known_fixes: &[CandidateFix],
-        max_harm: RegressionSeverity,
-    ) -> (Vec<CandidateFix>, bool) {
-        let mut steps: Vec<CandidateFix> = Vec::new();
-        let Some(mut seed) = self.first_unmet_seed(self.baseline) else {
-            return (steps, false);
-        };
-        let mut current_sample = self.baseline.on_seed(seed);
-        for _ in 0..MAX_COMBINED_FIXES {
-            let Ok(system) = System::new(&current_sample.document) else {
-                break;
-            };
-            let mut candidates = if steps.is_empty() { known_fixes.to_vec() } else { Vec::new() };
-            candidates.extend(self.candidates(&system, &current_sample, steps.is_empty()));
-            if self.simulator.limits_runs() {
-                candidates.retain(|fix| !steps.iter().any(|step| fix.contradicts(step)));
-            }
-            let fix_sequences: Vec<_> =
-                candidates.into_iter().map(|cure| cure.appended_to(&steps)).collect();
-            let gap = self.gap_to_passing(&current_sample.runs[0]);
-            let Some((path, probe)) = self.pick_best_sequence(&fix_sequences, seed, gap, max_harm)
-            else {
-                break;
-            };
-            if self.gap_to_passing(&probe.runs[0]) > 0.0 {
-                steps = path;
-                current_sample = probe;
+    /// Tries each cure on top of `attempt`, keeps any better fix, and returns the attempt that came closest.
+    fn round(&mut self, climb: &mut Climb, attempt: &Attempt) -> Option<Attempt> {
+        let trials = self.trials;
+        let trial = attempt.trial;
+        let target = &trials.goal.targets[climb.index];
+        let sample =
+            trials.reruns.can_continue().then(|| trials.run(&attempt.candidate, trial))??;
+        let side_effect = trials.broken_checks(&sample, trial).into_iter().next().map(Target::of);
+        let problem = side_effect.as_ref().unwrap_or(target);
+        let old_gap = problem.gap(&sample.runs[0]).max(f64::MIN_POSITIVE);
+        let bottleneck = trials.goal.bottleneck.filter(|_| attempt.candidate.steps.is_empty());
+        let mut closest: Option<(f64, Attempt)> = None;
+        let mut harmful: Option<Candidate> = None;
+        for addition in candidates(trials, &problem.check, &sample, bottleneck) {
+            let is_more_of_harm =
+                harmful.as_ref().is_some_and(|last| last.paths().eq(addition.paths()));
+            if is_more_of_harm || !self.is_worth_trying(climb, &addition) {
                 continue;
             }
-            let Ok(sample) = self.simulator.run_all_seeds(&probe.document) else {
-                return (path, false);
-            };
-            if self.worsens_another_check(&sample) {
-                self.rejected_designs.insert(sample.document.text());
+            let Some(candidate) = attempt.candidate.and(&addition) else {
                 continue;
-            }
-            steps = path;
-            let Some(failing_seed) = self.first_unmet_seed(&sample) else {
-                return (steps, true);
             };
-            seed = failing_seed;
-            current_sample = sample.on_seed(failing_seed);
-        }
-        (steps, false)
-    }
-
-    /// Picks the first sequence of changes that passes on `seed`, preferring no overhead. If none passes, picks the sequence that narrows the gap
-    /// most.
-    fn pick_best_sequence(
-        &mut self,
-        paths: &[Vec<CandidateFix>],
-        seed: u32,
-        gap: f64,
-        max_harm: RegressionSeverity,
-    ) -> Option<(Vec<CandidateFix>, Sample)> {
-        let before = self.baseline.on_seed(seed);
-        let mut best: Option<((f64, RegressionSeverity), &Vec<CandidateFix>, Sample)> = None;
-        let (batch_size, target_gap) = match self.incident {
-            Some(_) => (1, EARLY_ACCEPT_RATIO * gap),
-            None if self.simulator.limits_runs() => (SHORT_BATCH_SIZE, SHORT_SEARCH_RATIO * gap),
-            None => (BATCH_SIZE, 0.0),
-        };
-        for batch in paths.chunks(batch_size) {
-            let designs =
-                batch.iter().filter_map(|path| Some((path, self.design_with_fixes(path)?)));
-            let (batch, designs): (Vec<_>, Vec<_>) = designs.unzip();
-            let samples = self.simulator.screen(&designs, seed);
-            // Later candidates could only be planned, which takes as long as a short run.
-            let is_last = self.simulator.is_exhausted() && samples.iter().any(Option::is_none);
-            let probes = batch.into_iter().zip(samples);
-            for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
-                self.tried_designs.insert(probe.document.text());
-                let score = (
-                    self.gap_to_passing(&probe.runs[0]),
-                    MeasuredEffect::from_samples(&before, &probe, &[]).severity,
-                );
-                let is_progress = score.0 < PROGRESS_RATIO * gap
-                    && score.1 <= max_harm
-                    && !self.passes_by_refusing(&before, &probe)
-                    && !self.worsens_another_check(&probe)
-                    && !(self.is_strict && is_much_worse(&before.runs[0], &probe.runs[0]));
-                // A later candidate is a larger change, so it has to be clearly better.
-                let is_better_than = |(other, ..): &((f64, RegressionSeverity), _, _)| {
-                    score.0 < PROGRESS_RATIO * other.0 || score.0 <= other.0 && score.1 < other.1
+            let Some(probe) = self.probe(&candidate, climb.index, trial) else {
+                continue;
+            };
+            let mut ratio = trials.gap(problem, &candidate, &probe, trial) / old_gap;
+            let mut next = Attempt { candidate, trial };
+            let is_guarantee = addition.class() == Class::Guarantee;
+            if trials
+                .broken_checks(&probe, trial)
+                .iter()
+                .any(|check| check.name != problem.check.name)
+            {
+                // The side effect of a guarantee may have a cure of its own.
+                ratio = if is_guarantee && ratio <= 0.0 { PROGRESS_RATIO } else { ratio.max(1.0) };
+            } else if ratio <= 0.0 {
+                let Some(weakness) = self.grade(&next.candidate, climb.index) else {
+                    continue;
                 };
-                if is_progress && best.as_ref().is_none_or(is_better_than) {
-                    best = Some((score, path, probe));
+                next.trial = weakness;
+            }
+            if ratio > USELESS_RATIO && !is_guarantee {
+                harmful = (ratio * USELESS_RATIO > 1.0 && addition.class() < Class::Headroom)
+                    .then(|| addition.clone());
+                climb.useless.push(addition);
+            }
+            // A later candidate is a less conventional or a larger change, so it has to be clearly better.
+            if closest
+                .as_ref()
+                .map_or(ratio <= PROGRESS_RATIO, |(best, _)| ratio < PROGRESS_RATIO * best)
+            {
+                closest = Some((ratio, next));
+            }
+        }
+        closest.map(|(_, attempt)| attempt)
+    }
+
+    fn is_worth_trying(&self, climb: &Climb, addition: &Candidate) -> bool {
+        let max_class = match self.best.marks[climb.index].grade {
+            Grade::Robust => return false,
+            Grade::Lasting => self.best.candidate.class().max(Class::Policy),
+            Grade::Missed | Grade::AsWritten => climb.max_class,
+        };
+        addition.class() <= max_class
+            && !climb.useless.contains(addition)
+            && self.trials.reruns.can_continue()
+    }
+
+    /// Runs a candidate; `None` if it is invalid, or cannot beat the best fix of the target at `index`.
+    fn probe(&mut self, candidate: &Candidate, index: usize, trial: Trial) -> Option<Sample> {
+        let sample = self.trials.run(candidate, trial)?;
+        if !self.tried.contains(candidate) {
+            self.tried.push(candidate.clone());
+        }
+        let best = self.best.marks[index];
+        let may_be_better = best.grade == Grade::Missed
+            || self.meets(candidate, index, trial) && self.meets(candidate, index, best.weakness);
+        may_be_better.then_some(sample)
+    }
+
+    fn meets(&self, candidate: &Candidate, index: usize, trial: Trial) -> bool {
+        let target = &self.trials.goal.targets[index];
+        self.trials.run(candidate, trial).is_some_and(|sample| target.gap(&sample.runs[0]) <= 0.0)
+    }
+
+    /// Keeps a candidate that is better for the target at `index`, and returns its weakness; `None` if it gives up another target.
+    fn grade(&mut self, candidate: &Candidate, index: usize) -> Option<Trial> {
+        let tested = self.trials.test(candidate)?;
+        let mark = tested.marks[index];
+        if mark.grade > self.best.marks[index].grade {
+            self.best = self.keeps_grades(&tested, Grade::Lasting).then_some(tested)?;
+        }
+        Some(mark.weakness)
+    }
+
+    /// True if no grade of the best fix drops, except down to `enough`.
+    fn keeps_grades(&self, tested: &TestedFix, enough: Grade) -> bool {
+        tested
+            .marks
+            .iter()
+            .zip(&self.best.marks)
+            .all(|(new, old)| new.grade >= old.grade.min(enough))
+    }
+
+    /// Drops each step that the fix does not need, the last first.
+    fn prune(&mut self) {
+        let mut index = self.best.candidate.steps.len();
+        let unchanged = self.trials.unchanged();
+        while index > 0 {
+            index -= 1;
+            let still_passes = |fewer: &Candidate| {
+                let mut marks = self.best.marks.iter().zip(&unchanged.marks).enumerate();
+                marks.all(|(target, (mark, first))| {
+                    mark.grade == Grade::Missed || self.meets(fewer, target, first.weakness)
+                })
+            };
+            let fewer = self.best.candidate.without(index).filter(still_passes);
+            let tested = fewer.and_then(|fewer| self.trials.test(&fewer));
+            if let Some(tested) = tested.filter(|tested| self.keeps_grades(tested, Grade::Robust)) {
+                // The safeguards of a retry go with it.
+                if self.best.candidate.adds_retries() && !tested.candidate.adds_retries() {
+                    index = tested.candidate.steps.len();
                 }
-            }
-            if is_last
-                || self.is_over_budget()
-                || best.as_ref().is_some_and(|((gap, _), ..)| *gap <= target_gap)
-            {
-                break;
-            }
-        }
-        best.map(|(_, path, probe)| (path.clone(), probe))
-    }
-
-    /// True if another SLO or verdict is worse on some seed of `after`, or if users now wait out the fault. The score of an incident covers both.
-    fn worsens_another_check(&self, after: &Sample) -> bool {
-        let mut other_checks = Check::unmet_in(after);
-        other_checks.retain(|check| check.name != self.check.name);
-        self.incident.is_none()
-            && after.runs.iter().any(|run| {
-                let before = self.baseline.run(run.seed);
-                let p99 = run.metric_or_zero("p99");
-                other_checks.iter().any(|check| check.has_regressed(before, run))
-                    || p99
-                        > MAX_ACCEPTABLE_P99
-                            .max(MAX_REGRESSION_FACTOR * before.metric_or_zero("p99"))
-            })
-    }
-
-    /// True if a design looks better only because it fails requests, which lowers latency and avoids anomalies.
-    fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
-        let (old, new) = (&before.runs[0], &after.runs[0]);
-        let [old_ratio, new_ratio] = [old, new].map(|run| run.metric_or_zero("availability"));
-        let is_for_latency = Family::of(self.check.id()) == Family::Latency;
-        if (is_for_latency || self.incident.is_some())
-            && new_ratio < old_ratio - MAX_AVAILABILITY_LOSS
-        {
-            return true;
-        }
-        // Reject a change that only makes failing requests fail sooner.
-        let still_fails =
-            1.0 - new_ratio > MAX_FAIL_FAST_RATIO.max(PROGRESS_RATIO * (1.0 - old_ratio));
-        if is_for_latency && still_fails && abandoned_attempts(new) > 0 {
-            return true;
-        }
-        let min_kept_ratio = if self.check.is_about_data() {
-            MIN_AVAILABILITY_KEPT_FOR_DATA
-        } else {
-            MIN_AVAILABILITY_KEPT
-        };
-        new_ratio < min_kept_ratio * old_ratio
-    }
-
-    /// Drops the steps that later ones made unnecessary.
-    fn prune_redundant_steps(&self, steps: &mut Vec<CandidateFix>) {
-        let harm_if_passing = |steps: &[CandidateFix]| {
-            let design = self.design_with_fixes(steps)?;
-            let seed = self.first_unmet_seed(self.baseline)?;
-            let probe = self.simulator.screen(std::slice::from_ref(&design), seed).pop()??;
-            if self.gap_to_passing(&probe.runs[0]) > 0.0 {
-                return None;
-            }
-            let sample = self.simulator.run_all_seeds(&design).ok()?;
-            let passes =
-                self.first_unmet_seed(&sample).is_none() && !self.worsens_another_check(&sample);
-            passes.then(|| MeasuredEffect::from_samples(self.baseline, &sample, &[]).severity)
-        };
-        let first_removable = usize::from(self.incident.is_some());
-        for index in (first_removable..steps.len().saturating_sub(1)).rev() {
-            let mut fewer_steps = steps.clone();
-            fewer_steps.remove(index);
-            if harm_if_passing(&fewer_steps)
-                .is_some_and(|pruned| Some(pruned) <= harm_if_passing(steps))
-            {
-                *steps = fewer_steps;
+                self.best = tested;
             }
         }
     }
-
-    /// Applies the changes to the baseline. Returns `None` if the result is invalid, has fewer guarantees or was rejected.
-    fn design_with_fixes(&self, steps: &[CandidateFix]) -> Option<Document> {
-        let design = CandidateFix::merge_all(steps)?.apply_to(&self.baseline.document)?;
-        let keeps_guarantees = count_missing_guarantees(&design)?
-            <= count_missing_guarantees(&self.baseline.document)?;
-        (keeps_guarantees && !self.rejected_designs.contains(&design.text())).then_some(design)
-    }
-}
-
-/// True if latency or cost rose by more than `MAX_REGRESSION_FACTOR`. Ignores latency that rose only because fewer requests fail fast.
-fn is_much_worse(before: &Run, after: &Run) -> bool {
-    let has_risen =
-        |id: &&str| after.metric_or_zero(id) > MAX_REGRESSION_FACTOR * before.metric_or_zero(id);
-    let metrics: [&[&str]; 3] = [&["p50", "p50_success"], &["p99", "p99_success"], &["cost"]];
-    metrics.iter().any(|ids| ids.iter().all(has_risen))
-}
-
-/// Counts the guarantees, such as durability, that the nodes lack. A fix must not raise this count, even if no fault in the scenario would expose the
-/// loss.
-fn count_missing_guarantees(document: &Document) -> Option<usize> {
-    let scenario = document.scenario().ok()?;
-    Some(scenario.nodes.keys().map(|name| node_weaknesses(&scenario, name).len()).sum())
-}
-
-/// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.
-fn abandoned_attempts(run: &Run) -> u64 {
-    let outcomes =
-        [Outcome::Timeout, Outcome::Rejected, Outcome::BreakerOpen, Outcome::BulkheadFull];
-    let counts = run
-        .routes
-        .iter()
-        .flat_map(|route| outcomes.map(|outcome| route.outcomes.get(outcome as usize)));
-    counts.flatten().sum()
 }

@@ -11,7 +11,8 @@ mod cycles;
 pub(crate) mod deployment;
 mod evidence;
 pub(super) mod hidden_harm;
-pub(crate) mod nodes;
+mod nodes;
+pub(crate) mod paths;
 pub(crate) mod resources;
 mod sagas;
 mod steps;
@@ -301,6 +302,9 @@ pub fn advise(document: &Document) -> Result<Vec<Advice>, Issues> {
 fn advice_with_evidence(system: &System<'_>) -> Vec<Advice> {
     let mut advice = apply_rules(system);
     advice.retain(|advice| evidence::has_evidence_for(system, advice));
+    for advice in &mut advice {
+        advice.fix = paths::addressable(system.document, std::mem::take(&mut advice.fix));
+    }
     advice
 }
 

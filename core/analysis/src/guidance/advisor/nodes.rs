@@ -72,7 +72,7 @@ fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
 }
 
 /// Turns the node-relative paths of a fix into full paths.
-pub(crate) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
+fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<(String, Value)> {
     let with_full_path = |(field, value): &(String, Value)| {
         (parameter_path("nodes", &node.name, field), value.clone())
     };
@@ -80,7 +80,7 @@ pub(crate) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<
 }
 
 /// Describes a fix as a sentence that lists the parameters and their new values.
-pub(crate) fn describe_fix(fix: &[(String, Value)]) -> String {
+fn describe_fix(fix: &[(String, Value)]) -> String {
     let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         format!("{name} to {}", input_text(value.get("mode").unwrap_or(value)))

@@ -15,21 +15,15 @@ use super::caveats;
 use super::experiments::Experiment;
 use super::harm::{ComparisonMode, Degradation};
 use crate::diagnosis::answer::Diagnosis;
-use crate::diagnosis::{Incident, find_incident_fix};
 use crate::experiment::lower_bounds::LowerBounds;
-use crate::guidance::Assessment;
 use crate::guidance::advisor::resources::Resource;
-use crate::guidance::simulator::{Run, Sample, Simulator};
+use crate::guidance::simulator::{Run, Sample};
 
 /// Retry amplification is reported at or above this many attempts per call.
 const AMPLIFICATION_THRESHOLD: f64 = 1.5;
 
 /// A bottleneck below this multiple of the load ranks above zone outages and slow dependencies.
 const LOW_HEADROOM: f64 = 4.0;
-
-/// The fraction of the baseline's goodput that a fix must keep. The fault lasts only a third of the run, so a larger drop means that the fix also
-/// hurts outside the fault.
-const MIN_GOODPUT_RATIO: f64 = 0.55;
 
 /// The type of design weakness that a stress test experiment looks for.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize)]
@@ -97,9 +91,9 @@ pub struct Finding {
     #[serde(skip)]
     lost: f64,
     #[serde(skip)]
-    baseline: Document,
+    pub(super) baseline: Document,
     #[serde(skip)]
-    comparison: ComparisonMode,
+    pub(super) comparison: ComparisonMode,
 }
 
 /// The cost of a finding against one availability SLO.
@@ -244,59 +238,6 @@ impl Finding {
             (rarity, Reverse(((4.0 * finding.lost).round() as u8, finding.broken.len())))
         };
         rank(self).cmp(&rank(other)).then(other.harm.total_cmp(&self.harm))
-    }
-
-    /// Searches for a fix for this weakness by simulating candidate changes.
-    ///
-    /// Returns `(fix, true)` if the fix removes the degradation, or `(fix, false)` for the best partial fix, whose warning describes the
-    /// remaining problem. Returns `None` if no change helped.
-    pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
-        let baseline = simulator.run_all_seeds(&self.baseline).ok()?;
-        let sample = simulator.run_all_seeds(&self.document).ok()?;
-        let compare = |comparison, run: &Run| Degradation::of(comparison, &baseline, run);
-        // A fix that adds a replica turns the outage into a partial fault, so tolerate the loss of in-flight requests.
-        let comparison = match self.comparison {
-            ComparisonMode::Outage
-                if compare(ComparisonMode::Fault, sample.runs.first()?).is_degraded() =>
-            {
-                ComparisonMode::Fault
-            }
-            unchanged => unchanged,
-        };
-        let [normal_goodput, fault_goodput] =
-            [&baseline, &sample].map(|sample| sample.runs[0].metric_or_zero("goodput"));
-        let min_goodput = (MIN_GOODPUT_RATIO * normal_goodput).min(0.9 * fault_goodput);
-        let degradation_score = |run: &Run| {
-            let degradation = compare(comparison, run);
-            if run.truncated.is_some() || run.metric_or_zero("goodput") < min_goodput {
-                f64::MAX
-            } else {
-                degradation.severity + 0.01 * degradation.inconclusive_slos.len() as f64
-            }
-        };
-        let incident = Incident {
-            title: &self.title,
-            violated_slos: &self.broken,
-            bottleneck: self.resource,
-            degradation_score: &degradation_score,
-        };
-        let (mut fix, passes) = find_incident_fix(&sample, &incident, simulator)?;
-        if !passes {
-            let fixed_sample =
-                simulator.run_all_seeds(&fix.advice.mend(&self.document).ok()?).ok()?;
-            let remaining_slos = fixed_sample
-                .runs
-                .iter()
-                .map(|run| compare(comparison, run).violated_slos)
-                .find(|broken| !broken.is_empty());
-            let shortfall = remaining_slos.map_or_else(
-                || "some harm remains".to_owned(),
-                |slos| format!("the design still does not pass {}", slos.join(", ")),
-            );
-            let warnings: Vec<_> = [shortfall].into_iter().chain(fix.warning).collect();
-            fix.warning = Some(warnings.join("; "));
-        }
-        Some((fix, passes))
     }
 }
 

@@ -5,6 +5,7 @@
 mod caveats;
 pub(crate) mod experiments;
 pub(crate) mod finding;
+mod fix;
 mod harm;
 mod load;
 

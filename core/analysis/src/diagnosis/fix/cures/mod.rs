@@ -1,221 +1,203 @@
-//! Candidate fixes for the symptoms of a run, most conventional first. The search simulates them to find which ones work.
+//! Every cure, with the function that turns it into settings. That function offers nothing where the cure does not apply or is in place.
 
+mod caches;
 mod calls;
-mod leads;
-mod nodes;
+mod capacity;
+mod consistency;
+mod events;
+mod part;
 mod placement;
+mod retries;
+mod scope;
+mod services;
+mod stores;
+mod transactions;
 
-use netsplit_scenario::assumptions::is_cost;
-use netsplit_scenario::internal::standard_path;
-use netsplit_scenario::scenario::Document;
-use serde_json::Value;
+pub(super) use part::Context;
+use scope::Scope;
+pub(super) use scope::Site;
 
-use super::symptoms::{FailedAttempts, Symptoms};
-use crate::diagnosis::check::Check;
-use crate::distinct::distinct;
-use crate::guidance::advisor::resources::Resource;
-use crate::guidance::advisor::system::System;
-use crate::guidance::advisor::{Advice, Change, apply_rules, with_settings};
-use crate::guidance::simulator::Run;
-pub(crate) use leads::Leads;
-
-/// The maximum number of failing calls, and of saturated nodes, for which fixes are proposed.
-const MAX_SYMPTOMS: usize = 3;
-
-/// A candidate change, and the lab that shows its pattern.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct CandidateFix {
-    pub(crate) change: Change,
-    pub(crate) lab: &'static str,
+/// The kinds of cures, in the order in which the search resorts to them.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Class {
+    /// Rules out an anomaly whatever the timing. No other class fixes a check of correctness.
+    Guarantee,
+    /// Removes or contains a mechanism without more machines.
+    Policy,
+    /// Adds replicas that take over from a failed one.
+    Redundancy,
+    /// Serves a worse response instead of none.
+    Degradation,
+    /// Raises a timeout or a limit.
+    Headroom,
+    /// Adds threads, cores or replicas that share the load.
+    Capacity,
 }
 
-impl CandidateFix {
-    fn new(lab: &'static str, remedy: String, fix: Vec<(String, Value)>) -> Self {
-        Self { change: Change::new(remedy, fix), lab }
-    }
-
-    fn paths(&self) -> impl Iterator<Item = &str> {
-        self.change.settings.iter().map(|(path, _)| path.as_str())
-    }
-
-    fn sets(&self, path: &str) -> bool {
-        self.paths().any(|own_path| own_path == path)
-    }
-
-    /// True if this fix changes only the design. Faults, load, SLOs, service times and error rates state the problem.
-    pub(crate) fn keeps_problem(&self) -> bool {
-        self.paths().all(|path| match path.split('.').collect::<Vec<_>>()[..] {
-            ["nodes", _, "read" | "write"] => false,
-            ["nodes" | "calls", _, ref keys @ ..] => !keys
-                .iter()
-                .any(|key| matches!(*key, "work" | "wait" | "fail" | "refuse" | "fsync" | "lag")),
-            _ => false,
-        })
-    }
-
-    pub(crate) fn apply_to(&self, document: &Document) -> Option<Document> {
-        with_settings(document, &self.change.settings).ok()
-    }
-
-    /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
-    pub(crate) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
-        let is_still_needed = |step: &&Self| !step.paths().all(|path| self.sets(path));
-        let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
-        steps.push(self);
-        steps
-    }
-
-    /// True if this fix overwrites only some settings of `earlier`, so that their descriptions would conflict.
-    pub(crate) fn contradicts(&self, earlier: &Self) -> bool {
-        let is_overwritten = |path| self.sets(path);
-        earlier.paths().any(is_overwritten) && !earlier.paths().all(is_overwritten)
-    }
-
-    /// Merges several fixes; `None` if `steps` is empty.
-    pub(crate) fn merge_all(steps: &[Self]) -> Option<Self> {
-        let lab = steps.first()?.lab;
-        let changes = || steps.iter().map(|step| &step.change);
-        let remedies = distinct(changes().map(|change| change.description.as_str()));
-        let fix = changes().flat_map(|change| change.settings.clone());
-        Some(Self::new(lab, remedies.join(". "), fix.collect()))
-    }
+pub(super) struct Definition {
+    pub(super) class: Class,
+    /// The name of a design with this cure.
+    pub(super) name: &'static str,
+    /// The lab that shows the pattern, if any. It is only printed.
+    pub(super) lab: &'static str,
+    pub(super) scope: Scope,
 }
 
-/// The candidate fixes that add capacity to a saturated resource.
-pub(crate) fn bottleneck_fixes(system: &System<'_>, resource: Resource) -> Vec<CandidateFix> {
-    match resource {
-        Resource::Cpu(node) => nodes::capacity_fixes(system, node),
-        Resource::Threads(node) => {
-            let mut fixes = nodes::capacity_fixes(system, node);
-            fixes.retain(|cure| cure.lab != "cpu-throttling");
-            fixes
-        }
-        Resource::Connections(route) => calls::raise_limit_fixes(
-            system,
-            &system.call(route),
-            ["connections", "size"],
-            "connection-stampede",
-        ),
-        Resource::Bulkhead(route) => calls::raise_limit_fixes(
-            system,
-            &system.call(route),
-            ["bulkhead", "permits"],
-            "bulkhead",
-        ),
-        Resource::Deliveries(_) => nodes::topic_partition_fixes(system),
-    }
-}
+macro_rules! cures {
+    ($($cure:ident: $class:ident, $name:literal, $lab:literal, $scope:ident($build:expr);)*) => {
+        /// A pattern that removes or contains a mechanism. It holds no function, so the page can read the table of mechanisms without the search.
+        #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+        pub(super) enum Cure { $($cure),* }
 
-/// General-purpose lint rules. They produce many findings, which rarely fix a specific failure.
-const GENERAL_RULES: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "endless-queue"];
-
-/// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. `leads` is `None` if a
-/// stress test injected the fault; fixes for its symptoms then come before general advice.
-pub(crate) fn candidate_fixes(
-    system: &System<'_>,
-    check: &Check,
-    run: &Run,
-    limit: Option<f64>,
-    leads: Option<&Leads>,
-) -> Vec<CandidateFix> {
-    let is_injected = leads.is_none();
-    let faulted_nodes = leads
-        .map_or_else(|| system.faulted_nodes().collect(), |leads| leads.triggered_nodes(system));
-    let cause_nodes = leads.map_or_else(Vec::new, |leads| leads.cause_nodes(system));
-    let symptoms = Symptoms::of(system, run);
-    let failures = || symptoms.failed_attempts.iter().take(MAX_SYMPTOMS);
-    // Health checks are proposed later, after retries, because retries also save the requests that fail before detection.
-    let mut advice = apply_rules(system);
-    advice.retain(|advice| advice.rule != "no-health-check");
-    let is_priority = |advice: &&Advice| {
-        advice.rule == "deep-readiness" || !is_injected && !GENERAL_RULES.contains(&advice.rule)
+        static DEFINITIONS: &[Definition] = &[$(Definition { class: Class::$class, name: $name, lab: $lab, scope: Scope::$scope($build) }),*];
     };
-    let saturated_nodes = || symptoms.saturated_nodes.iter().take(MAX_SYMPTOMS).copied();
-    let mut fixes = Vec::new();
-    if check.is_about_data() {
-        fixes = data_fixes(system, run, &symptoms, &advice);
+}
+
+impl Cure {
+    pub(super) fn definition(self) -> &'static Definition {
+        &DEFINITIONS[self as usize]
     }
-    if is_cost(check.id()) {
-        fixes.extend(nodes::scale_in_fixes(system));
-    }
-    fixes.extend(placement::redundancy_fix(system, &faulted_nodes));
-    fixes.extend(advice.iter().filter(is_priority).map(fix_from_advice));
-    fixes.extend(
-        symptoms.saturated_pools.iter().flat_map(|pool| bottleneck_fixes(system, pool.resource)),
-    );
-    // Extra capacity hides many mistakes, so propose it early only for a node with high mean utilisation.
-    let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
-    fixes.extend(
-        saturated_nodes()
-            .filter(is_overloaded)
-            .flat_map(|node| nodes::capacity_fixes(system, node)),
-    );
-    fixes.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
-    let suspect_nodes = || cause_nodes.iter().chain(&faulted_nodes).copied().take(MAX_SYMPTOMS);
-    let slow_calls =
-        || suspect_nodes().flat_map(|node| system.calls_to(node)).filter(|_| limit.is_some());
-    fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
-    fixes.extend(saturated_nodes().flat_map(|node| nodes::capacity_fixes(system, node)));
-    fixes.extend(nodes::topic_partition_fixes(system));
-    fixes.extend(nodes::session_fixes(system));
-    let switches = nodes::toggle_fixes(system, false);
-    let general_fixes = advice.iter().map(fix_from_advice).chain(switches);
-    // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.
-    let shedding = saturated_nodes().filter_map(|node| nodes::load_shedding_fix(system, node));
-    let bad_calls = failures().map(|attempts| system.call(attempts.route)).chain(slow_calls());
-    let fallbacks = bad_calls.filter_map(|call| calls::fallback_fix(system, &call, limit));
-    if let Some(leads) = leads {
-        fixes = leads.prioritize(system, fixes.into_iter().chain(general_fixes).collect());
-        fixes.extend(shedding.chain(fallbacks));
-        fixes.retain(CandidateFix::keeps_problem);
-    } else {
-        fixes.extend(fallbacks.chain(general_fixes));
-    }
-    distinct_fixes(fixes)
 }
 
-/// Candidate fixes for a failed check of data correctness.
-fn data_fixes(
-    system: &System<'_>,
-    run: &Run,
-    symptoms: &Symptoms,
-    advice: &[Advice],
-) -> Vec<CandidateFix> {
-    let failures = symptoms.failed_attempts.iter().take(MAX_SYMPTOMS);
-    let mut fixes = Vec::new();
-    fixes.extend(nodes::guarantee_fixes(system));
-    fixes.extend(failures.flat_map(|attempts| calls::longer_timeout_fixes(system, run, attempts)));
-    fixes.extend(advice.iter().map(fix_from_advice));
-    fixes.extend(nodes::toggle_fixes(system, true));
-    fixes.extend(nodes::longer_lease_fixes(system));
-    fixes
+cures! {
+    IdempotencyKeys: Guarantee, "Idempotency keys", "idempotency-keys", Downstream(transactions::idempotency_keys);
+    SafeRetries: Guarantee, "Safe retries", "retry-rules", Upstream(retries::safe_retries);
+    IdempotentSteps: Guarantee, "Idempotent steps", "idempotency-keys", AnyNode(transactions::idempotent_steps);
+    CompensateUnknown: Guarantee, "Compensate unknown steps", "", AnyNode(transactions::compensate_unknown);
+    AwaitSteps: Guarantee, "Wait for running steps", "", AnyNode(transactions::await_steps);
+    PersistentCompensation: Guarantee, "Retry compensations", "", AnyNode(transactions::persistent_compensation);
+    BlockingCommit: Guarantee, "Two-phase commit", "two-phase-commit", AnyNode(transactions::blocking_commit);
+    ReplicatedLog: Guarantee, "Replicated coordinator", "two-phase-commit", AnyNode(placement::replicated_log);
+    Isolation: Guarantee, "Stricter isolation", "serializable-transfer", Node(transactions::isolation);
+    Fencing: Guarantee, "Fencing tokens", "shard-coordinator", AnyNode(transactions::fencing);
+    OverlappingQuorums: Guarantee, "Overlapping quorums", "quorum", Node(consistency::overlapping_quorums);
+    StrictQuorum: Guarantee, "Strict quorums", "quorum", Node(consistency::strict_quorum);
+    WriteBack: Guarantee, "Blocking read repair", "quorum", Node(consistency::write_back);
+    OrderedWrites: Guarantee, "Ordered writes", "quorum", Node(consistency::ordered_writes);
+    SessionReads: Guarantee, "Session guarantees", "consistency-spectrum", Node(consistency::session_reads);
+    LeaderReads: Guarantee, "Leader reads", "consistency-spectrum", Node(consistency::leader_reads);
+    CausalOrder: Guarantee, "Causal order", "vector-clocks", Node(consistency::causal_order);
+    LeaderLease: Guarantee, "Leader lease", "leader-follower", Node(consistency::leader_lease);
+    ReplicatedAcks: Guarantee, "Replicate before acknowledging", "leader-follower", Node(consistency::replicated_acks);
+    SyncReplication: Guarantee, "Synchronous replication", "leader-follower", Node(consistency::sync_replication);
+    KeepConflicts: Guarantee, "Keep concurrent writes", "multi-leader", Node(consistency::keep_conflicts);
+    Durability: Guarantee, "Durable storage", "", Node(consistency::durability);
+    AntiEntropy: Guarantee, "Anti-entropy", "quorum", Node(consistency::anti_entropy);
+    JointConsensus: Guarantee, "Joint consensus", "raft-membership", Node(consistency::joint_consensus);
+    GeoPartitioning: Guarantee, "Geo-partitioning", "partitioning", Node(consistency::geo_partitioning);
+    Invalidation: Guarantee, "Cache invalidation", "caching", AnyNode(caches::invalidation);
+    SharedCache: Guarantee, "One copy per key", "caching", Node(caches::shared_cache);
+    WriteThrough: Guarantee, "Write-through", "caching", AnyNode(caches::write_through);
+    CleanElection: Guarantee, "Clean elections", "", Node(events::clean_election);
+    AtLeastOnce: Guarantee, "At-least-once delivery", "homemade-queue", AnyNode(events::at_least_once);
+    KeepEvents: Guarantee, "Keep unprocessed events", "homemade-queue", AnyNode(events::keep_events);
+    ConfirmedPublish: Guarantee, "Publisher confirms", "", AnyNode(events::confirmed_publish);
+    TransactionalPublish: Guarantee, "Transactional publish", "exactly-once", Node(events::transactional_publish);
+    Outbox: Guarantee, "Outbox", "outbox", AnyNode(events::outbox);
+    CheckedEvents: Guarantee, "Checked events", "out-of-order-events", Node(events::checked_events);
+    OrderedDelivery: Guarantee, "Ordered delivery", "out-of-order-events", AnyNode(events::ordered_delivery);
+    FreshSnapshots: Guarantee, "Versioned snapshots", "event-sourcing", Node(events::fresh_snapshots);
+    Authentication: Guarantee, "Authentication", "fallacies", Node(services::authentication);
+    SecondAttempt: Policy, "One retry", "retry-rules", Call(retries::second_attempt);
+    Retry: Policy, "Retries", "retry-rules", Call(retries::retry);
+    RetryConflicts: Policy, "Retry conflicts", "serializable-transfer", Call(retries::retry_conflicts);
+    RetryWholeRequest: Policy, "Retry conflicts", "backoff-contention", Caller(retries::retry_conflicts);
+    AttemptTimeout: Policy, "Shorter timeout", "timeouts-and-deadlines", Call(retries::attempt_timeout);
+    UntriedHost: Policy, "Retry another replica", "retry-rules", Call(retries::untried_host);
+    RetryBudget: Policy, "Retry budget", "metastable-retry", Call(retries::retry_budget);
+    LargerRetryBudget: Policy, "Larger retry budget", "retry-rules", Call(retries::larger_retry_budget);
+    Jitter: Policy, "Jitter", "retry-jitter", Call(retries::jitter);
+    ShorterBackoff: Policy, "Shorter backoff", "retry-jitter", Call(retries::shorter_backoff);
+    Hedging: Policy, "Hedged requests", "hedged-requests", Call(retries::hedging);
+    TransientRetries: Policy, "No retry of client errors", "retry-rules", Rule("retry-client-errors");
+    OneRetryLayer: Policy, "Retry in one layer", "metastable-retry", Rule("retry-storm");
+    HedgeBudget: Policy, "Hedge budget", "hedged-requests", Rule("hedge-unlimited");
+    LeastOutstanding: Policy, "Least outstanding requests", "load-balancing", Call(calls::least_outstanding);
+    BoundedLoad: Policy, "Bounded loads", "load-balancing", Call(calls::bounded_load);
+    NearestReplica: Policy, "Nearest replica", "load-balancing", Call(calls::nearest_replica);
+    Ejection: Policy, "Outlier detection", "load-balancing", Call(calls::ejection);
+    HealthCheck: Policy, "Health check", "failure-detection", Call(calls::health_check);
+    Reconnect: Policy, "Skip broken connections", "failure-detection", Call(calls::reconnect);
+    FreshEndpoints: Policy, "Fresher endpoints", "service-discovery", Call(calls::fresh_endpoints);
+    Bulkhead: Policy, "Bulkhead", "bulkhead", Call(calls::bulkhead);
+    Breaker: Policy, "Circuit breaker", "circuit-breaker", Call(calls::breaker);
+    QuickReset: Policy, "Quicker breaker reset", "circuit-breaker", Call(calls::quick_reset);
+    TolerantBreaker: Policy, "Failure-rate breaker", "circuit-breaker", Call(calls::tolerant_breaker);
+    Cancellation: Policy, "Cancellation", "timeouts-and-deadlines", Call(calls::cancellation);
+    Deadlines: Policy, "Deadline propagation", "timeouts-and-deadlines", Upstream(calls::deadlines);
+    KeepAlive: Policy, "Keep-alive", "", Call(calls::keep_alive);
+    EarlyRelease: Policy, "Release connections early", "", Call(calls::early_release);
+    PanicThreshold: Policy, "Panic threshold", "load-balancing", Rule("eject-all");
+    SmallerPools: Policy, "Smaller pools", "connection-stampede", Rule("connection-limit");
+    ParallelCalls: Policy, "Parallel calls", "chatty-services", Rule("calls-in-a-row");
+    Events: Policy, "Events", "sync-or-events", Rule("calls-for-events");
+    ShallowLiveness: Policy, "TCP liveness probe", "liveness-cascade", Rule("fragile-liveness");
+    ShallowReadiness: Policy, "Shallow readiness probe", "liveness-cascade", Rule("deep-readiness");
+    Readiness: Policy, "Readiness probe", "rolling-deployment", Rule("no-readiness");
+    GracefulShutdown: Policy, "Graceful shutdown", "rolling-deployment", Rule("no-graceful-shutdown");
+    SurgeRollout: Policy, "Rolling update", "rolling-deployment", Node(services::surge_rollout);
+    Canary: Policy, "Canary release", "rolling-deployment", Node(services::canary);
+    LargerBurst: Policy, "Larger burst", "rate-limiting", Limit(services::larger_burst);
+    SmallerBurst: Policy, "Smaller burst", "rate-limiting", AnyLimit(services::smaller_burst);
+    PerUserLimit: Policy, "Per-user limit", "rate-limiting", Limit(services::per_user_limit);
+    Priorities: Policy, "Priority queue", "backpressure", Node(services::priorities);
+    LoadShedding: Policy, "Load shedding", "backpressure", Node(services::load_shedding);
+    NewestFirst: Policy, "Adaptive LIFO", "backpressure", Node(services::newest_first);
+    CallerQuota: Policy, "Bulkhead", "shared-database", Node(services::caller_quota);
+    LateScaleDown: Policy, "Later scale-down", "autoscaling", Node(services::late_scale_down);
+    NoCpuLimit: Policy, "No CPU limit", "cpu-throttling", Node(services::no_cpu_limit);
+    ScaleIn: Policy, "Fewer replicas", "scaling-cost", EachNode(capacity::scale_in);
+    Coalescing: Policy, "Request coalescing", "cache-stampede", AnyNode(caches::coalescing);
+    TtlJitter: Policy, "TTL jitter", "cache-stampede", AnyNode(caches::ttl_jitter);
+    EarlyRefresh: Policy, "Early refresh", "cache-stampede", AnyNode(caches::early_refresh);
+    ConsistentHashing: Policy, "Consistent hashing", "partitioning", AnyNode(stores::consistent_hashing);
+    PreVote: Policy, "Pre-vote", "raft-election", Node(stores::pre_vote);
+    StickyLeader: Policy, "Leader stickiness", "raft-election", Node(stores::sticky_leader);
+    CheckQuorum: Policy, "Check-quorum", "raft-election", Node(stores::check_quorum);
+    ElectionJitter: Policy, "Randomized timeouts", "raft-election", Node(stores::election_jitter);
+    FastFailover: Policy, "Faster failover", "leader-follower", Node(stores::fast_failover);
+    Heartbeats: Policy, "More heartbeats", "raft-election", Node(stores::heartbeats);
+    AnnounceCommits: Policy, "Announce commits", "", Node(stores::announce_commits);
+    SingleProposer: Policy, "One proposer", "paxos", Node(stores::single_proposer);
+    MajorityQuorums: Policy, "Majority quorums", "quorum", Node(stores::majority_quorums);
+    SpeculativeReads: Policy, "Speculative reads", "", Node(stores::speculative_reads);
+    Pipelining: Policy, "Batched replication", "raft-replication", Node(stores::pipelining);
+    LeaseReads: Policy, "Lease reads", "consistency-spectrum", Node(stores::lease_reads);
+    DeadlockDetection: Policy, "Deadlock detection", "", Node(transactions::deadlock_detection);
+    OptimisticLocking: Policy, "Serializable snapshots", "serializable-transfer", Node(transactions::optimistic_locking);
+    ShorterLease: Policy, "Shorter lease", "shard-coordinator", Node(transactions::shorter_lease);
+    StepTimeout: Policy, "Shorter step timeout", "", Node(transactions::step_timeout);
+    CooperativeRebalance: Policy, "Cooperative rebalancing", "", AnyNode(events::cooperative_rebalance);
+    StaticMembership: Policy, "Static membership", "", AnyNode(events::static_membership);
+    ShortSession: Policy, "Shorter session", "", AnyNode(events::short_session);
+    DeadLetterQueue: Policy, "Dead-letter queue", "", AnyNode(events::dead_letter_queue);
+    FasterPolling: Policy, "Faster polling", "cqrs", AnyNode(events::faster_polling);
+    Snapshots: Policy, "Snapshots", "event-sourcing", Node(events::snapshots);
+    Spread: Policy, "Spread replicas", "multi-region", Node(placement::spread);
+    Voters: Redundancy, "More voters", "two-is-not-enough", Node(stores::voters);
+    Redundancy: Redundancy, "Redundancy", "nines", Node(placement::redundancy);
+    Fallback: Degradation, "Fallback", "graceful-degradation", Call(calls::fallback);
+    LongerTimeout: Headroom, "Longer timeout", "timeouts-and-deadlines", Upstream(retries::longer_timeout);
+    PatientRetry: Headroom, "Retries with backoff", "retry-rules", Call(retries::patient_retry);
+    SlowerElections: Headroom, "Longer election timeout", "raft-election", Node(stores::slower_elections);
+    LongerLease: Headroom, "Longer lease", "shard-coordinator", AnyNode(transactions::longer_lease);
+    LongerQueue: Headroom, "Longer queue", "backpressure", Node(capacity::longer_queue);
+    RateLimit: Headroom, "Higher rate limit", "rate-limiting", Limit(capacity::rate_limit);
+    Permits: Headroom, "Larger bulkhead", "bulkhead", Call(capacity::permits);
+    Connections: Headroom, "Larger pool", "connection-stampede", Call(capacity::connections);
+    Partitions: Headroom, "More partitions", "sync-or-events", AnyNode(capacity::partitions);
+    ReadReplicas: Capacity, "Read replicas", "read-replicas", Node(capacity::read_replicas);
+    Cores: Capacity, "More CPU", "cpu-throttling", Node(capacity::cores);
+    Threads: Capacity, "More threads", "scaling-cost", Node(capacity::threads);
+    Replicas: Capacity, "More replicas", "scaling-cost", Node(capacity::replicas);
 }
 
-/// Candidate fixes for failed attempts. In a stress test, skipping broken connections comes first: writes are scored separately, so retrying only
-/// reads is not enough.
-fn attempt_fixes(
-    system: &System<'_>,
-    run: &Run,
-    failed: &FailedAttempts,
-    is_injected: bool,
-) -> Vec<CandidateFix> {
-    let mut fixes = calls::failure_fixes(system, run, failed);
-    let position = if is_injected { 0 } else { fixes.len() };
-    fixes.splice(position..position, calls::skip_disconnected_fix(system, failed));
-    fixes
-}
-
-fn fix_from_advice(advice: &Advice) -> CandidateFix {
-    let remedy = format!("{} ({})", advice.remedy, standard_path(&advice.path));
-    CandidateFix::new(advice.lab, remedy, advice.fix.clone())
-}
-
-fn distinct_fixes(cures: Vec<CandidateFix>) -> Vec<CandidateFix> {
-    let mut distinct: Vec<CandidateFix> = Vec::new();
-    for cure in cures {
-        if distinct.iter().all(|other| other.change.settings != cure.change.settings) {
-            distinct.push(cure);
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn every_related_lab_exists() {
+        for super::Definition { lab, .. } in super::DEFINITIONS {
+            assert!(lab.is_empty() || netsplit_model::presets::find(lab).is_some(), "{lab}");
         }
     }
-    distinct
 }

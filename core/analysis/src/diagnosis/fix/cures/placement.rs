@@ -1,74 +1,85 @@
-//! Candidate fixes that let a node survive a fault: more replicas, in more zones or regions.
+//! Cures that let a node survive a fault: more replicas, in more zones or regions.
 
 use serde_json::{Value, json};
 
-use super::CandidateFix;
-use super::nodes::{
-    autoscale_range, has_replicated_log, min_replica_fields, scalable_replica_count,
-};
+use super::capacity::{has_replicated_log, scalable_replica_count, with_replicas};
+use super::part::{Alternatives, Node, only_if, together};
+use super::retries::retry_once;
 use crate::guidance::advisor::UNTRACED_CONSUMERS;
-use crate::guidance::advisor::nodes::with_full_paths;
 use crate::guidance::advisor::system::System;
 
 /// A majority survives the loss of one of this many zones or regions.
 const FAILURE_DOMAINS: usize = 3;
 
-/// Proposes replicating or spreading these nodes. They change together, because one remaining outage could hide the gain.
-pub(super) fn redundancy_fix(system: &System<'_>, nodes: &[u16]) -> Option<CandidateFix> {
-    let nodes = nodes.iter().filter(|node| system.node(**node).name != UNTRACED_CONSUMERS);
-    let fixes: Vec<_> = nodes.filter_map(|node| replication_fix(system, *node)).collect();
-    CandidateFix::merge_all(&fixes)
+pub(super) fn spread(node: &Node<'_>) -> Alternatives {
+    only_if(node.replicas() > 1, across_domains(node))
 }
 
-fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
-    let node = system.node(index);
-    let parameters = system.parameters(index);
-    let name = &node.name;
-    let faults = system.expanded_json["faults"].as_array()?;
-    let spread = spread_zones(system, index, faults);
-    let mut fields = Vec::new();
-    let mut instance = format!("leader:{name}");
-    let is_single = system.initial_replicas(index) == 1;
-    let mut remedy = if !is_single {
-        spread.as_ref().map(|_| format!("Spread {name}"))?
-    } else if has_replicated_log(parameters) {
-        fields.push(("replicas".to_owned(), json!(3)));
-        format!("Replicate {name} with Raft on 3 replicas")
-    } else if scalable_replica_count(parameters).is_some() {
-        let replicas = spread.as_ref().map_or(2, |(zones, _)| zones.len() as u64);
-        match autoscale_range(parameters) {
-            Some((_, max)) => fields = min_replica_fields(replicas, max),
-            None => fields.push(("replicas".to_owned(), json!(replicas))),
-        }
-        instance = format!("{name}/1");
-        format!("Run {replicas} replicas of {name}")
-    } else if parameters["replication"].is_object() {
-        fields.push(("replication".to_owned(), json!({ "mode": "raft", "replicas": 3 })));
-        format!("Replicate {name} with Raft on 3 replicas")
-    } else if parameters["topics"].is_object() {
-        fields.push(("replicated".to_owned(), json!({})));
-        format!("Replicate the log of {name} on 3 brokers")
+pub(super) fn replicated_log(node: &Node<'_>) -> Alternatives {
+    let replicas = node.set("replicas", 3, "Replicate {} with Raft on 3 replicas");
+    only_if(
+        has_replicated_log(node) && node.replicas() < 3,
+        replicate(node, replicas, &format!("leader:{}", node.name)),
+    )
+}
+
+pub(super) fn redundancy(node: &Node<'_>) -> Alternatives {
+    let leader = format!("leader:{}", node.name);
+    let replicas = if node.replicas() > 1 || node.name == UNTRACED_CONSUMERS {
+        Vec::new()
+    } else if scalable_replica_count(node).is_some() {
+        let count = if across_domains(node).is_empty() { 2 } else { FAILURE_DOMAINS as u64 };
+        replicate(node, with_replicas(node, count), &format!("{}/1", node.name))
+    } else if node.has("topics") {
+        replicate(
+            node,
+            node.add("replicated", json!({}), "Replicate the log of {} on 3 brokers"),
+            &leader,
+        )
     } else {
-        return None;
+        let raft = json!({ "mode": "raft", "replicas": 3 });
+        replicate(
+            node,
+            node.switch("replication", raft, "Replicate {} with Raft on 3 replicas"),
+            &leader,
+        )
     };
-    if let Some((zones, domains)) = spread {
-        let count = if zones.len() == FAILURE_DOMAINS { "three" } else { "two" };
-        remedy = format!("{remedy} across {count} {domains}");
-        fields.push(("zones".to_owned(), zones.into()));
+    // Callers need a second attempt to reach the second replica of a service.
+    let calls = node.system.calls_to(node.index).filter(|_| node.is_service());
+    let retries = together(calls.map(|call| retry_once(&node.context.route(call.route))));
+    only_if(!replicas.is_empty(), together([replicas, retries]))
+}
+
+/// Completes a change that adds replicas. It offers nothing if each fault would hit the new replicas too.
+fn replicate(node: &Node<'_>, mut replicas: Alternatives, instance: &str) -> Alternatives {
+    let mut spares_a_replica = false;
+    for (index, fault) in node.faults() {
+        if node.context.instance_fault == Some(index) {
+            spares_a_replica = true;
+            for change in replicas.iter_mut().flatten() {
+                change.settings.push((format!("faults.{index}.target"), json!(instance)));
+                change.description =
+                    format!("{} (the fault then hits only {instance})", change.description);
+            }
+        }
+        spares_a_replica |= fault["target"] != node.name
+            || fault["fault"] == "outages"
+            || fault["fault"] == "rollout";
     }
-    let mut fix = with_full_paths(node, &fields);
-    // A fault on a node name hits all its processes. A stress test means one instance by it, so retarget it. Any other search rejects this change.
-    let stops_process = |fault: &Value| {
-        let is_outage = ["crash", "restart", "pause"].iter().any(|kind| fault["fault"] == *kind);
-        is_single && fault["target"] == *name && is_outage
+    only_if(spares_a_replica && !replicas.is_empty(), together([replicas, across_domains(node)]))
+}
+
+fn across_domains(node: &Node<'_>) -> Alternatives {
+    let system = node.system;
+    let active = system.plan.faults.iter().filter(|fault| fault.does_something());
+    let faults: Vec<_> =
+        active.map(|fault| &system.expanded_json["faults"][fault.origin as usize]).collect();
+    let Some((zones, domains)) = spread_zones(system, node.index, &faults) else {
+        return Vec::new();
     };
-    let process_faults = faults.iter().enumerate().filter(|(_, fault)| stops_process(fault));
-    fix.extend(process_faults.map(|(i, _)| (format!("faults.{i}.target"), json!(instance))));
-    if fix.len() > fields.len() {
-        remedy =
-            format!("{remedy} (the scenario's fault then targets only the instance {instance})");
-    }
-    Some(CandidateFix::new("nines", remedy, fix))
+    let count = if zones.len() == FAILURE_DOMAINS { "three" } else { "two" };
+    let key = if node.has("topics") { "replicated.zones" } else { "zones" };
+    node.set(key, zones, &format!("Spread {{}} across {count} {domains}"))
 }
 
 /// One zone in each of up to three failure domains, and the plural name of those domains; `None` unless a fault hits a zone or region of the node.
@@ -77,7 +88,7 @@ fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
 fn spread_zones(
     system: &System<'_>,
     index: u16,
-    faults: &[Value],
+    faults: &[&Value],
 ) -> Option<(Vec<String>, &'static str)> {
     let processes = &system.plan.shape.topology.processes;
     let node = system.node(index);

@@ -23,7 +23,7 @@ use crate::experiment;
 
 /// A scenario with its plan.
 pub(crate) struct System<'a> {
-    pub(super) document: &'a Document,
+    pub(crate) document: &'a Document,
     pub(crate) scenario: std::sync::Arc<Scenario>,
     pub(crate) plan: Plan,
     /// The scenario as JSON, with all defaults filled in.
@@ -349,7 +349,7 @@ impl<'a> System<'a> {
     }
 
     /// Splits the caller's request rate into the requests that wait for this route, and the rest.
-    pub(super) fn split_rate_by_route(&self, route: u16) -> (f64, f64) {
+    pub(crate) fn split_rate_by_route(&self, route: u16) -> (f64, f64) {
         let mut rates = (0.0, 0.0);
         for (flow, rate) in self.inbound_flows(self.call(route).from) {
             let ops = self.happy_path_ops(self.handler_program(flow));

@@ -1,0 +1,145 @@
+//! The diagnosis of `lint`: every check that does not pass on some seed.
+
+use netsplit_base::params::Issues;
+use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::scenario::Document;
+
+use super::Explanation;
+use super::check::Check;
+use super::fix::Candidate;
+use super::goal::{Goal, Target};
+use super::reruns::{Budget, Reruns};
+use crate::experiment;
+use crate::guidance::assessment::{Assessment, Rating, assess};
+use crate::guidance::simulator::{Sample, Simulator};
+
+/// The fraction of the budget for the failed verdicts that are no SLOs.
+const VERDICT_BUDGET_RATIO: f64 = 0.25;
+
+/// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
+#[derive(Clone, Debug)]
+#[non_exhaustive]
+pub struct Failure {
+    /// The lint rule under which the failure is reported: `slo-failed`, `verdict-failed` or `inconclusive`.
+    pub rule: &'static str,
+    /// The check's dotted path: `objectives.<index>` for an SLO, or `verdicts.<id>` for a built-in check that is not listed as an SLO.
+    pub path: String,
+    /// The SLO as written in the scenario, or the id of the built-in check.
+    pub check: String,
+    /// [`CheckOutcome::No`] if the check failed on any seed; otherwise [`CheckOutcome::Undecided`] (inconclusive).
+    pub holds: CheckOutcome,
+    /// A message that says on how many seeds the check did not pass, and what was measured.
+    pub problem: String,
+    /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
+    pub trigger: Option<String>,
+    /// The measured cause in one run in which the check did not pass, in the same form. Empty if the cause is unknown.
+    pub causes: Vec<String>,
+    /// A fix that makes the check pass on every seed; `None` if no such fix was found.
+    #[doc(alias = "fix")]
+    pub cure: Option<Assessment>,
+    /// The best partial fix, if no complete fix was found and some change still gave a net improvement.
+    pub mitigation: Option<Assessment>,
+    /// A message that explains why no complete fix is offered; `None` if [`Self::cure`] holds a fix.
+    pub no_cure: Option<String>,
+}
+
+impl Failure {
+    pub(crate) fn is_passed_by(&self, sample: &Sample) -> bool {
+        let mut unmet_checks = Check::unmet_in(sample).into_iter();
+        unmet_checks.all(|check| check.name != self.check)
+    }
+
+    /// The failure of the SLO at `index`, which some run of `sample` misses.
+    pub(crate) fn of_slo(sample: &Sample, index: usize) -> Self {
+        Self::of(&Target::of(Check::of_slo(&sample.plan, index)), sample)
+    }
+
+    fn of(target: &Target<'_>, sample: &Sample) -> Self {
+        target.check.describe_failure(sample, target.failing_seed(sample))
+    }
+
+    fn explained(self, explanation: &Explanation) -> Self {
+        let without_full_stop = |text: &String| text.trim_end_matches('.').to_owned();
+        let trigger = explanation.triggers.as_ref().and_then(|triggers| triggers.text.as_ref());
+        Self {
+            trigger: trigger.map(without_full_stop),
+            causes: explanation.cause.iter().map(|chain| without_full_stop(&chain.text)).collect(),
+            ..self
+        }
+    }
+}
+
+/// Simulates a scenario, and searches for the causes of and a fix for each SLO or built-in check that does not pass.
+///
+/// SLOs are listed first. The list is empty if `simulator` has zero seeds.
+///
+/// # Errors
+/// Every validation error in the scenario.
+pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
+    experiment::plan(document)?;
+    let baseline = simulator.run_all_seeds(document)?;
+    let checks = Check::unmet_in(&baseline);
+    let names: Vec<_> = checks.iter().map(|check| check.name.clone()).collect();
+    // A design may miss a verdict on purpose, so the fix of the SLOs does not include the verdicts' cures.
+    let mut slos = Goal::default();
+    let mut verdicts = Goal::default();
+    let mut failures = Vec::new();
+    for target in checks.into_iter().map(Target::of) {
+        let failure = Failure::of(&target, &baseline);
+        let unconfirmed_slos = &baseline.run(target.failing_seed(&baseline)).unconfirmed_slos;
+        let is_inconclusive = failure.holds != CheckOutcome::No;
+        let unfixed = |reason: &str| Failure { no_cure: Some(reason.to_owned()), ..failure };
+        match target.check.slo_index {
+            Some(index) if unconfirmed_slos.contains(&index) => {
+                failures.push(unfixed("Supply the assumed values to decide this SLO"))
+            }
+            _ if baseline.is_truncated() => failures.push(unfixed(TRUNCATED)),
+            Some(_) => slos.targets.push(target),
+            None if is_inconclusive => failures.push(unfixed(NOT_AN_SLO)),
+            None => verdicts.targets.push(target),
+        }
+    }
+    for (goal, ratio) in [(slos, 1.0), (verdicts, VERDICT_BUDGET_RATIO)] {
+        if !goal.targets.is_empty() {
+            let reruns =
+                Reruns::new(simulator, Budget::of(ratio * simulator.event_budget()), &baseline);
+            failures.extend(with_fixes(&goal, &baseline, &reruns));
+        }
+    }
+    let in_order =
+        names.iter().filter_map(|name| failures.iter().find(|failure| failure.check == *name));
+    Ok(in_order.cloned().collect())
+}
+
+const TRUNCATED: &str = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
+const NOT_AN_SLO: &str = "Netsplit did not search for a fix, because this check is not an SLO; add the check to `slos` to enable the search";
+
+fn with_fixes(goal: &Goal<'_>, baseline: &Sample, reruns: &Reruns<'_>) -> Vec<Failure> {
+    let findings = super::diagnose(goal, baseline, reruns);
+    let search = &findings.search;
+    let describe = |(index, target): (usize, &Target<'_>)| {
+        let mut failure = Failure::of(target, baseline).explained(&findings.explanations[index]);
+        let advice = |candidate: &Candidate| {
+            candidate.advice(&baseline.document, failure.rule, &failure.path, &failure.problem)
+        };
+        if let Some(fix) = search.fix_of(index) {
+            failure.cure =
+                Some(fix.assess(&baseline.document, &advice(&fix.candidate), reruns.simulator));
+        } else {
+            let partial = search
+                .partial_fix_of(index)
+                .map(|candidate| assess(&baseline.document, &advice(candidate), reruns.simulator));
+            failure.mitigation = partial
+                .filter(|partial| partial.rating != Rating::Harmful && partial.benefit > 0.0);
+            let reason = if reruns.is_exhausted() {
+                "; the search stopped because it used up its simulation budget"
+            } else {
+                ""
+            };
+            failure.no_cure =
+                Some(format!("No fix was found (changes tried: {}){reason}", search.tried_count));
+        }
+        failure
+    };
+    goal.targets.iter().enumerate().map(describe).collect()
+}

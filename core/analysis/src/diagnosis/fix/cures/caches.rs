@@ -1,0 +1,47 @@
+//! Cures for stale entries and bursts of misses.
+
+use super::part::{Alternatives, Node, only_if, together};
+
+pub(super) fn invalidation(node: &Node<'_>) -> Alternatives {
+    together(node.descendants_with("cached").iter().map(|step| {
+        step.set("on_write", "invalidate", "Make {} invalidate the cached entry on each write")
+    }))
+}
+
+pub(super) fn shared_cache(node: &Node<'_>) -> Alternatives {
+    [
+        only_if(
+            node.replicas() > 1,
+            node.switch("sharded", true, "Shard {}, so that each key has one cached copy"),
+        ),
+        node.switch("in_process", false, "Make {} a shared cache instead of one per process"),
+    ]
+    .concat()
+}
+
+pub(super) fn write_through(node: &Node<'_>) -> Alternatives {
+    node.replace("write", ["behind", "through"], "Make {} write through to its store")
+}
+
+pub(super) fn coalescing(node: &Node<'_>) -> Alternatives {
+    only_if(
+        !node.has("hit_ratio"),
+        node.switch("coalesce", true, "Coalesce concurrent misses of a key at {}"),
+    )
+}
+
+pub(super) fn ttl_jitter(node: &Node<'_>) -> Alternatives {
+    only_if(
+        has_expiring_entries(node),
+        node.replace("jitter", ["0%", "30%"], "Add 30 % jitter to the TTL of {}"),
+    )
+}
+
+pub(super) fn early_refresh(node: &Node<'_>) -> Alternatives {
+    let applies = has_expiring_entries(node) && node.get("eagerness").as_f64() == Some(0.0);
+    only_if(applies, node.set("eagerness", 1, "Refresh the entries of {} before they expire"))
+}
+
+fn has_expiring_entries(node: &Node<'_>) -> bool {
+    !node.has("hit_ratio") && node.span("ttl").is_some_and(|ttl| ttl < node.system.plan.duration)
+}

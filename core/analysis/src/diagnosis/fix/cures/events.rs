@@ -1,0 +1,169 @@
+//! Cures for lost, repeated, reordered and late events.
+
+use serde_json::{Value, json};
+
+use super::part::{Alternatives, Node, Part, only_if, together};
+use crate::guidance::advisor::Change;
+
+pub(super) fn for_topics(node: &Node<'_>, build: fn(&Part<'_>) -> Alternatives) -> Alternatives {
+    together(node.children("topics").iter().map(build))
+}
+
+pub(super) fn clean_election(node: &Node<'_>) -> Alternatives {
+    node.switch("replicated.unclean", false, "Let only an in-sync replica become the leader of {}")
+}
+
+pub(super) fn at_least_once(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.switch("acknowledge", "after", "Acknowledge {} events only after processing them")
+    })
+}
+
+pub(super) fn keep_events(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        together([
+            topic.set("retention", Value::Null, "Retain {} events until they are consumed"),
+            topic.set("deliveries", Value::Null, "Redeliver {} events until they succeed"),
+        ])
+    })
+}
+
+pub(super) fn ordered_delivery(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.switch("delivery", "log", "Deliver {} events in order, from a partitioned log")
+    })
+}
+
+pub(super) fn cooperative_rebalance(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.switch("group.rebalance", "moved", "Rebalance the consumers of {} cooperatively")
+    })
+}
+
+pub(super) fn static_membership(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.switch("group.static_membership", true, "Give the consumers of {} static membership")
+    })
+}
+
+pub(super) fn short_session(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.scale(
+            "group.session",
+            &[0.25, 0.1],
+            "Lower the session timeout of the consumers of {} to #",
+        )
+    })
+}
+
+pub(super) fn dead_letter_queue(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        let limit = |count: u64| {
+            let text =
+                format!("Move a failing {{}} event to a dead-letter queue after delivery {count}");
+            only_if(
+                topic.count("deliveries").is_none_or(|old| old > count),
+                topic.set("deliveries", count, &text),
+            )
+        };
+        [3, 1].map(limit).concat()
+    })
+}
+
+pub(super) fn faster_polling(node: &Node<'_>) -> Alternatives {
+    let polls = ["poll", "outbox.poll", "tells.poll"]
+        .map(|key| node.scale(key, &[0.2, 0.02], "Make {} poll every #"));
+    let pushes = for_topics(node, |topic| {
+        topic.switch("group.sends", "at once", "Push {} events to their consumers")
+    });
+    together(polls.into_iter().chain([pushes]))
+}
+
+pub(super) fn confirmed_publish(node: &Node<'_>) -> Alternatives {
+    together(node.descendants_with("publish").iter().map(|step| {
+        step.switch("confirmed", true, "Make {} wait until the broker confirms its event")
+    }))
+}
+
+pub(super) fn transactional_publish(node: &Node<'_>) -> Alternatives {
+    let mut consumers = node.children("handlers");
+    let is_subscriber =
+        node.system.calls_to(node.index).any(|call| node.system.traits(call.from).calls_later);
+    let topics = &node.system.plan.shape.topics;
+    consumers.retain(|handler| {
+        is_subscriber && (handler.name == "any" || topics.iter().any(|topic| topic == handler.name))
+    });
+    let text = format!(
+        "Make {} publish its output and acknowledge its input in one transaction",
+        node.name
+    );
+    let steps = consumers.iter().flat_map(|handler| handler.descendants_with("publish"));
+    together(steps.map(|step| step.switch("transactional", true, &text)))
+}
+
+pub(super) fn outbox(node: &Node<'_>) -> Alternatives {
+    let handlers = node.system.document.value()["nodes"][node.name]["handlers"].as_object();
+    let changes = handlers
+        .into_iter()
+        .flatten()
+        .filter_map(|(name, steps)| replace_dual_write(node, name, steps.as_array()?));
+    together(changes.map(|change| vec![vec![change]]))
+}
+
+/// Moves a handler's `publish` step into the outbox of the database that the handler writes.
+fn replace_dual_write(node: &Node<'_>, handler: &str, steps: &[Value]) -> Option<Change> {
+    let mut steps = steps.to_vec();
+    let publish = steps.remove(steps.iter().position(|step| step["publish"].is_string())?);
+    let topic = publish["publish"].as_str()?;
+    let broker = publish["to"].as_str()?;
+    let mut callees = steps.iter().filter_map(|step| step["call"].as_str().or(step["at"].as_str()));
+    let database = callees.rfind(|name| {
+        let callee = &node.system.expanded_json["nodes"][name];
+        (callee["kind"] == "table" || callee["kind"] == "database") && callee["outbox"].is_null()
+    })?;
+    let mut settings = vec![
+        (format!("nodes.{database}.outbox"), json!({ "publish": topic, "to": broker })),
+        (format!("{}.handlers.{handler}", node.path), json!(steps)),
+    ];
+    // The planner rejects the policies of a call that no longer exists.
+    let policies = format!("calls.{}->{broker}", node.name);
+    let publish_count =
+        node.descendants_with("publish").iter().filter(|step| step.get("to") == broker).count();
+    if publish_count == 1 && node.system.document.get(&policies).is_some() {
+        settings.push((policies, Value::Null));
+    }
+    let description = format!(
+        "Publish {topic} from a transactional outbox in {database}, instead of from {}",
+        node.name
+    );
+    Some(Change::new(description, settings))
+}
+
+pub(super) fn checked_events(node: &Node<'_>) -> Alternatives {
+    [
+        node.replace(
+            "rule",
+            ["trust", "deduplicate"],
+            "Make {} skip the events that it has already applied",
+        ),
+        node.switch(
+            "rule",
+            "sequence",
+            "Make {} apply the events of an order once, and in sequence",
+        ),
+        node.switch("rule", "state", "Make {} check each event against the state of its order"),
+    ]
+    .concat()
+}
+
+pub(super) fn fresh_snapshots(node: &Node<'_>) -> Alternatives {
+    node.switch("trusts", "same-code", "Make {} discard the snapshots that other code has written")
+}
+
+pub(super) fn snapshots(node: &Node<'_>) -> Alternatives {
+    let first = only_if(
+        node.has("replay"),
+        node.add("snapshots", 100, "Take a snapshot of {} every 100 events"),
+    );
+    [first, node.scale("snapshots", &[0.1], "Take a snapshot of {} every # events")].concat()
+}

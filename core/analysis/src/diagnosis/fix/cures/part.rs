@@ -1,0 +1,303 @@
+//! The nodes and calls that cures read and change.
+
+use std::cell::OnceCell;
+use std::ops::Deref;
+
+use netsplit_base::time::Span;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::value_at;
+use serde_json::Value;
+
+use crate::guidance::advisor::system::{Call, System, parse_parameter};
+use crate::guidance::advisor::{Advice, Change};
+
+/// The ways to apply a cure, the mildest first. The search may drop any change of an alternative, but never a part of a change.
+pub(in crate::diagnosis::fix) type Alternatives = Vec<Vec<Change>>;
+
+/// A failing design, and what is known about its failure.
+pub(in crate::diagnosis::fix) struct Context<'a> {
+    pub(crate) system: &'a System<'a>,
+    /// The id of the metric or verdict to fix.
+    pub(crate) result: &'a str,
+    /// The tightest latency that an SLO demands, in seconds.
+    pub(crate) latency_limit: Option<f64>,
+    /// The error with which most failed attempts end, if they do not time out.
+    pub(crate) error: Option<Outcome>,
+    /// The index of a fault that names a node, but means one instance of it.
+    pub(crate) instance_fault: Option<usize>,
+    pub(crate) advice: OnceCell<Vec<Advice>>,
+}
+
+/// An object of the scenario, with its defaults and extension keys filled in.
+pub(in crate::diagnosis::fix) struct Part<'a> {
+    pub(super) context: &'a Context<'a>,
+    pub(super) system: &'a System<'a>,
+    pub(super) name: &'a str,
+    pub(super) path: String,
+    values: &'a Value,
+}
+
+pub(in crate::diagnosis::fix) struct Node<'a> {
+    part: Part<'a>,
+    pub(super) index: u16,
+}
+
+pub(in crate::diagnosis::fix) struct Route<'a> {
+    part: Part<'a>,
+    pub(super) call: Call<'a>,
+}
+
+impl Context<'_> {
+    pub(crate) fn node(&self, index: u16) -> Node<'_> {
+        Node { part: self.part("nodes", &self.system.node(index).name), index }
+    }
+
+    pub(super) fn route(&self, route: u16) -> Route<'_> {
+        let call = self.system.call(route);
+        Route { part: self.part("calls", call.name), call }
+    }
+
+    fn part<'s>(&'s self, section: &str, name: &'s str) -> Part<'s> {
+        let values = &self.system.expanded_json[section][name];
+        Part { context: self, system: self.system, name, path: format!("{section}.{name}"), values }
+    }
+}
+
+impl<'a> Part<'a> {
+    pub(super) fn get(&self, key: &str) -> &'a Value {
+        value_at(self.values, key).unwrap_or(&Value::Null)
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        !self.get(key).is_null()
+    }
+
+    pub(super) fn count(&self, key: &str) -> Option<u64> {
+        self.get(key).as_u64()
+    }
+
+    pub(super) fn span(&self, key: &str) -> Option<Span> {
+        self.get(key).is_string().then(|| parse_parameter(self.get(key)))?
+    }
+
+    /// Offers these settings as one change, unless all are in place. `{}` in the description stands for the part's name.
+    pub(super) fn set_all(&self, settings: &[(&str, Value)], description: &str) -> Alternatives {
+        let with_path =
+            |(key, value): &(&str, Value)| (format!("{}.{key}", self.path), value.clone());
+        let change = Change::new(
+            description.replace("{}", self.name),
+            settings.iter().map(with_path).collect(),
+        );
+        only_if(settings.iter().any(|(key, value)| self.get(key) != value), vec![vec![change]])
+    }
+
+    pub(super) fn set(
+        &self,
+        key: &str,
+        value: impl Into<Value>,
+        description: &str,
+    ) -> Alternatives {
+        self.set_all(&[(key, value.into())], description)
+    }
+
+    /// Like [`Self::set`], for a key that has a value.
+    pub(super) fn switch(
+        &self,
+        key: &str,
+        value: impl Into<Value>,
+        description: &str,
+    ) -> Alternatives {
+        only_if(self.has(key), self.set(key, value, description))
+    }
+
+    /// Like [`Self::set`], for a key that has no value.
+    pub(super) fn add(
+        &self,
+        key: &str,
+        value: impl Into<Value>,
+        description: &str,
+    ) -> Alternatives {
+        only_if(!self.has(key), self.set(key, value, description))
+    }
+
+    /// Like [`Self::set`], for a key that has the value `old`.
+    pub(super) fn replace(
+        &self,
+        key: &str,
+        [old, new]: [&str; 2],
+        description: &str,
+    ) -> Alternatives {
+        only_if(self.get(key) == old, self.set(key, new, description))
+    }
+
+    /// Offers each multiple of a count or a duration. `#` in the description stands for the new value.
+    pub(super) fn scale(&self, key: &str, factors: &[f64], description: &str) -> Alternatives {
+        let multiply = |factor: &f64| {
+            let count = self.count(key).map(|old| (old as f64 * factor).ceil() as u64);
+            let (value, text) = if let Some(count) = count {
+                (Value::from(count), count.to_string())
+            } else {
+                let span = self.span(key)?.scaled(*factor);
+                (span.to_string().into(), span_text(span))
+            };
+            Some(self.set(key, value, &description.replace('#', &text)))
+        };
+        factors.iter().filter_map(multiply).flatten().collect()
+    }
+
+    /// The entries of the map, or the items of the list, at `key`. An item keeps this part's name.
+    pub(super) fn children(&self, key: &str) -> Vec<Self> {
+        self.child(key, self.name, self.get(key)).entries()
+    }
+
+    fn entries(&self) -> Vec<Self> {
+        let entries = self.values.as_object().into_iter().flatten();
+        let items = self.values.as_array().into_iter().flatten().enumerate();
+        entries
+            .map(|(name, values)| self.child(name, name, values))
+            .chain(items.map(|(index, values)| self.child(&index.to_string(), self.name, values)))
+            .collect()
+    }
+
+    fn child(&self, key: &str, name: &'a str, values: &'a Value) -> Self {
+        Self { name, path: format!("{}.{key}", self.path), values, ..*self }
+    }
+
+    /// The objects at any depth that have `key`, such as the `publish` steps of a handler.
+    pub(super) fn descendants_with(&self, key: &str) -> Vec<Self> {
+        let mut found = Vec::new();
+        for entry in self.entries() {
+            let entry = Self { name: self.name, ..entry };
+            found.extend(entry.descendants_with(key));
+            found.extend(entry.get(key).is_string().then_some(entry));
+        }
+        found
+    }
+}
+
+impl<'a> Node<'a> {
+    pub(super) fn replicas(&self) -> u32 {
+        self.system.initial_replicas(self.index)
+    }
+
+    pub(super) fn is_service(&self) -> bool {
+        self.get("kind") == "service"
+    }
+
+    /// The replication mode; empty unless the node is a store or a database.
+    pub(super) fn mode(&self) -> &'a str {
+        self.get("replication.mode").as_str().unwrap_or_default()
+    }
+
+    /// The faults that act on the node, each with its index.
+    pub(crate) fn faults(&self) -> Vec<(usize, &'a Value)> {
+        let processes = self.system.node(self.index).processes();
+        let leader = format!("leader:{}", self.name);
+        let prefix = format!("{}.", self.path);
+        let faults = self.system.plan.faults.iter().filter(|fault| fault.does_something());
+        let faults = faults.filter_map(|planned| {
+            let index = planned.origin as usize;
+            let fault = &self.system.expanded_json["faults"][index];
+            let sides = ["from", "to"].into_iter().filter_map(|side| fault[side].as_array());
+            let mut targets = sides.flatten().chain([&fault["target"]]).filter_map(Value::as_str);
+            let is_hit = planned.processes.iter().any(|process| processes.contains(process))
+                || targets
+                    .any(|target| target == leader || target.split('/').next() == Some(self.name))
+                || fault["path"].as_str().is_some_and(|path| path.starts_with(&prefix));
+            is_hit.then_some((index, fault))
+        });
+        faults.collect()
+    }
+}
+
+impl<'a> Route<'a> {
+    pub(super) fn caller(&self) -> Node<'a> {
+        self.context.node(self.call.from)
+    }
+
+    pub(super) fn callee(&self) -> Node<'a> {
+        self.context.node(self.call.to)
+    }
+
+    /// True if the caller has several replicas to choose from.
+    pub(super) fn has_choice(&self) -> bool {
+        self.callee().replicas() > 1
+    }
+
+    pub(super) fn attempts(&self) -> u32 {
+        self.call.settings.retry.attempts
+    }
+
+    /// The seconds that the call may take before it misses a latency SLO, or before it or a caller times out.
+    pub(super) fn time_budget(&self) -> f64 {
+        let calls = upstream_routes(self.system, &[self.call.route]).into_iter();
+        let timeouts = calls.filter_map(|route| self.system.call(route).max_attempt_duration());
+        timeouts
+            .map(Span::as_secs)
+            .chain(self.context.latency_limit)
+            .reduce(f64::min)
+            .unwrap_or(2.0)
+    }
+}
+
+impl<'a> Deref for Node<'a> {
+    type Target = Part<'a>;
+
+    fn deref(&self) -> &Part<'a> {
+        &self.part
+    }
+}
+
+impl<'a> Deref for Route<'a> {
+    type Target = Part<'a>;
+
+    fn deref(&self) -> &Part<'a> {
+        &self.part
+    }
+}
+
+/// These routes, and then those that wait for them, the nearest first.
+pub(super) fn upstream_routes(system: &System<'_>, routes: &[u16]) -> Vec<u16> {
+    let mut routes = routes.to_vec();
+    let mut next = 0;
+    while let Some(caller) = routes.get(next).map(|route| system.call(*route).from) {
+        for call in system.calls_to(caller).filter(|_| !system.traits(caller).calls_later) {
+            if !routes.contains(&call.route) {
+                routes.push(call.route);
+            }
+        }
+        next += 1;
+    }
+    routes
+}
+
+pub(super) fn only_if(applies: bool, alternatives: Alternatives) -> Alternatives {
+    if applies { alternatives } else { Vec::new() }
+}
+
+/// Joins the first alternative of each list, then the second, and so on. A shorter list repeats its last.
+pub(super) fn together(lists: impl IntoIterator<Item = Alternatives>) -> Alternatives {
+    fn join(lists: &[Alternatives]) -> Alternatives {
+        let nth = |index: usize| {
+            let alternatives = lists.iter().filter_map(|list| list.get(index).or(list.last()));
+            alternatives.flatten().cloned().collect()
+        };
+        (0..lists.iter().map(Vec::len).max().unwrap_or(0)).map(nth).collect()
+    }
+    join(&Vec::from_iter(lists))
+}
+
+/// Rounds a time in seconds up to the series 1 ms, 2 ms, 5 ms, 10 ms and so on.
+pub(super) fn round_up(seconds: f64) -> Span {
+    let decades = [1, 10, 100, 1000, 10_000, 100_000].into_iter();
+    let mut spans =
+        decades.flat_map(|decade| [1, 2, 5].map(|digit| Span::from_millis(digit * decade)));
+    spans.find(|span| span.as_secs() >= 0.999 * seconds).unwrap_or(Span::from_millis(1_000_000))
+}
+
+/// The exact duration with a space before its unit, such as `150 ms`.
+pub(super) fn span_text(span: Span) -> String {
+    let mut text = span.to_string();
+    text.insert(text.find(char::is_alphabetic).unwrap_or(text.len()), ' ');
+    text
+}

@@ -1,0 +1,109 @@
+//! Cures for overload and deployments that need no more machines.
+
+use netsplit_base::time::Span;
+use serde_json::{Value, json};
+
+use super::part::{Alternatives, Node, Part, Route, only_if, together};
+
+pub(super) fn authentication(node: &Node<'_>) -> Alternatives {
+    only_if(
+        node.is_service(),
+        node.add("authenticate", json!({}), "Authenticate each request at {}"),
+    )
+}
+
+fn is_rolled_out(node: &Node<'_>) -> bool {
+    node.is_service() && node.faults().iter().any(|(_, fault)| fault["fault"] == "rollout")
+}
+
+pub(super) fn surge_rollout(node: &Node<'_>) -> Alternatives {
+    let settings = [
+        ("rollout.strategy", json!("rolling")),
+        ("rollout.max_surge", json!(1)),
+        ("rollout.max_unavailable", json!(0)),
+    ];
+    only_if(
+        is_rolled_out(node),
+        node.set_all(&settings, "Roll out {} by starting each new replica before an old one stops"),
+    )
+}
+
+pub(super) fn canary(node: &Node<'_>) -> Alternatives {
+    let changes = [
+        node.set("rollout.strategy", "canary", "Release {} to a canary first"),
+        node.add(
+            "rollout.analysis",
+            json!({}),
+            "Roll {} back if the new version's error rate is high",
+        ),
+        node.scale("rollout.analysis.interval", &[0.2], "Check a new version of {} after #"),
+    ];
+    only_if(is_rolled_out(node), together(changes))
+}
+
+pub(super) fn larger_burst(part: &Part<'_>) -> Alternatives {
+    part.scale("limit.burst", &[10.0, 50.0], "Let the rate limit of {} admit bursts of # requests")
+}
+
+pub(super) fn smaller_burst(part: &Part<'_>) -> Alternatives {
+    only_if(
+        part.count("limit.burst") > Some(10),
+        part.scale("limit.burst", &[0.125, 0.025], "Limit bursts at {} to # requests"),
+    )
+}
+
+pub(super) fn per_user_limit(part: &Part<'_>) -> Alternatives {
+    part.switch("limit.per_user", true, "Apply the rate limit of {} to each user separately")
+}
+
+pub(super) fn priorities(node: &Node<'_>) -> Alternatives {
+    let requests = node.system.expanded_json["requests"].as_object().into_iter().flatten();
+    let priorities: Vec<_> = requests.map(|(_, request)| &request["priority"]).collect();
+    let order = node.set("queueing.order", "priority", "Serve the queue of {} by priority");
+    let applies = node.has("concurrency") && priorities.windows(2).any(|pair| pair[0] != pair[1]);
+    only_if(applies, together([order, load_shedding(node)]))
+}
+
+pub(super) fn load_shedding(node: &Node<'_>) -> Alternatives {
+    let limits = node.count("concurrency").into_iter().flat_map(|threads| [5 * threads, threads]);
+    let limits = limits.filter(|limit| node.count("queue").is_none_or(|old| old > *limit));
+    limits
+        .flat_map(|limit| {
+            node.set("queue", limit, &format!("Shed load at {{}}: limit its queue to {limit}"))
+        })
+        .collect()
+}
+
+pub(super) fn newest_first(node: &Node<'_>) -> Alternatives {
+    let is_fifo = node.get("queueing.order").as_str().is_none_or(|order| order == "fifo");
+    let order = node.set(
+        "queueing.order",
+        "adaptive-lifo",
+        "Make {} serve the newest requests first under overload (adaptive LIFO)",
+    );
+    only_if(is_fifo && node.has("concurrency") && !node.has("queue"), order)
+}
+
+/// Keeps one of several callers from taking all threads of a shared node.
+pub(super) fn caller_quota(node: &Node<'_>) -> Alternatives {
+    let routes: Vec<_> =
+        node.system.calls_to(node.index).map(|call| node.context.route(call.route)).collect();
+    let threads = node.count("concurrency").unwrap_or(0) * u64::from(node.replicas());
+    let quota = |route: &Route<'_>| {
+        let permits = threads / 2 / u64::from(route.caller().replicas().max(1));
+        only_if(route.caller().is_service(), super::calls::limit_concurrency(route, permits))
+    };
+    only_if(routes.len() > 1, routes.iter().flat_map(quota).collect())
+}
+
+pub(super) fn late_scale_down(node: &Node<'_>) -> Alternatives {
+    const KEY: &str = "autoscale.behavior.down.window";
+    only_if(
+        node.span(KEY) < Some(Span::from_millis(300_000)),
+        node.switch(KEY, "300s", "Make the autoscaler of {} wait 5 minutes before it scales down"),
+    )
+}
+
+pub(super) fn no_cpu_limit(node: &Node<'_>) -> Alternatives {
+    node.set("cpu.limit", Value::Null, "Remove the CPU limit of {}")
+}

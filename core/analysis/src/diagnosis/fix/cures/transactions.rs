@@ -1,0 +1,146 @@
+//! Cures for repeated writes, sagas, atomic commits and locks.
+
+use netsplit_base::time::Span;
+use serde_json::{Value, json};
+
+use super::part::{Alternatives, Node, only_if, together};
+use super::retries::retry_conflicts;
+
+pub(super) fn idempotency_keys(node: &Node<'_>) -> Alternatives {
+    const TEXT: &str = "Deduplicate writes at {} with idempotency keys";
+    let mut groups = ["idempotency", "replication.idempotency"].into_iter();
+    if let Some(group) = groups.find(|group| node.has(group)) {
+        let key = |name: &str| format!("{group}.{name}");
+        let expires_soon = node.span(&key("lasts")) < Some(Span::from_millis(3_600_000));
+        together([
+            node.switch(
+                &key("durable"),
+                true,
+                "Store the idempotency keys of {} atomically with their writes",
+            ),
+            node.replace(
+                &key("overlap"),
+                ["ignore", "wait"],
+                "Make a retry at {} wait for the attempt with the same idempotency key",
+            ),
+            only_if(
+                expires_soon,
+                node.switch(&key("lasts"), "86400s", "Keep the idempotency keys of {} for a day"),
+            ),
+        ])
+    } else if node.get("kind") == "database" {
+        node.set("idempotency", json!({}), TEXT)
+    } else if node.mode() != "single" {
+        node.switch("idempotent", true, "Make the producers of {} idempotent")
+    } else if node.system.document.get(&format!("{}.replication", node.path)).is_some() {
+        node.set("replication.idempotency", json!({}), TEXT)
+    } else {
+        node.set_all(
+            &[("replication.mode", json!("single")), ("replication.idempotency", json!({}))],
+            TEXT,
+        )
+    }
+}
+
+pub(super) fn idempotent_steps(node: &Node<'_>) -> Alternatives {
+    together(node.children("steps").iter().map(|step| {
+        let name = |keys: [&str; 2]| keys.into_iter().find_map(|key| step.get(key).as_str());
+        let action = name(["endpoint", "transaction"]).unwrap_or("saga");
+        let callee = name(["call", "at"]).unwrap_or(node.name);
+        step.switch("idempotent", true, &format!("Make the {action} step at {callee} idempotent"))
+    }))
+}
+
+pub(super) fn compensate_unknown(node: &Node<'_>) -> Alternatives {
+    node.switch(
+        "compensate_unknown",
+        true,
+        "Make {} also compensate a step whose outcome is unknown",
+    )
+}
+
+pub(super) fn await_steps(node: &Node<'_>) -> Alternatives {
+    let can_overtake = node.get("at_once") == true || node.has("limit");
+    only_if(
+        can_overtake,
+        node.switch(
+            "wait_for_running_steps",
+            true,
+            "Make {} wait for its running steps before it compensates",
+        ),
+    )
+}
+
+pub(super) fn persistent_compensation(node: &Node<'_>) -> Alternatives {
+    node.set("compensations", Value::Null, "Make {} retry each compensation until it succeeds")
+}
+
+pub(super) fn blocking_commit(node: &Node<'_>) -> Alternatives {
+    node.replace(
+        "protocol",
+        ["three-phase", "two-phase"],
+        "Use two-phase commit at {}, so that no participant decides alone",
+    )
+}
+
+pub(super) fn step_timeout(node: &Node<'_>) -> Alternatives {
+    only_if(node.has("steps"), node.scale("timeout", &[0.25], "Lower the step timeout of {} to #"))
+}
+
+pub(super) fn isolation(node: &Node<'_>) -> Alternatives {
+    let is_weak = node.get("isolation") == "read-committed" || node.get("isolation") == "snapshot";
+    let levels = [
+        node.replace(
+            "isolation",
+            ["read-committed", "snapshot"],
+            "Run the transactions of {} under snapshot isolation",
+        ),
+        node.set("isolation", "serializable", "Make the transactions of {} serializable"),
+        serializable_snapshots(node),
+    ];
+    only_if(is_weak, with_conflict_retries(node, levels.concat()))
+}
+
+pub(super) fn optimistic_locking(node: &Node<'_>) -> Alternatives {
+    only_if(
+        node.get("isolation") == "serializable",
+        with_conflict_retries(node, serializable_snapshots(node)),
+    )
+}
+
+fn serializable_snapshots(node: &Node<'_>) -> Alternatives {
+    node.set(
+        "isolation",
+        "serializable-snapshot",
+        "Run the transactions of {} under serializable snapshot isolation",
+    )
+}
+
+/// A stricter isolation level aborts transactions, which the callers then have to retry.
+fn with_conflict_retries(node: &Node<'_>, levels: Alternatives) -> Alternatives {
+    let retries = node
+        .system
+        .calls_to(node.index)
+        .map(|call| retry_conflicts(&node.context.route(call.route)));
+    together([levels].into_iter().chain(retries))
+}
+
+pub(super) fn deadlock_detection(node: &Node<'_>) -> Alternatives {
+    node.switch("deadlock_timeout", "0s", "Make {} detect deadlocks at once")
+}
+
+pub(super) fn fencing(node: &Node<'_>) -> Alternatives {
+    let has_locks = node.system.plan.shape.traits.iter().any(|traits| traits.grants_locks);
+    only_if(has_locks, node.switch("fencing", true, "Make {} check fencing tokens"))
+}
+
+pub(super) fn shorter_lease(node: &Node<'_>) -> Alternatives {
+    only_if(
+        node.get("kind") == "locks",
+        node.scale("lease", &[0.25, 0.1], "Shorten the lease of {} to #"),
+    )
+}
+
+pub(super) fn longer_lease(node: &Node<'_>) -> Alternatives {
+    only_if(node.get("kind") == "locks", node.scale("lease", &[5.0], "Raise the lease of {} to #"))
+}

@@ -1,0 +1,160 @@
+//! The candidates for one failing run: the cures of its measured cause, of the failed result, and of its triggers.
+
+use std::cell::OnceCell;
+
+use netsplit_engine::plan::Slo;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::cause::{Cause, Delay, Family, Mechanism, Place, Vacancy};
+use netsplit_scenario::internal::{Declaration, ResultKind};
+use serde_json::Value;
+
+use super::Candidate;
+use super::cures::{Class, Context, Cure, Site};
+use super::mechanisms::{cures_of, cures_of_result};
+use super::trials::Trials;
+use crate::diagnosis::check::Check;
+use crate::guidance::advisor::resources::Resource;
+use crate::guidance::advisor::system::System;
+use crate::guidance::simulator::Sample;
+
+type Lead = (Cure, Site);
+
+/// The candidates for a check that the first run of `sample` misses, in the order in which to try them.
+///
+/// If `bottleneck` is given, they only add more of that resource.
+pub(super) fn candidates(
+    trials: &Trials<'_>,
+    check: &Check,
+    sample: &Sample,
+    bottleneck: Option<Resource>,
+) -> Vec<Candidate> {
+    let Ok(system) = System::new(&sample.document) else {
+        return Vec::new();
+    };
+    let result = match Declaration::of(check.id()) {
+        Some(Declaration { kind: ResultKind::Violations(id), .. } | Declaration { id, .. }) => id,
+        None => check.id(),
+    };
+    let causes =
+        if bottleneck.is_some() { Vec::new() } else { causes(trials, check, result, sample) };
+    let latency_limits = system.plan.goals.iter().filter_map(|(_, goal)| match goal {
+        Slo::Metric { id, bound, .. } if Family::of(id) == Family::Latency => Some(*bound),
+        Slo::Metric { .. } | Slo::Verdict(_) => None,
+    });
+    let context = Context {
+        system: &system,
+        result,
+        latency_limit: latency_limits.reduce(f64::min),
+        error: causes.iter().find_map(|cause| match cause.mechanism {
+            Mechanism::Failed(outcome) => Some(outcome),
+            _ => None,
+        }),
+        instance_fault: trials.goal.instance_fault,
+        advice: OnceCell::new(),
+    };
+    if let Some(resource) = bottleneck {
+        return build(&context, &of_bottleneck(&system, resource));
+    }
+    let mut leads = Vec::new();
+    for cause in &causes {
+        leads.extend(cures_of(cause.mechanism).map(|cure| (cure, Site::of(&system, cause.place))));
+    }
+    leads.extend(cures_of_result(result).iter().map(|cure| (*cure, Site::everywhere(&system))));
+    if check.is_about_data() {
+        leads.retain(|(cure, _)| cure.definition().class == Class::Guarantee);
+        return with_combination(build(&context, &leads));
+    }
+    leads.extend(of_triggers(trials, &context));
+    leads.sort_by_key(|(cure, _)| cure.definition().class.max(Class::Policy));
+    build(&context, &leads)
+}
+
+/// The chain of causes, root first, but after any policy that makes the root matter.
+fn causes(trials: &Trials<'_>, check: &Check, result: &str, sample: &Sample) -> Vec<Cause> {
+    use Mechanism::{BlindBalancing, RetryDenied, RetryLoad, RevisitedHost, SkewedBalancing};
+    let has_own_cures = check.is_about_data() || !cures_of_result(result).is_empty();
+    let chain = trials.reruns.cause(sample, check.id(), &[]);
+    let chain = chain.or_else(|| (!has_own_cures).then(|| trials.reruns.cause_of_harm(sample))?);
+    let (policies, others): (Vec<_>, Vec<_>) =
+        chain.into_iter().flat_map(|chain| chain.causes).partition(|cause| {
+            matches!(
+                cause.mechanism,
+                BlindBalancing | SkewedBalancing | RetryDenied | RetryLoad | RevisitedHost
+            )
+        });
+    [policies, others].concat()
+}
+
+fn build(context: &Context<'_>, leads: &[Lead]) -> Vec<Candidate> {
+    let mut candidates = Vec::new();
+    for (cure, site) in leads {
+        for changes in cure.definition().scope.alternatives(context, site) {
+            let candidate = Candidate::of(*cure, changes);
+            if !candidates.contains(&candidate) {
+                candidates.push(candidate);
+            }
+        }
+    }
+    candidates
+}
+
+/// Adds all guarantees together, because a verdict may need several and show no progress from one.
+fn with_combination(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
+    let all = candidates.iter().fold(Candidate::default(), |all, next| {
+        let is_new = next.paths().all(|path| all.paths().all(|known| known != path));
+        all.and(next).filter(|_| is_new).unwrap_or(all)
+    });
+    candidates.extend((candidates.len() > 1).then_some(all));
+    candidates
+}
+
+fn of_bottleneck(system: &System<'_>, resource: Resource) -> Vec<Lead> {
+    let at = |node| Place::Process(system.node(node).first);
+    let (mechanism, place) = match resource {
+        Resource::Threads(node) => (Mechanism::BusyThreads, at(node)),
+        Resource::Cpu(node) => (Mechanism::CpuSaturated, at(node)),
+        Resource::Connections(route) => {
+            (Mechanism::Failed(Outcome::NoConnection), Place::Call(route))
+        }
+        Resource::Bulkhead(route) => (Mechanism::Failed(Outcome::BulkheadFull), Place::Call(route)),
+        Resource::Deliveries(_) => return vec![(Cure::Partitions, Site::everywhere(system))],
+    };
+    let min_class = if matches!(place, Place::Call(_)) { Class::Headroom } else { Class::Capacity };
+    let cures = cures_of(mechanism).filter(|cure| cure.definition().class >= min_class);
+    cures.map(|cure| (cure, Site::of(system, place))).collect()
+}
+
+/// The cures at the nodes that the triggers hit, where the measured chain may not reach. The nodes of one fault change together, because one
+/// remaining outage would hide the gain.
+fn of_triggers(trials: &Trials<'_>, context: &Context<'_>) -> Vec<Lead> {
+    let mut hits: Vec<(Mechanism, Vec<u16>)> = Vec::new();
+    for (node, ..) in context.system.nodes() {
+        let faults = context.node(node).faults().into_iter();
+        let triggers = faults.filter(|(index, _)| trials.incident.is_trigger(*index));
+        for mechanism in triggers.flat_map(|(_, fault)| mechanisms_of(fault)) {
+            match hits.iter_mut().find(|(known, _)| known == mechanism) {
+                Some((_, nodes)) if nodes.contains(&node) => {}
+                Some((_, nodes)) => nodes.push(node),
+                None => hits.push((*mechanism, vec![node])),
+            }
+        }
+    }
+    let leads = hits.iter().flat_map(|(mechanism, nodes)| {
+        cures_of(*mechanism).map(|cure| (cure, Site::at(context.system, nodes)))
+    });
+    leads.collect()
+}
+
+/// The mechanisms by which a fault usually does harm.
+fn mechanisms_of(fault: &Value) -> &'static [Mechanism] {
+    const FAILOVER: Mechanism = Mechanism::NoLeader(Vacancy::SelfFenced);
+    match fault["fault"].as_str().unwrap_or_default() {
+        "slow" => &[Mechanism::Spent(Delay::Replica), Mechanism::Spent(Delay::Work)],
+        "errors" => &[Mechanism::Failed(Outcome::Error)],
+        "crash" | "outages" | "restart" | "rollout" if fault["scope"] != "host" => {
+            &[Mechanism::Down, FAILOVER]
+        }
+        "crash" | "outages" | "pause" | "cut" => &[Mechanism::Spent(Delay::Downtime), FAILOVER],
+        _ => &[],
+    }
+}

@@ -1,0 +1,278 @@
+//! Grades a candidate by its reruns: on every seed, and with harder triggers.
+
+use netsplit_base::summary::CheckOutcome;
+use netsplit_base::unit::Unit;
+use netsplit_engine::plan::{Comparison, Slo};
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::internal::node_weaknesses;
+use netsplit_scenario::scenario::Document;
+
+use super::Candidate;
+use super::harder::{Incident, Severity};
+use crate::diagnosis::check::Check;
+use crate::diagnosis::goal::{Goal, Target};
+use crate::diagnosis::reruns::Reruns;
+use crate::experiment;
+use crate::guidance::advisor::with_settings;
+use crate::guidance::simulator::{Run, Sample};
+
+/// Without an SLO on availability, a fix must keep this fraction of it. A cure of correctness may lose more, for example to aborted transactions.
+const MIN_AVAILABILITY_KEPT: f64 = 0.9;
+const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
+
+/// Limits for a latency fix without such an SLO: the availability that it may lose, and the fraction of requests that may fail fast.
+const MAX_AVAILABILITY_LOSS: f64 = 0.001;
+const MAX_FAIL_FAST_RATIO: f64 = 0.01;
+
+/// A change that doubles p99, to more than this many seconds, only waits for the fault to end.
+const MAX_ACCEPTABLE_P99: f64 = 5.0;
+
+/// A harder incident runs on further seeds if it uses more than this fraction of what an SLO allows.
+const NARROW_PASS_RATIO: f64 = 0.7;
+const MAX_HARDER_SEEDS: usize = 3;
+
+/// The conditions of one rerun.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct Trial {
+    pub(super) severity: Severity,
+    pub(super) seed: u32,
+}
+
+impl Trial {
+    fn as_written(seed: u32) -> Self {
+        Self { severity: Severity::AsWritten, seed }
+    }
+}
+
+/// How well a candidate meets a target, from worst to best.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub(super) enum Grade {
+    Missed,
+    /// It passes on every seed, but under no harder trigger.
+    AsWritten,
+    /// It also passes under a longer or a stronger trigger.
+    Lasting,
+    /// It passes under every harder trigger that there is.
+    Robust,
+}
+
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Mark {
+    pub(super) grade: Grade,
+    /// A trial that prevents a better grade.
+    pub(super) weakness: Trial,
+}
+
+/// A candidate with a mark for each target.
+#[derive(Clone)]
+pub(crate) struct TestedFix {
+    pub(crate) candidate: Candidate,
+    pub(super) marks: Vec<Mark>,
+}
+
+/// A failing design, and the means to test changes of it.
+pub(crate) struct Trials<'a> {
+    pub(super) goal: &'a Goal<'a>,
+    pub(super) reruns: &'a Reruns<'a>,
+    pub(super) incident: Incident,
+    /// The unchanged design, on the seeds that are known to matter.
+    failing: &'a Sample,
+    /// The harder forms of the triggers that the planner accepts.
+    severities: Vec<Severity>,
+}
+
+impl<'a> Trials<'a> {
+    pub(crate) fn new(
+        goal: &'a Goal<'a>,
+        failing: &'a Sample,
+        triggers: &[String],
+        reruns: &'a Reruns<'a>,
+    ) -> Option<Self> {
+        let incident = Incident::new(&*failing.document.scenario().ok()?, triggers);
+        let mut severities = vec![Severity::Stronger, Severity::Longer];
+        severities.retain(|severity| {
+            let settings = incident.settings(*severity);
+            !settings.is_empty()
+                && with_settings(&failing.document, &settings)
+                    .is_ok_and(|harder| experiment::plan(&harder).is_ok())
+        });
+        Some(Self { goal, reruns, incident, failing, severities })
+    }
+
+    /// The design as it is.
+    pub(super) fn unchanged(&self) -> TestedFix {
+        let mark = |target: &Target<'_>| Mark {
+            grade: Grade::Missed,
+            weakness: Trial::as_written(target.failing_seed(self.failing)),
+        };
+        TestedFix {
+            candidate: Candidate::default(),
+            marks: self.goal.targets.iter().map(mark).collect(),
+        }
+    }
+
+    /// `None` if the design is invalid.
+    pub(super) fn run(&self, candidate: &Candidate, trial: Trial) -> Option<Sample> {
+        let design = candidate.apply_to(&self.failing.document)?;
+        self.reruns
+            .run(&with_settings(&design, &self.incident.settings(trial.severity)).ok()?, trial.seed)
+    }
+
+    /// The distance of a candidate's run from a target. It is infinite if the candidate only trades the failure for a worse one.
+    pub(super) fn gap(
+        &self,
+        target: &Target<'_>,
+        candidate: &Candidate,
+        after: &Sample,
+        trial: Trial,
+    ) -> f64 {
+        let is_honest = trial.severity != Severity::AsWritten
+            || candidate.steps.is_empty()
+            || self.run(&Candidate::default(), trial).is_some_and(|before| {
+                let [old, new] =
+                    [&before, after].map(|sample| sample.runs[0].metric_or_zero("duplicates"));
+                let repeats_writes = candidate.adds_retries() && new > old;
+                !repeats_writes && !hides_failure(&target.check, &before.runs[0], after)
+            });
+        if is_honest { target.gap(&after.runs[0]) } else { f64::INFINITY }
+    }
+
+    /// The checks that are worse in a run than without the change. Under a harder trigger, only new failures of correctness count.
+    pub(super) fn broken_checks(&self, after: &Sample, trial: Trial) -> Vec<Check> {
+        let run = &after.runs[0];
+        let is_worse_than = |check: &Check, trial| {
+            self.run(&Candidate::default(), trial)
+                .is_none_or(|before| check.has_regressed(&before.runs[0], run))
+        };
+        let mut checks = Check::unmet_in(after);
+        checks.retain(|check| {
+            let fails = check.outcome(run) == Some(CheckOutcome::No);
+            let counts = match trial.severity {
+                Severity::AsWritten => fails || check.slo_index.is_some(),
+                Severity::Longer | Severity::Stronger => fails && check.is_about_data(),
+            };
+            counts
+                && is_worse_than(check, Trial::as_written(trial.seed))
+                && is_worse_than(check, trial)
+        });
+        checks
+    }
+
+    /// `None` if the candidate is invalid, or gives up a guarantee.
+    pub(super) fn test(&self, candidate: &Candidate) -> Option<TestedFix> {
+        let design = candidate.apply_to(&self.failing.document)?;
+        if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)? {
+            return None;
+        }
+        self.reruns.simulator.run_all_seeds(&self.failing.document).ok()?;
+        let sample = self.reruns.simulator.run_all_seeds(&design).ok()?;
+        let marks = self.goal.targets.iter().map(|target| self.mark(target, candidate, &sample));
+        Some(TestedFix { candidate: candidate.clone(), marks: marks.collect::<Option<_>>()? })
+    }
+
+    fn mark(&self, target: &Target<'_>, candidate: &Candidate, sample: &Sample) -> Option<Mark> {
+        let missed = |weakness| Some(Mark { grade: Grade::Missed, weakness });
+        let first_seed = target.failing_seed(self.failing);
+        let other_seeds = sample.runs.iter().map(|run| run.seed).filter(|seed| *seed != first_seed);
+        let seeds: Vec<_> = [first_seed].into_iter().chain(other_seeds).collect();
+        for trial in seeds.iter().copied().map(Trial::as_written) {
+            let after = sample.on_seed(trial.seed);
+            if self.gap(target, candidate, &after, trial) > 0.0
+                || !self.broken_checks(&after, trial).is_empty()
+            {
+                return missed(trial);
+            }
+        }
+        let first = Trial::as_written(first_seed);
+        let is_about_data = target.check.is_about_data();
+        let fails =
+            |sample: &Sample| target.check.outcome(&sample.runs[0]) == Some(CheckOutcome::No);
+        // Timing and capacity only make an anomaly rare.
+        if is_about_data && fails(&self.run(&candidate.guarantees(), first)?) {
+            return missed(first);
+        }
+        let mut weaknesses = Vec::new();
+        for severity in self.severities.iter().filter(|_| target.is_check()) {
+            for seed in seeds.iter().take(MAX_HARDER_SEEDS) {
+                let trial = Trial { severity: *severity, seed: *seed };
+                let after = self.run(candidate, trial)?;
+                if is_about_data && fails(&after) || !self.broken_checks(&after, trial).is_empty() {
+                    return missed(trial);
+                }
+                let is_met = target.gap(&after.runs[0]) <= 0.0;
+                weaknesses.extend((!is_met).then_some(trial));
+                if !is_met || !passes_narrowly(&target.check, &after.runs[0]) {
+                    break;
+                }
+            }
+        }
+        let grade = match weaknesses.len() {
+            0 => Grade::Robust,
+            count if count < self.severities.len() => Grade::Lasting,
+            _ => Grade::AsWritten,
+        };
+        Some(Mark { grade, weakness: weaknesses.pop().unwrap_or(first) })
+    }
+}
+
+fn passes_narrowly(check: &Check, run: &Run) -> bool {
+    let Slo::Metric { id, comparison, bound } = &check.goal else {
+        return false;
+    };
+    let value = run.metric_or_zero(id);
+    match (comparison, run.metric(id).map(|metric| metric.unit)) {
+        (Comparison::AtMost, _) => value > NARROW_PASS_RATIO * bound,
+        (Comparison::AtLeast, Some(Unit::Share)) => 1.0 - value > NARROW_PASS_RATIO * (1.0 - bound),
+        (Comparison::AtLeast, _) => NARROW_PASS_RATIO * value < *bound,
+    }
+}
+
+/// True if a check looks better only because users wait out the fault, or because requests fail, which lowers latency and avoids anomalies.
+fn hides_failure(check: &Check, before: &Run, sample: &Sample) -> bool {
+    let after = &*sample.runs[0];
+    let is_within_slo = |metric: &str| {
+        let mut slos = sample.plan.goals.iter().zip(&after.objectives);
+        slos.any(|((_, goal), result)| {
+            matches!(goal, Slo::Metric { id, .. } if id == metric)
+                && result.holds == CheckOutcome::Yes
+        })
+    };
+    let max_p99 = MAX_ACCEPTABLE_P99.max(2.0 * before.metric_or_zero("p99"));
+    let waits =
+        !check.is_about_data() && !is_within_slo("p99") && after.metric_or_zero("p99") > max_p99;
+    let is_for_latency = Family::of(check.id()) == Family::Latency;
+    let own_requests =
+        check.id().split_once(' ').map(|(_, of_type)| format!("availability {of_type}"));
+    let id = own_requests
+        .filter(|id| is_for_latency && after.metric(id).is_some())
+        .unwrap_or_else(|| "availability".to_owned());
+    let [old, new] = [before, after].map(|run| run.metric_or_zero(&id));
+    let refuses = if is_for_latency {
+        let still_fails = 1.0 - new > MAX_FAIL_FAST_RATIO.max(MIN_AVAILABILITY_KEPT * (1.0 - old));
+        new < old - MAX_AVAILABILITY_LOSS || still_fails && abandoned_attempts(after) > 0
+    } else if check.is_about_data() {
+        new < MIN_AVAILABILITY_KEPT_FOR_DATA * old
+    } else {
+        new < MIN_AVAILABILITY_KEPT * old
+    };
+    waits || refuses && !is_within_slo(&id)
+}
+
+/// Counts the guarantees, such as durability, that the nodes lack. A fix must not raise this count, even if no fault in the scenario would expose the
+/// loss.
+fn count_missing_guarantees(document: &Document) -> Option<usize> {
+    let scenario = document.scenario().ok()?;
+    Some(scenario.nodes.keys().map(|name| node_weaknesses(&scenario, name).len()).sum())
+}
+
+/// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.
+fn abandoned_attempts(run: &Run) -> u64 {
+    let outcomes =
+        [Outcome::Timeout, Outcome::Rejected, Outcome::BreakerOpen, Outcome::BulkheadFull];
+    let counts = run
+        .routes
+        .iter()
+        .flat_map(|route| outcomes.map(|outcome| route.outcomes.get(outcome as usize)));
+    counts.flatten().sum()
+}
