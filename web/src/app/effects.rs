@@ -41,12 +41,13 @@ pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visibl
         }));
     });
     use_link(state, client);
+    // A result comes with the last requested figure, which a change may just have given its example.
+    use_figure(state, client);
     use_runs(state, client);
     use_frames(state, client);
     use_log(state, client);
     use_time_range(state, client);
     use_state_tables(state, client);
-    use_figure(state, client);
     use_latency_breakdown(state, client);
     use_explanation(state, client);
     use_playing(state, client, player, is_visible);

@@ -144,6 +144,7 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
                 { fix_button(state) }
                 if let Some(change) = unseen_change(state) { <i>{ change }{ " " }</i> }
                 { text }
+                { crate::playback::show_me::draw(state) }
             }
         </Fitted>
     }

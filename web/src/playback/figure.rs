@@ -5,6 +5,7 @@ use netsplit_picture::figure::SMALLEST;
 use netsplit_picture::internal::{Drawn, Sheet, draw_figure};
 use netsplit_picture::scene as picture;
 use netsplit_replay::internal::drawing::{self, Message};
+use netsplit_replay::internal::{Continuity, Gesture};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -45,13 +46,14 @@ pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure
         Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} design={state.design().clone()} {run} goal={step_target} goal_setting={state.settings.clicked_setting()} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.settings.clicked_setting()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct InteractiveProps {
     figure: Shared<Figure>,
     design: Shared<Design>,
+    gesture: Gesture,
     run: Option<DisplayedRun>,
     /// The part that the step asks the reader to click, and that step.
     goal: Option<(String, Step)>,
@@ -76,7 +78,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     );
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
-    html! { <><FigureView figure={props.figure.clone()} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} />{ stepper }{ menu }</> }
+    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} />{ stepper }{ menu }</> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -84,6 +86,8 @@ pub(crate) struct FigureProps {
     /// The figure at the cursor.
     pub figure: Shared<Figure>,
     pub design: Shared<Design>,
+    #[prop_or_default]
+    pub gesture: Gesture,
     /// The part to highlight as the lesson step's click target.
     #[prop_or_default]
     pub goal: Option<String>,
@@ -97,8 +101,10 @@ pub(crate) struct FigureProps {
 pub(crate) fn FigureView(props: &FigureProps) -> Html {
     let (node_ref, size) = use_size();
     let sheet = Sheet::fixed(size, props.design.positions());
-    let mut drawn =
-        (size.0 > 0.0).then(|| draw_figure(&props.figure, &sheet, props.on_pick.is_some()));
+    let steady = use_mut_ref(Continuity::default).borrow_mut().steady(&props.figure, props.gesture);
+    let mut drawn = (size.0 > 0.0).then(|| {
+        draw_figure(steady.as_ref().unwrap_or(&props.figure), &sheet, props.on_pick.is_some())
+    });
     if let Some(Drawn { scene, .. }) = &mut drawn {
         let current_message = drawing::of(&props.figure).current_message(props.figure.at);
         for (id, class) in

@@ -12,6 +12,7 @@ pub(crate) mod player;
 mod request_stepper;
 pub(crate) mod requests;
 pub(crate) mod rerun;
+pub(crate) mod show_me;
 pub(crate) mod timeline;
 pub(crate) mod transport;
 pub(crate) mod variant;

@@ -73,7 +73,12 @@ pub(crate) fn use_playing(
         && !state.findings.has_finding_for(state.runs.shown_id())
         && !state.runs.is_heavy()
         && finding::wanted_key(&state).is_some();
+    // A loop in slow motion has the times of the run before the drag, so the figure rests on its outcome.
+    let is_bending = state.settings.is_dragging()
+        && state.gesture().count > 0
+        && state.playback.clip().has_slow_motion();
     let should_wait = awaits_slow_motion
+        || is_bending
         || awaits_finding
         || state.edits.is_busy()
         || !state.runs.is_current()

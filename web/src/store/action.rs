@@ -123,6 +123,8 @@ pub enum Action {
     StepMessage(bool),
     /// Pauses at a witness of the failed check on this metric or verdict.
     ShowCheck(String),
+    /// Selects an example of the harm that the statement speaks of.
+    ShowHarm,
     /// Advances playback to this frame. The number is the seek count at which the player started.
     Tick(Shared<Frame>, u32),
     /// Starts (true) or pauses playback.

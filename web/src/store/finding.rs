@@ -3,6 +3,7 @@
 
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::CheckOutcome;
+use netsplit_replay::internal::Example;
 use netsplit_session::internal::{
     Finding, FindingKey, FindingOptions, FindingRequest, opening_metrics, worst_run,
 };
@@ -64,6 +65,12 @@ impl Findings {
         self.first_of_step.as_ref().filter(|answer| is_for_current_step(answer, settings))
     }
 
+    /// The example that the step's first finding has chosen by itself.
+    pub(super) fn opening_example(&self) -> Option<Example> {
+        let (key, finding) = self.first_of_step.as_deref()?;
+        finding.clip.example().filter(|_| key.brief.example.is_none())
+    }
+
     /// The figure that the finding chose for a custom design.
     pub(super) fn suggested_figure(&self, settings: &Settings) -> Option<&str> {
         let (key, finding) = &**self.first_of_step(settings)?;
@@ -123,6 +130,13 @@ pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
         current_finding.map_or_else(Vec::new, |(_, finding)| finding.defaults.clone());
     caveats.extend_from_slice(evaluated);
     caveats
+}
+
+/// True if the figure lacks the harm that the statement speaks of.
+pub(crate) fn hides_harm(state: &State) -> bool {
+    let displayed = state.findings.displayed.as_deref();
+    displayed
+        .is_some_and(|(key, finding)| finding.hides_harm && wanted_key(state).as_ref() == Some(key))
 }
 
 /// True for a block with steps, whose author has written its sentences.

@@ -52,7 +52,7 @@ impl State {
             figure: self.listed_figure().map(str::to_owned),
             at,
             follow: at.and(playback.followed_request()),
-            example: None,
+            example: self.linked_example().map(String::from),
             acted: playback.linked_fault(),
             tiles: self.listed_numbers(is_embed),
             controls,

@@ -12,6 +12,7 @@ mod comparison;
 mod edits;
 mod errors;
 pub mod evidence;
+mod example;
 pub mod faults;
 mod figure;
 pub(crate) mod finding;

@@ -16,6 +16,7 @@ use super::message::{
     effects,
 };
 use super::panel::PanelContext;
+use super::playback::ExampleMessage;
 use super::{Action, HistoryMode, Intervention, Section, Selection, State};
 use crate::ui::shared::Shared;
 
@@ -30,8 +31,13 @@ impl yew::Reducible for State {
         if action.is_experiment() {
             state.deliver_with_effects(ScreenMessage::Acted.into());
         }
-        for message in self.messages_for(action) {
+        let mut messages = super::example::keep_messages(&self, &action);
+        messages.append(&mut self.messages_for(action));
+        for message in messages {
             state.deliver_with_effects(message);
+        }
+        if let Some(message) = super::example::release_message(&self, &state) {
+            state.deliver_with_effects(message.into());
         }
         // A view of single events is unreadable in motion.
         if state.needs_panel() && !self.needs_panel() && !state.view.is_embed() {
@@ -160,6 +166,7 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
             Action::StepMessage(forward) => self.step_to_message(forward),
+            Action::ShowHarm => effects![PlaybackMessage::Example(ExampleMessage::ShowHarm)],
             Action::ShowCheck(subject) => effects![PlaybackMessage::ShowCheck(subject)],
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],

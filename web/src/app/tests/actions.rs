@@ -112,3 +112,20 @@ fn playback_restarts_before_a_scripted_fault() {
     assert_eq!(recovered.playback.cursor(), 11.9);
     assert!(play_to(recovered, 12.1).playback.cursor() <= 2.0);
 }
+
+#[test]
+fn the_example_outlasts_a_drag_and_a_link_but_not_the_seed() {
+    let opened = settle(visit("lab=saga-orchestration").after(Action::Introduce(99)));
+    let still = opened.playback.clip().still;
+    let paused = opened.after(Action::Play(false)).after(Action::Seek(still));
+    let slow = settle(Rc::clone(&paused).after(set_control("latency", "20ms", false)));
+    let linked = visit(&address_bar_link(&slow));
+    assert!(slow.playback.cursor() > still);
+    assert_eq!(drawing_of(&slow).focus, drawing_of(&paused).focus);
+    assert_eq!(drawing_of(&linked), drawing_of(&slow));
+    let busier = settle(slow.after(set_control("rate", "31/s", false)));
+    assert_ne!(drawing_of(&busier).focus, drawing_of(&paused).focus);
+    let back = settle(settle(busier.after(Action::Undo)).after(Action::Undo));
+    assert_eq!(drawing_of(&back), drawing_of(&paused));
+    assert_eq!(settle(back.after(Action::Seed(2))).screen().example, None);
+}

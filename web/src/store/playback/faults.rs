@@ -4,7 +4,7 @@ use netsplit_replay::internal::Focus;
 use netsplit_session::internal::Clip;
 use netsplit_session::session::Design;
 
-use super::{InjectedFault, LoopState, Playback};
+use super::{ExampleState, InjectedFault, LoopState, Playback};
 use crate::store::FaultList;
 use crate::store::comparison::PendingReference;
 use crate::store::message::{ComparisonMessage, Effects, effects};
@@ -49,6 +49,7 @@ impl Playback {
         self.seeks_at_rest += 1;
         let effects = self.seek(at, design);
         self.shown_check = None;
+        self.example = ExampleState::default();
         (self.injected_fault, self.followed_request, self.loop_state) =
             (Some((at, drawn_request)), drawn_request, LoopState::Provisional);
         self.is_held = !self.is_playing;

@@ -1,11 +1,12 @@
 //! The playback state: the cursor, the speed and the simple view's loop.
 
+mod example;
 mod faults;
 mod marks;
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::{ACTED, FOLLOW, read_acted, read_follow};
-use netsplit_replay::internal::Focus;
+use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::internal::{Clip, FindingOptions, introduction};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
@@ -16,6 +17,8 @@ use super::runs::Runs;
 use super::screen::Screen;
 use super::{MAX_SPEED, MIN_SPEED, Section, Step};
 use crate::ui::shared::Shared;
+pub(super) use example::ExampleMessage;
+use example::ExampleState;
 use faults::EarlierScreen;
 
 /// The time of the last fault that the reader injected, and the request that the figure showed at that time.
@@ -42,6 +45,7 @@ pub struct Playback {
     /// The lesson step that the loop belongs to.
     step: Step,
     loop_state: LoopState,
+    example: ExampleState,
     /// The page of the lab's introduction that `clip` belongs to.
     introduction_page: Option<usize>,
     injected_fault: InjectedFault,
@@ -88,6 +92,7 @@ pub(super) enum PlaybackMessage {
     /// The reader has started or ended a fault. The fields are the time and the request that the figure shows.
     Fault(f64, Option<Focus>),
     ForgetFault,
+    Example(ExampleMessage),
     /// Asks for the finding of a failed check, and pauses at its witness.
     ShowCheck(String),
     /// Undo or redo has restored a design.
@@ -120,7 +125,9 @@ impl Playback {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         let fault = view_param(link, ACTED).and_then(read_acted);
         let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
-        let brief = FindingOptions { window: link.window, fault, ..FindingOptions::default() };
+        let example = view_param(link, "example").and_then(Example::parse);
+        let brief =
+            FindingOptions { window: link.window, fault, example, ..FindingOptions::default() };
         Self {
             cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
             last_timeline_time: f64::INFINITY,
@@ -132,6 +139,7 @@ impl Playback {
             clip: Shared::new(Clip::provisional(&linked_run(link).0, &brief)),
             step: Step::Introduction(0),
             loop_state: LoopState::Provisional,
+            example: ExampleState { kept: example, ..ExampleState::default() },
             introduction_page: None,
             injected_fault: fault,
             earlier_faults: Shared::default(),
@@ -180,13 +188,11 @@ impl Playback {
             PlaybackMessage::SaveScreen(reference) => self.save_screen(reference, design),
             PlaybackMessage::RecallFault => return self.recall_fault(design),
             PlaybackMessage::Follow(request) => self.followed_request = request,
+            PlaybackMessage::Example(message) => self.update_example(&message, design),
             PlaybackMessage::ForgetFault => self.injected_fault = None,
             PlaybackMessage::ShowCheck(subject) => self.show_check(subject),
             PlaybackMessage::Seek(at) => return self.seek(at, design),
-            PlaybackMessage::Scrub(at) => {
-                self.is_held = !self.is_playing;
-                return self.seek(at, design);
-            }
+            PlaybackMessage::Scrub(at) => return self.scrub(at, design),
             PlaybackMessage::Play(should_play) => {
                 return self.set_playing(should_play, design, runs);
             }
@@ -209,7 +215,7 @@ impl Playback {
                 (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
                 return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
             }
-            PlaybackMessage::FollowResult(follows) => self.follow_result(follows),
+            PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
                 self.remember_fault(design);
                 self.enter_run(at, duration);
@@ -227,6 +233,7 @@ impl Playback {
     }
 
     fn show_check(&mut self, subject: String) {
+        self.example = ExampleState::default();
         (self.shown_check, self.loop_state) = (Some(subject), LoopState::Provisional);
         (self.injected_fault, self.introduction_page) = (None, None);
         (self.is_playing, self.is_held) = (false, true);
@@ -254,14 +261,6 @@ impl Playback {
         (self.is_held, self.is_playing, self.seeks_at_rest) =
             (false, view.autoplays(), self.seek_count + 1);
         self.seek(start, design)
-    }
-
-    /// A changed control lets the next finding move a paused figure to its witness, unless the reader or the link has chosen the time.
-    fn follow_result(&mut self, follows: bool) {
-        self.follows_result = follows;
-        if follows && self.injected_fault.is_none() && self.seeks_at_rest == self.seek_count {
-            (self.is_held, self.followed_request) = (false, None);
-        }
     }
 
     fn set_playing(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
@@ -306,6 +305,10 @@ impl Playback {
         if let Some(at) = clip.message_time {
             return self.follow_message(clip, at, design);
         }
+        if self.is_example_loop(&clip) {
+            return self.follow_example(clip, design);
+        }
+        self.leave_example();
         let (from, to) = clip.range;
         let still_time = clip.still;
         let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
@@ -330,6 +333,13 @@ impl Playback {
         } else {
             Effects::new()
         }
+    }
+
+    fn scrub(&mut self, at: f64, design: &Design) -> Effects {
+        self.is_held = !self.is_playing;
+        let effects = self.seek(at, design);
+        self.forget_gestures_outside_loop();
+        effects
     }
 
     fn seek(&mut self, at: f64, design: &Design) -> Effects {
@@ -439,6 +449,8 @@ impl Playback {
             window: self.play_range,
             fault: self.injected_fault,
             check: self.shown_check.clone(),
+            example: self.example.kept,
+            wants_harm: self.example.wants_harm,
             ..FindingOptions::default()
         }
     }
@@ -475,7 +487,7 @@ impl Playback {
         }
         Shared::new(Clip::provisional(
             design,
-            &FindingOptions { fault: None, ..self.finding_constraints(step) },
+            &FindingOptions { fault: None, example: None, ..self.finding_constraints(step) },
         ))
     }
 }
