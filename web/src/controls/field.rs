@@ -2,6 +2,7 @@
 
 use netsplit_base::params::Kind;
 use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_scenario::internal::{PartSetting, PartSlider};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
@@ -26,6 +27,9 @@ pub(crate) struct ControlProps {
     /// True in Explore, where the control may repeat one on the stage.
     #[prop_or_default]
     pub in_panel: bool,
+    /// True if more than two options take a drop-down list, as on a lab's first screen.
+    #[prop_or_default]
+    pub is_compact: bool,
     /// A shorter text to show in place of the label, which remains the accessible name.
     #[prop_or_default]
     pub caption: Option<String>,
@@ -112,6 +116,9 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     let is_changed = control.is_changed();
     let original = control.label_of(&control.original);
     let field = match &control.editor {
+        Widget::Slider { .. } if props.curve.is_some() => {
+            html! { <span class="readout"><b aria-hidden="true">{ readout(props) }</b><ValueField ..props.clone() /></span> }
+        }
         Widget::Slider { .. } | Widget::Text => html! { <ValueField ..props.clone() /> },
         Widget::Flag => flag_switch(props),
         Widget::Choice { .. } | Widget::Several { .. } | Widget::Part => Html::default(),
@@ -147,6 +154,21 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
     }
 }
 
+/// The value of a slider on the stage, typeset like the numbers above it: "+40 ms". Pointing at it or focusing it shows the text field.
+fn readout(props: &ControlProps) -> String {
+    let control = &props.control;
+    let text = control.label_of(props.displayed_text());
+    let unit = text.trim_start_matches(|letter: char| letter.is_ascii_digit() || letter == '.');
+    let number = &text[..text.len() - unit.len()];
+    if number.is_empty() || !unit.starts_with(|first: char| first == '%' || first.is_alphabetic()) {
+        return text.to_owned();
+    }
+    let is_added = PartSlider::parse(&control.name)
+        .is_some_and(|slider| slider.setting == PartSetting::Latency);
+    let sign = if is_added { "+" } else { "" };
+    format!("{sign}{number} {}", if is_added && number == "0" { "ms" } else { unit })
+}
+
 /// A text field. Rejected input stays in the field.
 #[component]
 fn ValueField(props: &ControlProps) -> Html {
@@ -155,7 +177,6 @@ fn ValueField(props: &ControlProps) -> Html {
     let text = props.entry.as_ref().map_or(&control.text, |entry| &entry.text);
     let label = control.label_of(text);
     let value = (*draft).clone().unwrap_or_else(|| label.to_owned());
-    let style = format!("--chars:{}", value.chars().count());
     let size = (label != text).then(|| label.chars().count());
     let oninput = {
         let draft = draft.clone();
@@ -179,7 +200,7 @@ fn ValueField(props: &ControlProps) -> Html {
     let is_wide = matches!(props.control.editor, Widget::Text);
     let is_invalid = props.input_error().is_some();
     html! {
-        <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {style} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
+        <input type="text" class={classes!("num", is_wide.then_some("wide"), size.map(|_| "word"))} {value} {oninput} onchange={commit} onkeydown={discard_on_escape}
             spellcheck="false" autocomplete="off" size={size.unwrap_or(8).to_string()}
             aria-labelledby={props.element_id("label")}
             aria-invalid={is_invalid.then_some("true")}

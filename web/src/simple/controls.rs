@@ -29,6 +29,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
+            is_compact={state.settings.step_index().is_none() && !state.view.is_embed()}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }
@@ -49,6 +50,7 @@ struct ControlsProps {
     added: Vec<String>,
     /// The name and label of each control that can be added; `None` in an embed.
     addable: Option<Vec<(String, String)>>,
+    is_compact: bool,
     /// The current curves, and the curves from before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
     /// The metrics on display.
@@ -93,10 +95,10 @@ fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scal
 }
 
 /// The menu that adds a control to the row.
-fn add_menu(controls: &[(String, String)], dispatch: &Dispatch) -> Html {
+fn add_menu(controls: &[(String, String)], props: &ControlsProps) -> Html {
     let item = |(name, label): &(String, String)| {
         let name = name.clone();
-        let onclick = dispatch.callback(move |_| Action::PinSlider(name.clone(), true));
+        let onclick = props.dispatch.callback(move |_| Action::PinSlider(name.clone(), true));
         html! { <button type="button" class="quiet" {onclick}>{ label }</button> }
     };
     html! {
@@ -104,7 +106,10 @@ fn add_menu(controls: &[(String, String)], dispatch: &Dispatch) -> Html {
             <summary aria-label="Add a slider">{ "Slider" }</summary>
             <div>
                 { for controls.iter().map(item) }
-                <p>{ "Click a node or link for its own sliders, or pin any setting in Explore." }</p>
+                <p>
+                    if !lock::is_locked(&props.original, "faults") { { "Click a node or link for its own sliders. " } }
+                    { "Pin other settings in Explore." }
+                </p>
             </div>
         </Popup>
     }
@@ -147,12 +152,12 @@ fn Controls(props: &ControlsProps) -> Html {
         let mut named = control.clone();
         named.label.extend(caption.as_ref().map(|_| ", pinned"));
         let field = html! {
-            <Control control={named} {caption} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
+            <Control control={named} {caption} is_compact={props.is_compact} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
         };
         html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }{ remove_button(props, control).unwrap_or_default() }</div> }
     });
     let mut fields: Vec<_> = fields.collect();
-    fields.extend(props.addable.as_ref().map(|controls| add_menu(controls, &props.dispatch)));
+    fields.extend(props.addable.as_ref().map(|controls| add_menu(controls, props)));
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
 }
 

@@ -135,6 +135,10 @@ impl FaultList {
         self.0.get(index).and_then(PartSlider::of_fault).is_some()
     }
 
+    pub(crate) fn slider_indices(&self) -> Vec<u32> {
+        (0..self.0.len() as u32).filter(|index| self.is_slider(*index as usize)).collect()
+    }
+
     /// The faults that no slider has created.
     pub(super) fn without_sliders(mut self) -> Vec<Value> {
         self.0.retain(|fault| PartSlider::of_fault(fault).is_none());

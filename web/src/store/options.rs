@@ -110,6 +110,13 @@ impl State {
         is_embed: bool,
     ) -> Vec<&'a ControlState> {
         let design = self.design();
+        if let Some(locks) = design.locks() {
+            let mut editable = all_controls(design);
+            editable.retain(|control| !locks.is_locked(&control.name));
+            row.retain(|control| !locks.is_locked(&control.name));
+            add_unique(&mut row, editable, MAX_SCENARIO_CONTROLS);
+            return row;
+        }
         // An embedded custom design shows more of its own controls, because its author chose them for the reader.
         let is_custom_embed = is_embed && self.settings.lab().is_none();
         if row.is_empty() || is_custom_embed {

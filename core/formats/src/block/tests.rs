@@ -26,7 +26,7 @@ fn a_block_sets_and_lists_the_sliders_of_parts() {
     let block = resolve(
         "lab: start\nset: { latency@db->app/1: 27ms }\ncontrols: [latency@app/1->db, errors@app/2]",
     );
-    let text = block_text(&block.link);
+    let text = write::block_text(&block.link);
     assert!(text.contains("latency@app/1->db") && text.lines().count() < 8, "{text}");
     assert_eq!(resolve(&text).link.document.get("faults.1.add"), Some(&"27ms".into()));
 }
