@@ -151,7 +151,7 @@ export const tests = {
     const reader = new Reader(await world.open("?lab=saga-orchestration", PAUSED));
     const { page, menu } = reader;
     await reader.figure.locator("[data-lane]", { hasText: "Service B" }).click({ position: { x: 30, y: 10 } });
-    await menu.getByRole("button", { name: "until end" }).click();
+    await menu.getByLabel("Duration of the new fault").selectOption("until end");
     await afterRun(page, () => menu.getByRole("button", { name: "receives “execute”" }).click());
     await shows(control(page, "down"), /Overridden by a longer crash/);
     await reader.seek(25);

@@ -10,7 +10,7 @@ const lastFault = (page) => page.locator(".faults li").last();
 
 async function choices(page) {
   await menu(page).waitFor();
-  return menu(page).locator(".buttons button").allTextContents();
+  return menu(page).locator(".buttons button:visible").allTextContents();
 }
 
 export const tests = {
@@ -56,6 +56,8 @@ export const tests = {
     await page.keyboard.press("Enter");
     assert.deepEqual(await choices(page), ["Partition", "Slow"]);
     const at = await cursor(page);
+    // Past the second slider and its text field.
+    for (let stop = 0; stop < 3; stop += 1) await page.keyboard.press("Tab");
     await afterRun(page, () => page.keyboard.press("Enter"));
     await shows(lastFault(page), /Users.*Load balancer/);
     assert.equal(await page.locator(":focus").getAttribute("data-part"), "users->lb");

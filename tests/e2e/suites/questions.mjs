@@ -39,7 +39,7 @@ const QUESTIONS = {
 
   "what does one slow server do to my p99?": async (world, { press, options }) => {
     const page = await world.open("?lab=start&t=1s&select=app/1", options);
-    await press(inspector(page).getByRole("button", { name: "until end", exact: true }));
+    await inspector(page).getByLabel("Duration of the new fault").selectOption("until end");
     await afterRun(page, () => press(inspector(page).getByRole("button", { name: "Slow", exact: true })));
     assert.equal((await change(page, "p99", press)).length, 2, "the old value is beside the new one");
     await analyse(page, "Why are requests slow", press);

@@ -145,11 +145,12 @@ export const tests = {
     await links.first().waitFor({ state: "detached" });
   },
 
-  "a lab chooses its sliders, a click adds latency, and its badge says what failed": async (world) => {
+  "a lab chooses its sliders, a menu adds latency, and its badge says what failed": async (world) => {
     const page = await world.open("?lab=bulkhead&t=15s");
     const controls = () => page.$$eval("[data-control]", (fields) => fields.map((field) => field.dataset.control));
     assert.deepEqual(await controls(), ["pools", "slow", "global.loss"]);
-    await page.locator(".c-extra").click();
+    await page.getByLabel("Add a slider").click();
+    await button(page.locator(".c-extra"), /latency/i).click();
     await slider(page, "global.latency").waitFor();
     assert.deepEqual(await controls(), ["pools", "slow", "global.loss", "global.latency"]);
     await shows(page.locator(".c-failed"), /2 checks failed\s+Availability for B below 99%/);

@@ -380,7 +380,8 @@ fn flag_switch(props: &ControlProps) -> Html {
 fn choice_field(props: &ControlProps, options: &[String]) -> Html {
     let label_length: usize =
         options.iter().map(|option| props.control.label_of(option).len()).sum();
-    if props.in_panel || options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
+    let max_buttons = if props.is_compact { 2 } else { MAX_BUTTONS };
+    if props.in_panel || options.len() > max_buttons || label_length > MAX_BUTTON_CHARS {
         return dropdown_field(props, options);
     }
     let button = |option: &String| {

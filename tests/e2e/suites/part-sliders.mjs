@@ -1,0 +1,67 @@
+// The sliders of single nodes and links: in the popover, in the row, on the figure and in the address.
+
+/** @import { Page } from "playwright-core" */
+/** @import { World } from "../harness.mjs" */
+
+import assert from "node:assert/strict";
+import { afterRun, button, control, inspector, metrics, settled, shows, slider, typed, violations } from "../page.mjs";
+
+const LINK = "latency@app/1->db";
+
+/** @param {Page} page */
+const popover = (page) => page.locator("dialog.fault-menu[open]");
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  "a link's slider stays in the row, and the home page's first click still crashes App 2": async (world) => {
+    world.moves = true;
+    const page = await world.fresh();
+    await page.goto(world.address());
+    await page.locator(".is-goal").first().waitFor();
+    await settled(page);
+    const row = page.locator(".c-controls");
+    await button(page, "App 1 ↔ Database").press("Enter");
+    await popover(page).waitFor();
+    await afterRun(page, () => page.keyboard.press("PageUp"));
+    await shows(page.locator(".figure"), /\+10 ms/);
+    const names = (await page.locator("body").ariaSnapshot()).match(/slider "[^"]+"/g) ?? [];
+    assert.deepEqual([...new Set(names)], names);
+    assert.deepEqual(await violations(page), []);
+    await afterRun(page, () => page.locator('[data-part="app/2"]').click());
+    await shows(page.locator(".figure"), /crashed/);
+    await page.waitForURL((url) => url.searchParams.get(LINK) === "10ms" && url.href.length < 400);
+    await afterRun(page, () => slider(row, LINK).press("Home"));
+    const atZero = await metrics(page);
+    await afterRun(page, () => page.keyboard.press("End"));
+    assert.notDeepEqual(await metrics(page), atZero);
+    await afterRun(page, () => button(page, "Remove App 1 ↔ Database latency").click());
+    assert.equal(await control(page, LINK).count(), 0);
+    assert.deepEqual(await metrics(page), atZero);
+  },
+
+  "by touch, a replica leads to its whole node, every fault and its settings": async (world) => {
+    const page = await world.open("?lab=start&t=2s", { viewport: { width: 390, height: 844 }, hasTouch: true });
+    await page.locator('[data-part="app/1"]').tap();
+    await popover(page).getByLabel("All replicas").tap();
+    const errors = typed(popover(page), "errors@app");
+    await errors.tap();
+    await errors.fill("100");
+    await afterRun(page, () => errors.press("Enter"));
+    assert.equal(Number((await metrics(page)).availability), 0);
+    await popover(page).getByText("More faults").tap();
+    const faults = await popover(page).locator(".buttons button:visible").allTextContents();
+    await button(page, "All settings").tap();
+    await button(inspector(page), "Crash").waitFor();
+    assert.deepEqual((await inspector(page).locator(".break button").allTextContents()).sort(), faults.sort());
+  },
+
+  "a message leads to the sliders of its link, also in an embed": async (world) => {
+    const page = await world.open("?lab=two-phase-commit&embed=1", { reducedMotion: "reduce" });
+    await button(page, /^“yes”/).press("Enter");
+    await afterRun(page, () => popover(page).getByRole("slider", { name: /↔.* latency$/ }).press("ArrowRight"));
+    await shows(page.locator(".figure"), /↔ [^:]+: \+1 ms/);
+    await page.keyboard.press("Escape");
+    await popover(page).waitFor({ state: "detached" });
+    await page.getByRole("slider", { name: /↔.* latency$/ }).waitFor();
+  },
+};
