@@ -5,6 +5,7 @@ mod change;
 mod parts;
 mod planted;
 mod search;
+mod statements;
 mod why;
 
 use netsplit_core::scenario::{Document, Step};

@@ -6,8 +6,8 @@ pub use crate::diagnosis::answer::{
 };
 pub use crate::diagnosis::cause::callouts::measure_causes;
 pub use crate::diagnosis::cause::change::{
-    Attribution, CauseChain, Change, ChangeStudy, FocusedProfiler, MAX_SEEDS, Profile, Profiler,
-    Scope,
+    Attribution, CauseChain, Change, ChangeStudy, FocusedProfiler, MAX_SEEDS, MAX_STATEMENT_WORDS,
+    Profile, Profiler, Scope, first_that_fits, fits_statement,
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
 pub use crate::diagnosis::fix::words::Fix;

@@ -2,7 +2,7 @@
 
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
-pub use crate::figures::causes::{RequestCause, was_killed};
+pub use crate::figures::causes::{CauseKey, RequestCause, was_killed};
 pub use crate::figures::continuity::{Continuity, Gesture};
 pub use crate::figures::cursor::{Focus, LINK_PRECISION, Query};
 pub use crate::figures::episode::{Ending, Episode, FinalState};

@@ -8,6 +8,8 @@ pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
 pub use crate::finding::opening::trigger_and_cause;
+pub use crate::finding::outcome::OperationResult;
+pub use crate::finding::statement::StatementTopic;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};

@@ -1,13 +1,11 @@
 //! Every figure in a step's answer is a number that the step shows, or one of its settings.
 
+use netsplit_core::internal::analysis::fits_statement;
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, StepTarget, Try};
 use netsplit_core::summary::{Metric, Summary};
 
 use super::StepResult;
-
-/// The number of characters that the statement's box holds on a phone.
-const MAX_ANSWER_LENGTH: usize = 220;
 
 /// The number of metrics beside an answer.
 const SHOWN_METRIC_COUNT: usize = 2;
@@ -155,11 +153,10 @@ fn a_figure_that_is_not_on_the_screen_is_detected() {
 }
 
 #[test]
-fn an_answer_fits_on_a_phone() {
+fn an_answer_is_as_short_as_any_statement() {
     for preset in presets::all() {
         for step in &preset.document().scenario().expect("a lab").story.tries.0 {
-            let length = step.answer.chars().count();
-            assert!(length <= MAX_ANSWER_LENGTH, "{}, {length}: {}", preset.id, step.answer);
+            assert!(fits_statement(&step.answer), "{}: {}", preset.id, step.answer);
         }
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Measuring causes needs a traced rerun, which would slow down dragging. Until a replay receives the causes, its figures state only the harm.
 
+mod key;
 mod state;
 
 use netsplit_base::params::capitalize;
@@ -16,6 +17,7 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod
 
 use super::cursor::{Cursor, playback_second};
 use super::request::call_tree::Outage;
+pub use key::CauseKey;
 
 /// The cause of a harm to one request.
 #[derive(Clone, Copy, Debug)]

@@ -9,6 +9,7 @@ use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
+use super::causes::CauseKey;
 use super::consensus::outage_label;
 use super::cursor::Focus;
 use super::example::{Example, Partner};
@@ -79,6 +80,8 @@ impl Style {
 pub struct Drawing {
     /// What is happening, in a few words.
     pub callout: Label,
+    /// The cause that the callout states. The page leaves out a callout that would repeat its statement.
+    pub callout_cause: Option<CauseKey>,
     /// The card that the callout is about.
     pub subject: Option<u32>,
     /// The cards, in the order of their cells.

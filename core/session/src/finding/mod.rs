@@ -10,7 +10,9 @@
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
 //! | `example` | keeps that occurrence when a setting changes |
-//! | `action` | follows the operation that the reader's fault hits, and says what happened to it |
+//! | `action` | follows the operation that the reader's fault hits |
+//! | `outcome` | says what happened to that operation |
+//! | `statement` | pairs the text with the number and the cause that it speaks of |
 //! | `opening` | diagnoses a custom design, as `netsplit run` does |
 
 pub(crate) mod action;
@@ -18,7 +20,9 @@ pub(crate) mod clip;
 mod example;
 mod mechanisms;
 pub(crate) mod opening;
+pub(crate) mod outcome;
 mod search;
+pub(crate) mod statement;
 pub(crate) mod subjects;
 mod witness;
 
@@ -40,6 +44,7 @@ use crate::session::Design;
 use crate::session::simple_view::default_metrics;
 use clip::Clip;
 use search::FindingSearch;
+use statement::StatementTopic;
 
 /// The choices of the author and the reader, which a finding respects.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -92,8 +97,10 @@ impl FindingOptions {
 pub struct Finding {
     /// The ids of the metrics to show, the headline first.
     pub metrics: Vec<String>,
-    /// The explanation in one sentence; empty if a single run has nothing to explain.
+    /// The statement; empty if a single run has nothing to explain.
     pub says: String,
+    /// What `says` speaks of.
+    pub topic: StatementTopic,
     /// Whether the run is better than the one that it is compared with.
     pub is_better: Option<bool>,
     /// The name of the mechanism whose witness the loop shows.
@@ -154,6 +161,8 @@ pub(crate) struct FindingInputs {
     design: Arc<Design>,
     brief: FindingOptions,
     is_comparison: bool,
+    /// The design and the seed before the last change.
+    before: Option<(Document, u32)>,
 }
 
 impl Finder {
@@ -203,7 +212,9 @@ impl FindingJob {
             brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
         store.pin(&study.shown_run(1).key);
         let is_comparison = before.is_some();
-        let inputs = FindingInputs { document: document.clone(), design, brief, is_comparison };
+        let before = before.map(|(document, seed)| (document.clone(), seed));
+        let inputs =
+            FindingInputs { document: document.clone(), design, brief, is_comparison, before };
         Ok(Self { inputs, study })
     }
 
@@ -227,9 +238,12 @@ impl FindingJob {
                 None => preferred.clone(),
             };
         }
+        let is_on_message = study.shown_profile(shown_side).is_some_and(|profile| {
+            action::is_on_message(&inputs.document, &inputs.brief, profile.summary())
+        });
         let change = if !inputs.is_comparison {
             Change::default()
-        } else if inputs.brief.is_answered {
+        } else if inputs.brief.is_answered || is_on_message {
             study.trace(0, events, store).then(|| study.unconfirmed_change().unwrap_or_default())?
         } else {
             study.advance(events, store)?
@@ -241,7 +255,7 @@ impl FindingJob {
             profile.annotate(replay);
         }
         let search = FindingSearch::new(inputs, replay, profiles, study.focus.first());
-        let finding = search.build_finding(change, study.focus.clone(), store);
+        let finding = search.build_finding(&change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
         if inputs.brief.is_answered
             && is_lab(&inputs.document)

@@ -11,9 +11,10 @@ use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
 use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab, symptom_ids};
 
-use super::action::{Action, ActionScene, missing_message_notice};
+use super::action::Action;
 use super::clip::{Clip, ClipTiming};
 use super::mechanisms::{self, CauseLocation};
+use super::statement::Statement;
 use super::witness::{WitnessPicker, focus_of};
 use super::{Finding, FindingInputs, FindingOptions, subjects};
 
@@ -79,7 +80,7 @@ impl<'a> FindingSearch<'a> {
 
     pub(super) fn build_finding(
         &self,
-        change: Change,
+        change: &Change,
         mut metrics: Vec<String>,
         store: &RunStore,
     ) -> Finding {
@@ -95,37 +96,30 @@ impl<'a> FindingSearch<'a> {
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
         let (selected, clip) = self.choose_example(&picker, &candidates);
-        let harm = change.causes.first().filter(|cause| !cause.is_before);
+        let harm = change.stated_cause().filter(|cause| !cause.is_before);
         if let Some((cause, _)) =
             selected.filter(|(attribution, _)| self.subject_ids.contains(&attribution.subject))
         {
             sort::by_key(&mut metrics, |id| *id != cause.subject);
         }
         let explained_cause = selected.or(candidates.first().filter(|_| timing.start.is_none()));
-        let explanation = match explained_cause.and_then(|(_, reason)| reason.as_ref()) {
-            Some(reason) if self.inputs.is_comparison && selected.is_some() => {
-                change.followed_by(&format!("In this run: {reason}"))
-            }
-            _ if self.inputs.is_comparison => change.says,
-            Some(reason) => reason.clone(),
-            None => self.slo_result_text().unwrap_or_default(),
-        };
-        let acted = action.and_then(|action| action.scene(&picker).map(|scene| (action, scene)));
-        let statement =
-            acted.as_ref().and_then(|acted| self.action_statement(acted, &figure, store));
-        let is_better = change.is_better.filter(|_| statement.is_none());
-        let says = statement.unwrap_or(explanation);
+        let scene = action.as_ref().and_then(|action| action.scene(&picker));
+        let before = self.inputs.before.as_ref();
+        let Statement { says, is_better, topic } = action
+            .as_ref()
+            .and_then(|action| action.statement(&figure, scene.as_ref(), before, store))
+            .unwrap_or_else(|| self.run_statement(change, explained_cause))
+            .with_missing_message_notice(document);
+        let acted = action.zip(scene);
         let (clip, hides_harm) =
             match acted.and_then(|(action, scene)| action.clip(&picker, &scene)) {
                 Some(clip) => (clip, false),
-                None => self.final_clip(&picker, clip, harm),
+                None => self.final_clip(&picker, clip, harm.filter(|_| topic.cause.is_some())),
             };
         Finding {
             metrics,
-            says: match missing_message_notice(document) {
-                Some(notice) => format!("{notice} {says}").trim_end().to_owned(),
-                None => says,
-            },
+            says,
+            topic,
             defaults: self
                 .shown_profile
                 .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
@@ -143,18 +137,17 @@ impl<'a> FindingSearch<'a> {
         }
     }
 
-    /// What the reader's fault did to its operation, unless the run is compared with one that has this fault too.
-    fn action_statement(
-        &self,
-        (action, scene): &(Action<'_>, ActionScene),
-        figure: &str,
-        store: &RunStore,
-    ) -> Option<String> {
-        let baseline = self.baseline_profile.filter(|_| self.inputs.is_comparison);
-        if baseline.is_some_and(|profile| action.is_in(profile.summary())) {
-            return None;
+    /// The effect of the last change, or else the cause of the run's own result.
+    fn run_statement(&self, change: &Change, cause: Option<&CandidateCause>) -> Statement {
+        match cause {
+            _ if self.inputs.is_comparison => {
+                Statement::of_change(change, [self.baseline_profile, self.shown_profile])
+            }
+            Some((cause, Some(reason))) => {
+                Statement::of_cause(reason.clone(), cause, self.shown_profile)
+            }
+            _ => Statement::plain(self.slo_result_text().unwrap_or_default()),
         }
-        action.statement(figure, scene, store)
     }
 
     fn has_symptoms(&self) -> bool {

@@ -6,7 +6,7 @@ use netsplit_scenario::internal::cause::Harm;
 use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
-use super::{CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, harms};
+use super::{Attribution, CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, Wording, harms};
 
 /// States an effect without a cause.
 pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
@@ -48,13 +48,13 @@ pub(super) fn representative_runs<'a>(
     for (slot, seed) in pool[1..].iter_mut().zip(others) {
         *slot = Some(runs(seed)?);
     }
-    Ok(RunPair { good, bad, pool, is_brief: false, is_worse, is_single: study.is_single })
+    Ok(RunPair { good, bad, pool, wording: Wording::Full, is_worse, is_single: study.is_single })
 }
 
 /// The clause for a verdict, from the harm that violates it.
 fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
     let harm = *pair.bad.harm_by_verdict.get(effect.subject.id())?;
-    let statement = describe_effect(effect) + ".";
+    let statement = describe_effect(effect);
     // A step that is never undone is the same in both designs if only the rollbacks have changed.
     if harm == Harm::TornSagas
         && harms::growth_factor(pair, Harm::Compensations) >= harms::MIN_GROWTH_FACTOR
@@ -64,10 +64,10 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
     if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
-        return Some(if pair.is_brief {
-            clause
+        return Some(if pair.wording == Wording::Full {
+            Clause { text: format!("{} {statement}.", clause.text), ..clause }
         } else {
-            Clause { text: format!("{} {statement}", clause.text), ..clause }
+            clause
         });
     }
     // The harm is about as large in both runs, and violates the verdict in only one.
@@ -75,7 +75,7 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
     let main = harms::main_growth(&CauseTotals::default(), &totals)
         .filter(|_| harm != Harm::PartialRequests)?;
     Some(Clause {
-        text: harms::with_cause(pair, &main, &statement, "it failed because ")?,
+        text: harms::with_cause(pair, &main, &statement)?,
         cause: Some((main.cause, pair.bad.witnesses(harm, None, main.cause))),
     })
 }
@@ -84,11 +84,11 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
 pub(super) fn cause_clause(
     study: &ChangeStudy,
     effect: &Effect<'_>,
-    is_brief: bool,
+    wording: Wording,
 ) -> Result<Option<Clause>, RequiredRun> {
     let id = effect.subject.id();
     let is_worse = effect.is_worse();
-    let pair = || representative_runs(study, effect).map(|pair| RunPair { is_brief, ..pair });
+    let pair = || representative_runs(study, effect).map(|pair| RunPair { wording, ..pair });
     let may_vanish = study.displayed_seed_count == 1
         || effect.subject.harm_amount(effect.displayed_means[usize::from(!is_worse)]) == 0.0;
     if effect.subject.is_verdict() {
@@ -114,6 +114,13 @@ pub(super) fn cause_clause(
     })
 }
 
+/// The cause that a clause gives for an effect.
+pub(super) fn attribution(effect: &Effect<'_>, clause: &Clause) -> Option<Attribution> {
+    let (cause, witnesses) = clause.cause.clone()?;
+    let subject = effect.subject.id().to_owned();
+    Some(Attribution { subject, cause, witnesses, is_before: !effect.is_worse() })
+}
+
 /// The values that follow the cause of a metric that is not displayed.
 pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String {
     let (Subject::Metric(metric), false) = (effect.subject, effect.is_seen) else {
@@ -121,10 +128,7 @@ pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String 
     };
     let (base, kind) = split_metric_id(&metric.id);
     let [before, after] = effect.bounds.print(metric.unit, effect.displayed_means);
-    let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
-        "mean" => "Mean response time",
-        percentile => percentile,
-    });
+    let name = &metric.name;
     let is_shown_by_type =
         kind.is_none() && study.focus.iter().any(|shown| split_metric_id(shown).0 == base);
     let scope = if is_shown_by_type { " of all requests" } else { "" };

@@ -1,12 +1,12 @@
 //! Joins statements, and drops lesser sentences until they fit.
 
-use super::clauses::{cause_clause, describe_effect, quoted_values};
+use super::clauses::{attribution, cause_clause, describe_effect, quoted_values};
 use super::evidence::Effect;
 use super::study::{ChangeStudy, RequiredRun};
-use super::{Attribution, Change, Clause};
+use super::{Attribution, Change, Clause, Wording};
 
 /// The number of characters from which an explanation is shortened.
-pub(super) const MAX_LENGTH: usize = 210;
+const MAX_LENGTH: usize = 210;
 
 /// Every node label counts as this many characters, so that renaming a node changes only its name.
 const LABEL_LENGTH: usize = 8;
@@ -52,7 +52,11 @@ impl<'a> Statement<'a> {
             effect,
             connective,
             suffix: String::new(),
-            clauses: cause_clause(study, effect, true)?.zip(cause_clause(study, effect, false)?),
+            clauses: cause_clause(study, effect, Wording::Cause)?.zip(cause_clause(
+                study,
+                effect,
+                Wording::Full,
+            )?),
             detail: Detail::Full,
         })
     }
@@ -61,19 +65,9 @@ impl<'a> Statement<'a> {
         self.clauses.is_some()
     }
 
-    fn starts_sentence(&self) -> bool {
-        matches!(self.connective, Connective::Also | Connective::But)
-            && !matches!(self.detail, Detail::Omitted)
-    }
-
     fn attribution(&self) -> Option<Attribution> {
-        let (cause, witnesses) = self.clauses.as_ref()?.0.cause.clone()?;
-        (!matches!(self.detail, Detail::Omitted)).then(|| Attribution {
-            subject: self.effect.subject.id().to_owned(),
-            cause,
-            witnesses,
-            is_before: !self.effect.is_worse(),
-        })
+        let (clause, _) = self.clauses.as_ref()?;
+        attribution(self.effect, clause).filter(|_| !matches!(self.detail, Detail::Omitted))
     }
 
     fn text(&self, study: &ChangeStudy) -> String {
@@ -168,8 +162,6 @@ impl Draft<'_> {
         Change {
             says: self.text(),
             causes: self.statements.iter().filter_map(Statement::attribution).collect(),
-            has_second_sentence: self.by_chance.is_some()
-                || self.statements.iter().any(Statement::starts_sentence),
             ..Change::default()
         }
     }

@@ -227,16 +227,33 @@ impl Effect<'_> {
         })
     }
 
+    /// The difference on each seed, which is positive in the displayed direction.
+    fn differences(&self) -> impl Iterator<Item = f64> {
+        let sign = if self.has_risen() { 1.0 } else { -1.0 };
+        self.samples.iter().map(move |(_, [before, after])| sign * (after - before))
+    }
+
+    pub(super) fn is_unanimous(&self) -> bool {
+        self.differences().all(|difference| difference > 0.0)
+    }
+
+    /// True if so many seeds disagree that the rest will hardly confirm the effect.
+    pub(super) fn is_contradicted(&self) -> bool {
+        let is_large = self.subject.harm_ratio(self.displayed_means) >= LARGE_FACTOR;
+        let opposite = self.differences().filter(|difference| *difference < 0.0).count();
+        let unchanged = self.differences().filter(|difference| *difference == 0.0).count();
+        2 * opposite + unchanged >= if is_large { 4 } else { 2 }
+    }
+
     fn passes_confirmation(&self, is_final_round: bool) -> bool {
         let subject = self.subject;
         let count = self.samples.len();
         let values = || self.samples.iter().map(|(_, values)| *values);
-        let sign = if self.has_risen() { 1.0 } else { -1.0 };
-        let differences: Vec<_> = values().map(|[before, after]| sign * (after - before)).collect();
+        let differences: Vec<_> = self.differences().collect();
         let Some(Estimate { mean, margin: Some(margin), .. }) = Estimate::of(&differences) else {
             return false;
         };
-        let is_unanimous = differences.iter().all(|difference| *difference > 0.0);
+        let is_unanimous = self.is_unanimous();
         if subject.is_verdict() {
             let still_fails = !self.has_risen() && values().any(|[_, after]| after > 0.0);
             return !still_fails && (is_unanimous && count >= 3 || is_final_round && mean > margin);

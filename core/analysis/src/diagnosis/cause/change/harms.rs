@@ -3,13 +3,14 @@
 use netsplit_base::params::capitalize;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Vacancy};
 
 use super::super::words;
+use super::persistence::describe_improvement;
 use super::profile::Profile;
 use super::saturation::with_reason;
 use super::tally::{CauseGrowth, CauseTotals};
-use super::{Clause, RunPair};
+use super::{Clause, RunPair, Wording};
 
 /// The minimum fraction of a change that a mechanism must account for to explain it.
 const MIN_EXPLAINED_RATIO: f64 = 0.25;
@@ -99,40 +100,61 @@ pub(super) fn change_clause(
         text += qualifier(pair, growth.amount(), &low, &high);
     }
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
+        if pair.wording == Wording::Reason {
+            pair.pick_by_direction("More requests fail.", "Fewer requests fail.")
+                .clone_into(&mut text);
+        }
         text = format!(
             "The request types that fail most make up a {} share of requests. {text}",
             pair.pick_by_direction("larger", "smaller")
         );
     } else if scales_with_load(pair, harm) {
+        if pair.wording == Wording::Reason {
+            let (victims, fate) = words::effect(harm, growth.cause.mechanism);
+            text = format!("{} {victims} {fate}.", pair.pick_by_direction("More", "Fewer"));
+        }
         text += " The count is roughly in proportion to the request rate.";
     }
     Some(Clause { text, cause: Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause))) })
 }
 
-/// Puts a cause before its effect. A cause that has receded follows it instead, in the past tense and after `link`.
-pub(super) fn with_cause(
-    pair: RunPair<'_>,
-    growth: &CauseGrowth,
-    effect: &str,
-    link: &str,
-) -> Option<String> {
-    let state = words::state_in_tense(growth.cause.mechanism, !pair.is_worse)?;
-    let sentence = |phrase: &str| growth.sentence(phrase, &pair.bad.plan.shape);
-    Some(pair.pick_by_direction(
-        format!("{} {effect}", sentence(&state)),
-        format!("{effect} {}", sentence(&format!("before, {link}{state}"))),
-    ))
+/// Puts a cause before its effect, which is a clause. A cause that has receded follows it instead.
+pub(super) fn with_cause(pair: RunPair<'_>, growth: &CauseGrowth, effect: &str) -> Option<String> {
+    if !pair.is_worse {
+        return describe_improvement(pair, growth, effect);
+    }
+    let state = words::state(growth.cause.mechanism)?;
+    Some(format!("{} {effect}.", growth.sentence(&state, &pair.bad.plan.shape)))
+}
+
+/// The phrase for a delay. It names the replica if only its queue is long.
+pub(super) fn located_activity(pair: RunPair<'_>, growth: &CauseGrowth, delay: Delay) -> String {
+    let shape = &pair.bad.plan.shape;
+    let node = &shape.topology.nodes[usize::from(growth.cause.place.node(shape))];
+    if delay == Delay::Queue && growth.is_exact && node.replicas > 1 {
+        return "in #'s queue".to_owned();
+    }
+    words::activity(delay)
 }
 
 /// The sentences for a time that has changed. A missing leader is explained as well.
 pub(super) fn describe_time(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
-    let effect = growth.sentence(phrase, &pair.bad.plan.shape);
-    let vacancy = growth.cause.mechanism.vacancy();
-    with_reason(
-        pair,
-        growth,
-        vacancy.and_then(|_| with_cause(pair, growth, &effect, "")).unwrap_or(effect),
-    )
+    let mechanism = growth.cause.mechanism;
+    let sentence = |phrase: &str| growth.sentence(phrase, &pair.bad.plan.shape);
+    let effect = sentence(phrase);
+    let during = |occasion: &str| sentence(&format!("{phrase} {occasion}"));
+    let explained = match mechanism.vacancy().zip(words::state(mechanism)) {
+        None => effect.clone(),
+        Some((Vacancy::Unnoticed, _)) => during("until an election timeout expires"),
+        Some((Vacancy::Failover, _)) => during("until failover promotes a follower"),
+        Some((Vacancy::Voting, _)) => during("while a candidate collects votes"),
+        Some((_, state)) if pair.is_worse => format!("{} {effect}", sentence(&state)),
+        Some((Vacancy::SplitVote, _)) => during("after split votes"),
+        Some((_, state)) => {
+            format!("{effect} {}", sentence(&format!("that time is lost when {state}")))
+        }
+    };
+    with_reason(pair, growth, &effect, explained)
 }
 
 /// The victims of a harm, with their request type or their subscriber.
@@ -166,41 +188,40 @@ fn describe(
     let victims = victims_phrase(pair.bad, (harm, kind), growth.cause);
     let (_, fate) = words::effect(harm, mechanism);
     let remedy = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures);
-    let (effect, link) = match (remedy, now) {
-        (Some(remedy), _) => (
-            format!("{} {victims} {remedy}.", pair.pick_by_direction("fewer", "more")),
-            "they failed because ",
-        ),
-        // A fault may well remain when its harm is gone, so "Before, db was down" would mislead.
-        (None, Some(now)) if !is_protocol_flaw(mechanism) => {
-            (format!("{victims} {now} {fate}."), "they did because ")
+    let effect = capitalize(&match (remedy, now) {
+        (Some(remedy), _) => {
+            format!("{} {victims} {remedy}", pair.pick_by_direction("fewer", "more"))
         }
-        (None, Some(now)) => (format!("{victims} {now} {fate}."), ""),
-        (None, None) => (
-            format!("{} {victims} {fate}.", pair.pick_by_direction("more", "fewer")),
-            "more did because ",
-        ),
+        (None, Some(now)) => format!("{victims} {now} {fate}"),
+        (None, None) => format!("{} {victims} {fate}", pair.pick_by_direction("more", "fewer")),
+    });
+    let followed_by = |phrase: &str| {
+        format!("{effect}{}.", growth.fill_in_place(&format!(" {phrase}"), &pair.bad.plan.shape))
     };
-    Some(with_reason(pair, growth, with_cause(pair, growth, &capitalize(&effect), link)?))
+    let explained = match mechanism {
+        _ if remedy.is_some() => followed_by(&format!("when {}", words::state(mechanism)?)),
+        Mechanism::TimedOut(delay) if harm == Harm::Failures && is_gradual(delay) => {
+            followed_by(&located_activity(pair, growth, delay))
+        }
+        _ => with_cause(pair, growth, &effect)?,
+    };
+    Some(with_reason(pair, growth, &format!("{effect}."), explained))
 }
 
-/// True for a mechanism that does not exist without its harm.
-fn is_protocol_flaw(mechanism: Mechanism) -> bool {
-    use Mechanism as M;
+/// True for a delay that is too long only by the measure of a timeout, so that it neither begins nor ends with its harm.
+fn is_gradual(delay: Delay) -> bool {
     matches!(
-        mechanism,
-        M::DisjointQuorums
-            | M::OlderTimestamp
-            | M::DelayedWrite
-            | M::DeposedLeader
-            | M::UnreplicatedTail
-            | M::Overwritten
-            | M::LostUpdate
-            | M::WriteSkew
-            | M::StaleHolder
-            | M::RepeatedStep
-            | M::AppliedTwice
-            | M::Deadlock
+        delay,
+        Delay::Queue
+            | Delay::Network
+            | Delay::Retransmission
+            | Delay::Connection
+            | Delay::Backoff
+            | Delay::Disk
+            | Delay::Replication
+            | Delay::Replica
+            | Delay::Lock
+            | Delay::FollowerLag
     )
 }
 
@@ -213,7 +234,7 @@ fn is_fully_traced(run: &Profile, harm: Harm, kind: Option<&str>) -> bool {
 }
 
 /// The attempts with this outcome on a route, or on all routes to a node.
-fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
+pub(super) fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
     let routes = run.routes_to(name).into_iter();
     routes.filter_map(|route| run.summary.routes[route].outcomes.get(outcome as usize)).sum()
 }
@@ -224,11 +245,10 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
         pair.pooled(&|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
     let growth = main_growth(&low, &high)?;
     let effect =
-        pair.pick_by_direction("More attempts get repeated.", "Fewer attempts get repeated.");
+        pair.pick_by_direction("More attempts get repeated", "Fewer attempts get repeated");
     let retries = pair.bad.retries.iter().filter(|part| part.cause == growth.cause);
     Some(Clause {
-        text: with_cause(pair, &growth, effect, "more did because ")?
-            + qualifier(pair, growth.amount(), &low, &high),
+        text: with_cause(pair, &growth, effect)? + qualifier(pair, growth.amount(), &low, &high),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })
 }

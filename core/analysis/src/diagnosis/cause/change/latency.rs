@@ -4,8 +4,7 @@ use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
 
-use super::super::words;
-use super::harms::{describe_time, main_growth, qualifier};
+use super::harms::{describe_time, located_activity, main_growth, qualifier};
 use super::profile::{Profile, Trace};
 use super::tally::{CauseGrowth, CauseTotals};
 use super::{Clause, RunPair};
@@ -149,7 +148,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         _ => None,
     };
     let explained = spread_activity.map_or(growth.amount(), |_| everywhere);
-    let activity = activity_phrase(pair, delay, [good_calls, bad_calls]);
+    let activity = activity_phrase(pair, &growth, delay, [good_calls, bad_calls]);
     let traffic_prefix = (delay == Delay::Work
         && band.statistic == "mean"
         && is_explained_by_call_count(pair, &growth))
@@ -168,8 +167,13 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
 }
 
 /// The phrase for a delay. Network time is followed by the number of calls per request.
-fn activity_phrase(pair: RunPair<'_>, delay: Delay, [good_calls, bad_calls]: [f64; 2]) -> String {
-    let activity = words::activity(delay);
+fn activity_phrase(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    delay: Delay,
+    [good_calls, bad_calls]: [f64; 2],
+) -> String {
+    let activity = located_activity(pair, growth, delay);
     match delay {
         Delay::Network if bad_calls > good_calls.max(1.0) => format!(
             "{activity}. The calls per request go from {} to {}",

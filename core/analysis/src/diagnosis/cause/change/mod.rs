@@ -7,10 +7,12 @@
 //! | `settings` | lists the settings that differ, and finds those that matter |
 //! | `profile`, `tally` | reduce a run to the measured parts of its harms and latencies |
 //! | `harms`, `latency`, `saturation` | find the part that differs most, so a problem of both runs is left out |
-//! | `policies` | finds the call or queue policy whose effect on that part is measured |
+//! | `policies`, `peer_links` | find the policy or the link whose change acts on that part |
+//! | `persistence` | tells a cause that is gone from one that still stands |
 //! | `chain` | explains one result of a single run |
 //! | `clauses` | words one effect, with or without its cause |
-//! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit |
+//! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit, for the terminal |
+//! | `statement` | states one of those effects, for the page |
 
 mod chain;
 mod clauses;
@@ -19,40 +21,42 @@ mod evidence;
 mod harms;
 mod latency;
 mod mix;
+mod peer_links;
+mod persistence;
 mod policies;
 mod profile;
 mod saturation;
 mod sentence;
 mod settings;
+mod statement;
 mod study;
 mod tally;
 
 use netsplit_scenario::internal::cause::{Cause, Witness};
-use serde::{Deserialize, Serialize};
 
 pub use chain::CauseChain;
 pub use evidence::MAX_SEEDS;
 pub use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
+pub use statement::{MAX_STATEMENT_WORDS, first_that_fits, fits_statement};
 pub use study::{ChangeStudy, Scope};
 use tally::CauseTotals;
 
 /// The explanation of a change.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Change {
     /// A few short sentences.
     pub says: String,
     /// Whether the largest effect is an improvement; `None` if no effect is confirmed, or neither direction is better.
     pub is_better: Option<bool>,
-    /// The id of the metric or verdict with the largest confirmed effect.
+    /// The id of the metric or verdict whose effect comes first.
     pub subject: Option<String>,
+    /// The id of the metric that must be on the screen beside a statement.
+    pub metric: Option<String>,
     /// If several settings differ, the paths of those that produce this effect.
     pub settings: Vec<String>,
-    /// The causes of the effects that the sentences state, in their order.
-    #[serde(skip)]
+    /// The causes of the main effects, starting with those that the sentences state.
     pub causes: Vec<Attribution>,
-    #[serde(skip)]
-    has_second_sentence: bool,
 }
 
 /// The measured cause of a metric's harm or of a verdict's violation.
@@ -75,22 +79,29 @@ struct Clause {
 }
 
 impl Change {
+    /// The cause of the first effect, if it has one.
+    pub fn stated_cause(&self) -> Option<&Attribution> {
+        self.causes.first().filter(|cause| Some(&cause.subject) == self.subject.as_ref())
+    }
+
     /// A single sentence that claims no effect.
     pub fn neutral(says: &str) -> Self {
         Self { says: says.to_owned(), ..Self::default() }
-    }
-
-    /// The explanation, followed by a further sentence if there is room for it.
-    pub fn followed_by(&self, sentence: &str) -> String {
-        if self.has_second_sentence || self.says.len() + sentence.len() >= draft::MAX_LENGTH {
-            return self.says.clone();
-        }
-        format!("{} {sentence}", self.says)
     }
 }
 
 /// The number of displayed seeds over which a cause is measured.
 const MAX_TRACED_SEEDS: usize = 4;
+
+/// The parts that a clause states beside its effect.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Wording {
+    /// The cause, the reason behind it, and the verdict that follows from it.
+    Full,
+    /// Only the reason, or the cause if it has none.
+    Reason,
+    Cause,
+}
 
 /// Two runs, ordered by one harm.
 #[derive(Clone, Copy)]
@@ -99,8 +110,7 @@ struct RunPair<'a> {
     bad: &'a Profile,
     /// The good and the bad run of each traced seed, including the two above.
     pool: [Option<[&'a Profile; 2]>; MAX_TRACED_SEEDS],
-    /// True if the clause omits the reason behind its cause, and the verdict that follows from it.
-    is_brief: bool,
+    wording: Wording,
     /// True if the change leads from the good run to the bad one.
     is_worse: bool,
     /// True if only one setting differs.

@@ -5,10 +5,10 @@ use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
 
-use super::super::words;
-use super::RunPair;
+use super::super::{Place, words};
 use super::profile::Profile;
 use super::tally::CauseGrowth;
+use super::{RunPair, Wording};
 
 /// The smallest factors of thread time, load and threads that count as a cause. The first is measured on a sample.
 const MIN_FACTORS: [f64; 3] = [1.2, 1.08, 1.08];
@@ -23,9 +23,16 @@ const SPIKE_FACTOR: f64 = 10.0;
 const SPIKE_DEVIATIONS: f64 = 6.0;
 
 /// Puts the reason behind a cause before its sentences. For a queue, that is the factor of its utilisation that has changed most.
-pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, clause: String) -> String {
+///
+/// `clause` states the effect with its cause, and `effect` without.
+pub(super) fn with_reason(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    effect: &str,
+    clause: String,
+) -> String {
     let is_queue = growth.cause.mechanism.is_queueing();
-    if pair.is_brief {
+    if pair.wording == Wording::Cause {
         return clause;
     }
     let saturation = || {
@@ -35,8 +42,10 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, clause: Strin
     match super::policies::policy_reason(pair, growth)
         .or_else(saturation)
         .or_else(|| partition_reason(pair, growth))
+        .or_else(|| super::peer_links::peer_link_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
+        Some(reason) if pair.wording == Wording::Reason => format!("{reason} {effect}"),
         Some(reason) => format!("{reason} {clause}"),
         None => clause,
     }
@@ -136,7 +145,16 @@ fn thread_holder_clause(
 ) -> Option<String> {
     let shape = &pair.bad.plan.shape;
     let longer = pair.pick_by_direction("longer", "less time");
+    let is_own_call = matches!(holder.cause.place, Place::Call(route)
+        if shape.routes[usize::from(route)].from == queue.cause.place.node(shape));
     let activity = match holder.cause.mechanism {
+        Mechanism::Spent(Delay::Network) if is_own_call => {
+            return Some(format!(
+                "{} hold {} for {longer}.",
+                holder.fill_in_place("Network round trips to @", shape),
+                queue.fill_in_place("the threads of #", shape)
+            ));
+        }
         Mechanism::Spent(Delay::Work) if holder.place_name == queue.place_name => {
             if let Some(name) = moved_request_type(pair, &queue.place_name) {
                 let now = pair.pick_by_direction("now", "no longer");
@@ -154,7 +172,7 @@ fn thread_holder_clause(
     };
     Some(format!(
         "{} spend {longer} {}.",
-        queue.fill_in_place("The threads of @", shape),
+        queue.fill_in_place("The threads of #", shape),
         holder.fill_in_place(&activity, shape)
     ))
 }

@@ -10,7 +10,7 @@ use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
 use super::settings::SettingInfluence;
 use super::study::{AFTER, BEFORE, ChangeStudy, DesignId, RequiredRun};
-use super::{Change, mix};
+use super::{Change, Wording, mix};
 
 /// The intrinsic size from which a second effect in the same direction is reported: that of a median that grows about fourfold.
 const MIN_COMPANION_SIZE: f64 = 1.5;
@@ -18,13 +18,27 @@ const MIN_COMPANION_SIZE: f64 = 1.5;
 /// Two effects on one metric are tied if the smaller has at least this fraction of the larger's size.
 const MIN_TIE_RATIO: f64 = 0.9;
 
-/// The explanation, or the next run that it needs.
-pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
+pub(super) const TRUNCATED: &str = "A run was truncated, so the comparison is inconclusive.";
+pub(super) const NOTHING_CHANGES: &str = "Nothing changes: every result is the same as before.";
+
+/// The effects that are worth reporting.
+pub(super) struct Selection<'a> {
+    pub(super) lead: &'a Effect<'a>,
+    /// A second effect in the same direction.
+    pub(super) companion: Option<&'a Effect<'a>>,
+    pub(super) trade_off: Option<&'a Effect<'a>>,
+}
+
+/// Adds seeds while the effects are in doubt. Returns the effects and the number of seeds, or `None` if a run is truncated.
+pub(super) fn measure_effects(
+    study: &ChangeStudy,
+    is_in_doubt: fn(&[Effect<'_>]) -> bool,
+) -> Result<Option<(Vec<Effect<'_>>, usize)>, RequiredRun> {
     let mut pairs = Vec::new();
-    let effects = loop {
+    loop {
         let runs = [study.results(BEFORE, pairs.len())?, study.results(AFTER, pairs.len())?];
         if runs.iter().any(|run| run.is_truncated()) {
-            return Ok(Change::neutral("A run was truncated, so the comparison is inconclusive."));
+            return Ok(None);
         }
         pairs.push(runs);
         if pairs.len() >= study.min_seed_count.get() {
@@ -34,33 +48,44 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
                 &study.focus,
                 study.slos(),
             );
-            if pairs.len() >= MAX_SEEDS || !evidence::needs_more_seeds(&effects) {
-                break effects;
+            if pairs.len() >= MAX_SEEDS || !is_in_doubt(&effects) {
+                return Ok(Some((effects, pairs.len())));
             }
             study.min_seed_count.set(pairs.len() + 1);
         }
-    };
-    if effects.is_empty() {
-        let is_same = pairs.iter().all(|[before, after]| before.metrics == after.metrics);
-        return Ok(Change::neutral(if is_same {
-            "Nothing changes: every result is the same as before."
-        } else {
-            "Nothing changes noticeably."
-        }));
     }
-    describe(study, &effects, pairs.len())
 }
 
-impl ChangeStudy {
-    /// The change between the two shown runs, once both are traced. No other seed confirms its effects, so its sentence must not be shown.
-    pub fn unconfirmed_change(&self) -> Option<Change> {
-        let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
-        let mut effects = evidence::noticeable_effects(&[pair], 1, &self.focus, self.slos());
-        for effect in &mut effects {
-            effect.is_confirmed = true;
-        }
-        describe(self, &effects, 1).ok()
+/// The full explanation, or the next run that it needs.
+pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
+    let Some((effects, seeds)) = measure_effects(study, evidence::needs_more_seeds)? else {
+        return Ok(Change::neutral(TRUNCATED));
+    };
+    if !effects.is_empty() {
+        return describe(study, &effects, seeds);
     }
+    for index in 0..seeds {
+        if study.results(BEFORE, index)?.metrics != study.results(AFTER, index)?.metrics {
+            return Ok(Change::neutral("Nothing changes noticeably."));
+        }
+    }
+    Ok(Change::neutral(NOTHING_CHANGES))
+}
+
+/// Selects among one or more confirmed effects, and moves the lead to their front.
+pub(super) fn select_effects<'a>(
+    study: &ChangeStudy,
+    confirmed: &mut [&'a Effect<'a>],
+) -> Result<Selection<'a>, RequiredRun> {
+    let index = prefer_topic(study, confirmed, lead_index(study, confirmed)?);
+    confirmed[..=index].rotate_right(1);
+    let lead = confirmed[0];
+    let is_explained = cause_clause(study, lead, Wording::Cause)?.is_some();
+    Ok(Selection {
+        lead,
+        companion: companion(study, confirmed, is_explained)?,
+        trade_off: confirmed.iter().copied().find(|effect| is_trade_off(lead, effect, confirmed)),
+    })
 }
 
 fn describe(
@@ -85,22 +110,18 @@ fn describe(
             inconclusive_sentence(effects, study.displayed_seed_count, seeds)
         })));
     }
-    let index = prefer_topic(study, &confirmed, lead_index(study, &confirmed)?);
-    confirmed[..=index].rotate_right(1);
-    let lead = confirmed[0];
-    let (settings, credit) =
-        if seeds > 1 { responsible_settings(study, lead)? } else { Default::default() };
+    let Selection { lead, companion, trade_off } = select_effects(study, &mut confirmed)?;
+    let (settings, credit) = responsible_settings(study, lead)?;
     let mut statements = vec![Statement::new(study, lead, Connective::None)?];
     statements[0].suffix = credit;
     let is_explained = statements[0].is_explained();
     let is_steady =
         !effects.iter().any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
-    if let Some(effect) = companion(study, &confirmed, is_explained)? {
+    if let Some(effect) = companion {
         statements.push(Statement::new(study, effect, Connective::None)?);
     } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
         statements[0].suffix += " Availability and median latency barely change.";
     }
-    let trade_off = confirmed.iter().find(|effect| is_trade_off(lead, effect, &confirmed));
     let by_chance = by_chance
         .filter(|_| violation.is_some() || !lead.subject.is_verdict() && trade_off.is_none());
     if let (Some(effect), None) = (trade_off, &by_chance) {
@@ -141,7 +162,7 @@ fn companion<'a>(
         } else {
             effect.size >= MIN_TRADE_OFF_SIZE.min(lead.size / 2.0)
         };
-        if is_wanted && cause_clause(study, effect, true)?.is_some() {
+        if is_wanted && cause_clause(study, effect, Wording::Cause)?.is_some() {
             return Ok(Some(effect));
         }
         let size = match effect.intrinsic_size() {
@@ -275,7 +296,7 @@ fn skip_shared_cause(
         return Ok(None);
     };
     let cause_of = |effect: &Effect<'_>| -> Result<_, RequiredRun> {
-        Ok(cause_clause(study, effect, true)?.and_then(|clause| Some(clause.cause?.0)))
+        Ok(cause_clause(study, effect, Wording::Cause)?.and_then(|clause| Some(clause.cause?.0)))
     };
     let lead_cause = cause_of(lead)?;
     if lead_cause.is_some() && lead_cause == cause_of(opposite)? {
@@ -317,7 +338,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
 }
 
 /// The sentence for a verdict that differs without a confirmed effect.
-fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
+pub(super) fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
     let Subject::Verdict { name, .. } = effect.subject else {
         return None;
     };

@@ -21,25 +21,37 @@ const PRESENTATION_KEYS: [&str; 7] =
 /// The keys that select an object's variant. If the variant changes, the whole object counts as one difference.
 const VARIANT_KEYS: [&str; 4] = ["kind", "mode", "fault", "loop"];
 
-/// Each differing setting's path, with the later design in which it is undone. It is empty for a single setting, and `None` beyond [`MAX_SETTINGS`].
+/// The path and the old value of each setting that differs.
+fn differing_settings(before: &Document, after: &Document) -> Vec<(String, Value)> {
+    let mut changed = Vec::new();
+    if let (Ok(old), Ok(new)) = (before.scenario(), after.scenario()) {
+        collect_differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
+    }
+    // A group that only one design has lists its defaults too.
+    changed.retain(|(path, _)| before.get(path) != after.get(path));
+    changed
+}
+
+/// True if the designs differ in at most one setting or control.
+pub(super) fn is_single_change(before: &Document, after: &Document) -> bool {
+    differing_settings(before, after).len() < 2 || is_one_control(before, after)
+}
+
+/// Each differing setting's path, with the later design in which it is undone. It is empty for a single setting, and beyond [`MAX_SETTINGS`].
 pub(super) fn revert_each_setting(
     before: &Document,
     after: &Document,
-) -> Option<Vec<(String, Option<Document>)>> {
-    let (old, new) = (before.scenario().ok()?, after.scenario().ok()?);
-    let mut changed = Vec::new();
-    collect_differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
+) -> Vec<(String, Option<Document>)> {
+    let changed = differing_settings(before, after);
+    if changed.len() > MAX_SETTINGS || is_single_change(before, after) {
+        return Vec::new();
+    }
     let undo = |(path, value): (String, Value)| {
         let mut document = after.clone();
         let is_set = document.set(&path, before.get(&path).cloned().unwrap_or(value)).is_ok();
         (standard_path(&path), is_set.then_some(document))
     };
-    // A group that only one design has lists its defaults too.
-    changed.retain(|(path, _)| before.get(path) != after.get(path));
-    if changed.len() < 2 || is_one_control(before, after) {
-        return Some(Vec::new());
-    }
-    (changed.len() <= MAX_SETTINGS).then(|| changed.into_iter().map(undo).collect())
+    changed.into_iter().map(undo).collect()
 }
 
 /// True if a single control accounts for the whole change, which the user then sees as one setting.

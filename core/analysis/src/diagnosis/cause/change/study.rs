@@ -10,7 +10,7 @@ use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::scenario::Document;
 
-use super::{Change, Profile, sentence, settings};
+use super::{Change, Profile, sentence, settings, statement};
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{Detail, PlannedRun, RunStore};
 
@@ -42,6 +42,13 @@ struct DesignRuns {
     first_run: PlannedRun,
     results: SortedMap<u32, Arc<RunResults>>,
     profiles: SortedMap<u32, Arc<Profile>>,
+}
+
+impl DesignRuns {
+    fn new(document: &Document, seed: u32, store: &RunStore) -> Result<Self, Issues> {
+        let first_run = store.plan(document, seed)?;
+        Ok(Self { first_run, results: SortedMap::new(), profiles: SortedMap::new() })
+    }
 }
 
 /// Finds out why two designs differ.
@@ -81,41 +88,29 @@ impl ChangeStudy {
             Scope::Runs(seeds) => (seeds, Default::default()),
             Scope::Means(answers) => ([1, 1], answers),
         };
-        let design = |document: &Document, seed| {
-            let first_run = store.plan(document, seed)?;
-            Ok::<_, Issues>(DesignRuns {
-                first_run,
-                results: SortedMap::new(),
-                profiles: SortedMap::new(),
-            })
-        };
-        let undone = settings::revert_each_setting(documents[0], documents[1]);
         let displayed_seed_count = displayed[0].len().max(1);
         let mut study = Self {
-            designs: vec![design(documents[0], seeds[0])?, design(documents[1], seeds[1])?],
+            designs: vec![
+                DesignRuns::new(documents[0], seeds[0], store)?,
+                DesignRuns::new(documents[1], seeds[1], store)?,
+            ],
             displayed_seed_count,
             min_seed_count: displayed_seed_count.into(),
-            is_single: undone.as_ref().is_some_and(Vec::is_empty),
+            is_single: settings::is_single_change(documents[0], documents[1]),
             ..Self::default()
         };
         for (runs, answers) in study.designs.iter_mut().zip(displayed) {
             runs.results.extend((1..).zip(answers.into_iter().map(Arc::new)));
         }
-        for (path, document) in undone.unwrap_or_default() {
-            let runs = document.and_then(|document| design(&document, seeds[1]).ok());
-            let id = runs.is_some().then_some(DesignId(study.designs.len()));
-            study.reverted_designs.push((path, id));
-            study.designs.extend(runs);
-        }
         Ok(study)
     }
 
-    /// Simulates up to `events` events, and returns the explanation once it is complete.
+    /// Simulates up to `events` events, and returns the statement of a screen once it is complete.
     pub fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Change> {
         if self.awaited_run.is_some_and(|need| !self.fetch(need, events, store)) {
             return None;
         }
-        let explanation = sentence::explain(self);
+        let explanation = statement::state(self);
         self.awaited_run = explanation.as_ref().err().copied();
         explanation.ok()
     }
@@ -152,7 +147,7 @@ impl ChangeStudy {
         true
     }
 
-    /// Explains a change in one call.
+    /// Explains a change in full and in one call, with its trade-off and the settings that matter.
     ///
     /// # Errors
     /// If a design is invalid.
@@ -163,9 +158,17 @@ impl ChangeStudy {
     ) -> Result<Change, Issues> {
         let mut store = RunStore::for_studies();
         let mut study = Self { focus: focus.to_vec(), ..Self::new(documents, scope, &store)? };
+        let seed = study.shown_run(1).key.seed;
+        for (path, document) in settings::revert_each_setting(documents[0], documents[1]) {
+            let runs = document.and_then(|document| DesignRuns::new(&document, seed, &store).ok());
+            let id = runs.is_some().then_some(DesignId(study.designs.len()));
+            study.reverted_designs.push((path, id));
+            study.designs.extend(runs);
+        }
         loop {
-            if let Some(change) = study.advance(u32::MAX, &mut store) {
-                return Ok(change);
+            match sentence::explain(&study) {
+                Ok(change) => return Ok(change),
+                Err(need) => while !study.fetch(need, u32::MAX, &mut store) {},
             }
         }
     }

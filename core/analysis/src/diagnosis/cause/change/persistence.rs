@@ -1,0 +1,114 @@
+//! Whether the cause of a reduced harm is still there. Only a cause that is known to be gone is put in the past.
+
+use netsplit_engine::internal::QuorumStore;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::PlannedFault;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_machines::replication::quorum::Regions;
+use netsplit_scenario::internal::cause::{Delay, Mechanism};
+
+use super::super::conditions::outage_delay;
+use super::super::{Place, words};
+use super::RunPair;
+use super::harms::failed_attempts;
+use super::profile::Profile;
+use super::tally::CauseGrowth;
+
+/// The sentences for an improvement and the cause of its harm. `effect` is a clause.
+pub(super) fn describe_improvement(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    effect: &str,
+) -> Option<String> {
+    let mechanism = growth.cause.mechanism;
+    let shape = &pair.bad.plan.shape;
+    let state = words::state(mechanism)?;
+    let still_harms =
+        pair.good.harms.values().flatten().any(|(part, _)| part.cause == growth.cause);
+    if growth.low_amount > 0.0 {
+        let phrase = format!(", but some still do because {state}.");
+        let rest =
+            words::locate(&phrase, growth.cause.place, growth.is_exact && still_harms, shape);
+        return Some(format!("{effect}{rest}"));
+    }
+    let phrase = match persists(pair, growth) {
+        Some(true) => format!(", although {state}."),
+        Some(false) if mechanism == Mechanism::DisjointQuorums => {
+            let overlap = growth.sentence("the read and write quorums of @ now overlap", shape);
+            return Some(format!("{overlap} {effect}."));
+        }
+        Some(false) if !still_harms => {
+            format!(". Before, {}.", words::state_in_tense(mechanism, true)?)
+        }
+        _ => format!(". The risk arises when {state}."),
+    };
+    Some(format!("{effect}{}", growth.fill_in_place(&phrase, shape)))
+}
+
+/// Whether the better run has the state behind a cause that does no harm there; `None` if that is unknown.
+fn persists(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<bool> {
+    use Mechanism as M;
+    let good = pair.good;
+    let mechanism = growth.cause.mechanism;
+    match (mechanism, mechanism.delay()) {
+        (M::DisjointQuorums, _) => {
+            let node = good.plan.shape.node(&growth.place_name)?;
+            let quorums = QuorumStore::of(&good.plan, node.into())?.settings;
+            (quorums.regions == Regions::default())
+                .then_some(quorums.read + quorums.write <= quorums.replicas)
+        }
+        (M::Down | M::Crashed, _) => has_outage(pair, growth, Delay::Downtime),
+        (_, Some(delay @ (Delay::Downtime | Delay::Pause))) => has_outage(pair, growth, delay),
+        (M::Minority | M::IsolatedReplica | M::PartitionedWrite, _)
+        | (_, Some(Delay::Partition)) => {
+            let remaining = partitions(good);
+            let is_unchanged = remaining == partitions(pair.bad);
+            (remaining.is_empty() || is_unchanged).then_some(!remaining.is_empty())
+        }
+        (M::Failed(outcome), _) => {
+            let has_failures = |run| failed_attempts(run, &growth.place_name, outcome) > 0;
+            // A node also passes on the errors of its callees.
+            let is_ambiguous = outcome == Outcome::Error && has_failures(good);
+            (has_failures(pair.bad) && !is_ambiguous).then(|| has_failures(good))
+        }
+        // These are events, which do not occur without their harm.
+        (
+            M::OlderTimestamp
+            | M::DelayedWrite
+            | M::UnreplicatedTail
+            | M::Overwritten
+            | M::AppliedTwice
+            | M::Deadlock
+            | M::Discarded
+            | M::Expired
+            | M::LateStep
+            | M::UncompensatedStep
+            | M::ExtraCompensation,
+            _,
+        ) => Some(false),
+        _ => None,
+    }
+}
+
+/// The links of each network partition.
+fn partitions(run: &Profile) -> Vec<&[u32]> {
+    let is_partition = |fault: &&PlannedFault| {
+        fault.effect == Some(Effect::Cut) && fault.from < fault.to && fault.does_something()
+    };
+    run.plan.faults.iter().filter(is_partition).map(|fault| &fault.links[..]).collect()
+}
+
+/// Whether the process of a cause, or else any replica of its node, has such an outage in the better run.
+fn has_outage(pair: RunPair<'_>, growth: &CauseGrowth, kind: Delay) -> Option<bool> {
+    let bad_shape = &pair.bad.plan.shape;
+    let good_shape = &pair.good.plan.shape;
+    let bad_node = &bad_shape.topology.nodes[usize::from(growth.cause.place.node(bad_shape))];
+    let node = &good_shape.topology.nodes[usize::from(good_shape.node(&bad_node.name)?)];
+    let is_named = |process: &u32| match growth.cause.place {
+        Place::Process(named) if growth.is_exact => process - node.first == named - bad_node.first,
+        _ => true,
+    };
+    let processes = node.member_processes().filter(is_named);
+    let mut outages = processes.flat_map(|process| &pair.good.outages[process as usize]);
+    Some(outages.any(|outage| outage_delay(outage) == kind))
+}

@@ -1,0 +1,208 @@
+//! The statement of a screen: one effect and its cause, in the fullest wording that fits.
+
+use netsplit_scenario::internal::cause::Harm;
+
+use super::clauses::{attribution, cause_clause, describe_effect};
+use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
+use super::sentence::{self, NOTHING_CHANGES, TRUNCATED};
+use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
+use super::{Attribution, Change, Wording};
+
+/// The maximum number of words of a statement.
+pub const MAX_STATEMENT_WORDS: usize = 30;
+
+/// The maximum number of characters of a statement: four lines on a phone.
+const MAX_STATEMENT_LENGTH: usize = 165;
+
+/// A displayed metric is preferred to another whose effect is up to this many times as large.
+const MAX_HIDDEN_FACTOR: f64 = 3.0;
+
+/// True if a text is short enough for a statement.
+pub fn fits_statement(text: &str) -> bool {
+    text.split_whitespace().count() <= MAX_STATEMENT_WORDS
+        && text.chars().count() <= MAX_STATEMENT_LENGTH
+}
+
+/// The first wording that fits a statement. A label can have any length, so `fallback` must contain none.
+pub fn first_that_fits(wordings: &[String], fallback: &str) -> String {
+    wordings.iter().find(|text| fits_statement(text)).map_or(fallback, String::as_str).to_owned()
+}
+
+/// The statement, or the next run that it needs.
+pub(super) fn state(study: &ChangeStudy) -> Result<Change, RequiredRun> {
+    // A step may ask about the lesser side of a trade-off.
+    let is_step = study.taught_cause.is_some() || !study.topics.is_empty();
+    let is_in_doubt = if is_step { evidence::needs_more_seeds } else { needs_more_seeds };
+    match sentence::measure_effects(study, is_in_doubt)? {
+        Some((effects, _)) => describe(study, &effects),
+        None => Ok(Change::neutral(TRUNCATED)),
+    }
+}
+
+impl ChangeStudy {
+    /// The change between the two shown runs, once both are traced. No other seed confirms its effects, so its sentence must not be shown.
+    pub fn unconfirmed_change(&self) -> Option<Change> {
+        let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
+        let mut effects = evidence::noticeable_effects(&[pair], 1, &self.focus, self.slos());
+        for effect in &mut effects {
+            effect.is_confirmed = true;
+        }
+        describe(self, &effects).ok()
+    }
+}
+
+/// True if `effect` is displayed, and large enough to be stated instead of the metric `other`.
+fn can_replace(effect: &Effect<'_>, other: &Effect<'_>) -> bool {
+    effect.is_seen && MAX_HIDDEN_FACTOR * effect.size >= other.size
+}
+
+/// True until one effect that is worth the statement is confirmed, or the seeds have contradicted them all.
+fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
+    let mut open = effects.iter().filter(|effect| effect.is_confirmed || !effect.is_contradicted());
+    let Some(largest) = open.clone().find(|effect| !effect.subject.is_verdict()) else {
+        return open.next().is_some_and(|verdict| !verdict.is_confirmed);
+    };
+    let is_settled = if open.clone().any(|effect| can_replace(effect, largest)) {
+        open.clone().any(|effect| effect.is_confirmed && can_replace(effect, largest))
+    } else {
+        largest.is_confirmed
+            || largest.subject.is_minor() && effects.iter().any(|effect| effect.is_seen)
+    };
+    let is_counted = |verdict: &Effect<'_>| {
+        let harms = Harm::violating(verdict.subject.id());
+        largest.is_confirmed
+            && Harm::of(largest.subject.id()).is_some_and(|harm| harms.contains(&harm))
+    };
+    // A verdict that changes on every seed is confirmed after three.
+    match open.find(|effect| effect.subject.is_verdict() && effect.is_unanimous()) {
+        Some(verdict) if !verdict.is_confirmed && !is_counted(verdict) => true,
+        _ => !is_settled,
+    }
+}
+
+fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, RequiredRun> {
+    let mut confirmed: Vec<_> = effects.iter().filter(|effect| effect.is_confirmed).collect();
+    let is_prominent = |effect: &Effect<'_>| effect.is_seen || !effect.subject.is_minor();
+    let has_moved = effects.iter().any(|effect| effect.is_seen || effect.subject.is_verdict());
+    if !confirmed.iter().any(|effect| is_prominent(effect) || !has_moved) {
+        return describe_unconfirmed(study, effects);
+    }
+    let selection = sentence::select_effects(study, &mut confirmed)?;
+    let mut stated = None;
+    let mut causes = Vec::new();
+    for effect in
+        [Some(selection.lead), selection.companion, selection.trade_off].into_iter().flatten()
+    {
+        let Some(clause) = cause_clause(study, effect, Wording::Cause)? else {
+            continue;
+        };
+        let cause = attribution(effect, &clause);
+        let is_taught =
+            |cause: &Attribution| Some(cause.cause.mechanism.name()) == study.taught_cause;
+        if stated.is_none() && effect.is_better() == selection.lead.is_better()
+            || cause.iter().any(is_taught) && !causes.iter().any(is_taught)
+        {
+            stated = Some(effect);
+        }
+        causes.extend(cause);
+    }
+    let stated = displayed_equivalent(study, &confirmed, stated.unwrap_or(selection.lead))?;
+    let id = stated.subject.id();
+    let (says, cause) = word(study, stated)?;
+    causes.retain(|other| other.subject != id);
+    if let Some(cause) = cause {
+        causes.insert(0, cause);
+    }
+    Ok(Change {
+        says,
+        is_better: stated.is_better(),
+        subject: Some(id.to_owned()),
+        metric: metric_of(study, stated).map(str::to_owned),
+        causes,
+        ..Change::default()
+    })
+}
+
+/// The metric of an effect, or the metric that counts a verdict's violations.
+fn metric_of<'a>(study: &ChangeStudy, effect: &Effect<'a>) -> Option<&'a str> {
+    let id = effect.subject.id();
+    if !effect.subject.is_verdict() {
+        return Some(id);
+    }
+    let failing_run = study.shown_profile(usize::from(effect.is_worse()))?;
+    let harm = failing_run.harm_by_verdict.get(id);
+    harm.and_then(|harm| harm.metric()).or_else(|| Harm::metric_of_verdict(id))
+}
+
+/// The effect to state for `effect`: the metric that counts its violations, a displayed metric with a cause, or else itself.
+fn displayed_equivalent<'a>(
+    study: &ChangeStudy,
+    confirmed: &[&'a Effect<'a>],
+    effect: &'a Effect<'a>,
+) -> Result<&'a Effect<'a>, RequiredRun> {
+    for &other in confirmed.iter().filter(|_| !effect.is_seen) {
+        let is_alike = other.is_better() == effect.is_better();
+        let is_equivalent = if effect.subject.is_verdict() {
+            is_alike && metric_of(study, effect) == Some(other.subject.id())
+        } else {
+            can_replace(other, effect)
+                && study.taught_cause.is_none()
+                && (is_alike || other.is_worse() && other.size >= MIN_TRADE_OFF_SIZE)
+        };
+        if is_equivalent && cause_clause(study, other, Wording::Cause)?.is_some() {
+            return Ok(other);
+        }
+    }
+    Ok(effect)
+}
+
+/// The fullest wording of an effect that fits, and the effect's cause.
+fn word(
+    study: &ChangeStudy,
+    effect: &Effect<'_>,
+) -> Result<(String, Option<Attribution>), RequiredRun> {
+    // The page may end the statement of a harm with a button.
+    let button = if effect.is_worse() { " Show me" } else { "" };
+    for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
+        let clause = cause_clause(study, effect, wording)?;
+        if let Some(clause) =
+            clause.filter(|clause| fits_statement(&(clause.text.clone() + button)))
+        {
+            let cause = attribution(effect, &clause);
+            return Ok((clause.text, cause));
+        }
+    }
+    let fallback = if effect.has_risen() { "This number rises." } else { "This number falls." };
+    Ok((first_that_fits(&[describe_effect(effect) + "."], fallback), None))
+}
+
+/// The statement if no effect is confirmed. It speaks of the displayed number or the check that has moved all the same.
+fn describe_unconfirmed(
+    study: &ChangeStudy,
+    effects: &[Effect<'_>],
+) -> Result<Change, RequiredRun> {
+    const MAY_BE_CHANCE: &str = "The differences in this run may be chance.";
+    let moved = effects.iter().find(|effect| effect.is_seen || effect.subject.is_verdict());
+    if let Some(effect) = moved {
+        let text = match effect.subject {
+            Subject::Verdict { .. } => sentence::seed_dependent_verdict(study, effect),
+            Subject::Metric(metric) => Some(format!(
+                "\u{201c}{}\u{201d} {} in this run, which may be chance: other seeds do not confirm it.",
+                metric.name,
+                if effect.has_risen() { "rises" } else { "falls" }
+            )),
+        };
+        return Ok(Change::neutral(&first_that_fits(text.as_slice(), MAY_BE_CHANCE)));
+    }
+    let before = study.results(BEFORE, 0)?;
+    let after = study.results(AFTER, 0)?;
+    if before.metrics == after.metrics {
+        return Ok(Change::neutral(NOTHING_CHANGES));
+    }
+    let is_measured_once = |id: &String| before.value(id).is_some() != after.value(id).is_some();
+    Ok(Change::neutral(if study.focus.iter().any(is_measured_once) {
+        "Only one of the two runs measures all these numbers, so they cannot be compared."
+    } else {
+        "Nothing changes noticeably in these numbers."
+    }))
+}

@@ -1,0 +1,77 @@
+//! The statement of a finding, and what must be on the screen beside it.
+
+use netsplit_analysis::internal::{Attribution, Change, Profile, fits_statement};
+use netsplit_replay::internal::CauseKey;
+use netsplit_scenario::internal::cause::words;
+use netsplit_scenario::scenario::Document;
+use serde::{Deserialize, Serialize};
+
+use super::outcome::OperationResult;
+use crate::message_fault::{MessageRef, faults_of};
+
+const MISSING_MESSAGE: &str = "The message that you chose is not in this run, so its fault is off.";
+
+/// What a statement speaks of.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct StatementTopic {
+    /// The id of the metric, which the screen must show.
+    pub metric: Option<String>,
+    /// The operation whose result replaces the metrics of the whole run.
+    pub operation: Option<OperationResult>,
+    /// The cause, which a callout must not repeat.
+    pub cause: Option<CauseKey>,
+    /// The labels of the cause's process and node.
+    pub place_labels: Vec<String>,
+}
+
+#[derive(Default)]
+pub(super) struct Statement {
+    pub says: String,
+    pub is_better: Option<bool>,
+    pub topic: StatementTopic,
+}
+
+impl Statement {
+    pub(super) fn plain(says: String) -> Self {
+        Self { says, ..Self::default() }
+    }
+
+    /// A text that names a cause in the run of `profile`.
+    pub(super) fn of_cause(says: String, cause: &Attribution, profile: Option<&Profile>) -> Self {
+        let mut statement = Self::plain(says);
+        if let Some(shape) = profile.map(|profile| &profile.plan().shape) {
+            let label = |is_exact| words::locate("#", cause.cause.place, is_exact, shape);
+            statement.topic.cause = Some(CauseKey::of(cause.cause, shape));
+            statement.topic.place_labels = vec![label(true), label(false)];
+        }
+        statement
+    }
+
+    /// The effect of a change between two runs.
+    pub(super) fn of_change(change: &Change, [before, after]: [Option<&Profile>; 2]) -> Self {
+        let says = change.says.clone();
+        let mut statement = match change.stated_cause() {
+            Some(cause) => {
+                Self::of_cause(says, cause, if cause.is_before { before } else { after })
+            }
+            None => Self::plain(says),
+        };
+        statement.is_better = change.is_better;
+        statement.topic.metric.clone_from(&change.metric);
+        statement
+    }
+
+    /// Starts with a notice if the design has a fault whose message the run lacks. The notice stands alone unless both fit.
+    pub(super) fn with_missing_message_notice(self, document: &Document) -> Self {
+        let mut references = faults_of(document).iter().filter_map(MessageRef::of);
+        if !references.any(|reference| reference.is_missing) {
+            return self;
+        }
+        let says = format!("{MISSING_MESSAGE} {}", self.says).trim_end().to_owned();
+        if fits_statement(&says) {
+            Self { says, ..self }
+        } else {
+            Self::plain(MISSING_MESSAGE.to_owned())
+        }
+    }
+}

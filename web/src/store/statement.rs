@@ -1,0 +1,44 @@
+//! What the measured statement speaks of, which the numbers and the figure must match.
+
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_session::internal::StatementTopic;
+
+use super::{State, finding};
+
+impl State {
+    /// The topic of the measured statement. While the next statement is pending, it is the last one's, so that a drag makes nothing flicker.
+    pub(crate) fn statement_topic(&self) -> Option<&StatementTopic> {
+        let (key, found) = self.findings.latest_of_step(&self.settings)?;
+        let is_stated = if finding::comparison_run(self).is_some() {
+            finding::incomparable_reason(self).is_none()
+        } else {
+            key.run == self.runs.shown_id() && self.pending_target().is_none()
+        };
+        let has_other_text = key.brief.is_answered
+            || self.race.is_active()
+            || self.runs.is_aborted()
+            || self.stated_answer().is_some()
+            || self.introduction_text().is_some()
+            || finding::shows_diagnosis(self);
+        (is_stated && !has_other_text).then_some(&found.topic)
+    }
+
+    /// Adds the number that the statement speaks of. It takes the place of the second default number, but never of a chosen number.
+    pub(super) fn add_stated_metric<'a>(
+        &self,
+        metrics: &mut Vec<&'a Metric>,
+        summary: &'a Summary,
+    ) {
+        let stated = self.statement_topic().and_then(|topic| topic.metric.as_ref());
+        let is_wanted = |id: &&String| {
+            metrics.iter().all(|shown| shown.id != **id)
+                && !self.pins.numbers().removed.contains(id)
+        };
+        if let Some(metric) = stated.filter(is_wanted).and_then(|id| summary.metric(id)) {
+            if !self.has_chosen_numbers() {
+                metrics.truncate(1);
+            }
+            metrics.push(metric);
+        }
+    }
+}
