@@ -90,13 +90,15 @@ fn a_lab_with_five_changes_has_a_short_link_and_a_short_block() {
         let url = format!("{SITE}{}", link.address());
         assert!(url.len() < 400, "{} characters: {url}", url.len());
         assert!(block_text(&link).lines().count() < 9, "{}", block_text(&link));
-        println!("{} {url}\n{}", url.len(), block_text(&link));
 
         let opened = Link::follow(&url).unwrap();
         let embedded = Link::follow(&as_block(&link).link.address()).unwrap();
         assert!(opened.document.scenario() == link.document.scenario(), "{url}");
-        let metrics = |link: &Link| experiment::summarise(&link.document, 1).unwrap().metrics;
-        assert!(metrics(&embedded) == metrics(&link), "{url}");
+        let metrics = |link: &Link| {
+            let summary = experiment::summarise(&link.document, 1).unwrap();
+            summary.metrics.iter().map(|metric| metric.value).collect::<Vec<_>>()
+        };
+        assert_eq!(metrics(&embedded), metrics(&link), "{url}");
         for copy in [opened, embedded] {
             let reference = with_sorted_sliders(&reference_run(&copy).unwrap().0);
             assert!(reference.scenario() == with_sorted_sliders(&earlier).scenario(), "{url}");
