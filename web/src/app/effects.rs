@@ -21,7 +21,7 @@ use crate::playback::player::Player;
 use crate::playback::requests::{step_to_event, use_figure, use_frames, use_playing};
 use crate::share::address_bar::use_link;
 use crate::share::files;
-use crate::store::race::Race;
+use crate::store::race::{RaceCommand, RaceSetup};
 use crate::store::{
     Action, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences, Section,
     State, StateHandle,
@@ -129,8 +129,7 @@ fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClien
         }
         Command::Start => Action::Seek(0.0),
         Command::End => Action::Seek(state.settings.duration()),
-        Command::Pin if state.comparison.baseline().is_some() => Action::Unpin,
-        Command::Pin => Action::Pin,
+        Command::Compare => Action::Race(RaceCommand::Toggle),
         Command::Share => Action::ShowDialog(Some(Dialog::Share)),
         Command::Labs => Action::ShowDialog(Some(Dialog::Labs)),
         Command::Help => Action::ShowDialog(Some(Dialog::Help)),
@@ -164,7 +163,7 @@ pub(crate) fn use_root(state: &StateHandle, is_drawn: bool, has_long_run: bool) 
         "running"
     } else if state.stage().drawn_run() == 0
         || !is_drawn
-        || state.race.variants().iter().any(|variant| variant.result.is_none())
+        || state.race.is_starting() && !state.settings.can_undo()
     {
         "loading"
     } else if state.stage().drawn_run() == state.runs.newest_id() && !state.is_pending() {
@@ -205,7 +204,7 @@ pub(crate) fn initial_state(opening: InitialLink) -> State {
             prefers_reduced_motion: browser::matches_media("(prefers-reduced-motion: reduce)"),
         },
         entry,
-        race: Race::parse_designs(&browser::host::string_property("designs").unwrap_or_default()),
+        race: RaceSetup::for_block(&browser::host::string_property("designs").unwrap_or_default()),
         missing: opening.missing,
     };
     State::start(&opening.link, environment)

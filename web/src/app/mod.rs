@@ -67,6 +67,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
     use_default_curves(&state);
+    simple::race::use_race(&state, is_visible);
     use_path_controls(&state);
     story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
@@ -131,7 +132,7 @@ fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
         <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.view.theme()}
             changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
-            is_exploring={state.view.section().is_some()} {is_narrow} compare={Html::default()}
+            is_exploring={state.view.section().is_some()} {is_narrow} compare={simple::race::buttons::compare(state)}
             status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }

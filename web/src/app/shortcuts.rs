@@ -21,7 +21,7 @@ pub(crate) enum Command {
     /// Focus the control with this zero-based index.
     Control(u32),
     /// Pin or unpin the run.
-    Pin,
+    Compare,
     Share,
     /// Open the gallery.
     Labs,
@@ -111,8 +111,8 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "C",
-        description: "Pin this run for comparison, or unpin it",
-        matcher: |press| press.match_plain_key("c", Command::Pin),
+        description: "Compare two designs, or stop comparing",
+        matcher: |press| press.match_plain_key("c", Command::Compare),
     },
     Binding {
         keys: "S",

@@ -79,24 +79,30 @@ fn likely_changes(state: &State) -> Vec<EditCommand> {
 /// Returns the points that the stage's one curve lacks, from coarse to fine.
 pub(crate) fn wanted_points(state: &State) -> CurveQuery {
     let run = state.runs.newest_id();
-    CurveQuery { run, changes: missing_points(state).unwrap_or_default() }
+    let slider = state.slider_in_use().unwrap_or_default();
+    let metrics = state.shown_metrics();
+    let is_known = |text: &str| {
+        let point = state.sliders.point(&slider, text);
+        point.is_some_and(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()))
+    };
+    CurveQuery { run, changes: missing_points(state, &is_known).unwrap_or_default() }
 }
 
-fn missing_points(state: &State) -> Option<Vec<EditCommand>> {
+/// The positions of the slider in use whose value is not known.
+pub(crate) fn missing_points(
+    state: &State,
+    is_known: &dyn Fn(&str) -> bool,
+) -> Option<Vec<EditCommand>> {
     let max_points = (CURVE_EVENT_BUDGET / state.runs.event_count().max(1)) as usize;
     let is_wanted = state.view.has_acted() || state.sliders.active().is_some();
     let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
     let controls = state.shown_controls();
     let control = controls.iter().find(|control| control.name == name)?;
     let (kind, scale) = coarse_scale(state.design(), control)?;
-    let metrics = state.shown_metrics();
     let mut changes = Vec::new();
     for position in scale.coarse_first().into_iter().take(max_points) {
         let text = kind.print(scale.value(position));
-        let point = state.sliders.point(&name, &text);
-        if !point
-            .is_some_and(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()))
-        {
+        if !is_known(&text) {
             changes.push(EditCommand::Set(name.clone(), text));
         }
     }

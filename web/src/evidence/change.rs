@@ -3,10 +3,10 @@
 use gloo_timers::callback::Timeout;
 
 use netsplit_session::internal::{Check, checks};
+use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::browser::host;
-use crate::playback::comparison::differing_controls;
 use crate::store::{Action, Dialog, DispatchExt, FaultList, State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::reader::{self, queries::TriggerAndCause};
@@ -79,6 +79,21 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
     Some((&result.says, result.is_better))
 }
 
+/// The label of each control that differs, with its values in `a` and `b`.
+fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+    let is_scenario_control = |name: &str| b.controls.iter().any(|control| control.name == name);
+    let standard = b.standard.iter().filter(|slider| !is_scenario_control(&slider.name));
+    let value_pairs = b.controls.iter().chain(standard).filter_map(|control_b| {
+        let control_a =
+            a.controls.iter().chain(&a.standard).find(|control| control.name == control_b.name)?;
+        Some((
+            control_b.label.clone(),
+            [control_a, control_b].map(|control| control.label_of(&control.text).to_owned()),
+        ))
+    });
+    value_pairs.filter(|(_, [value_a, value_b])| value_a != value_b).collect()
+}
+
 /// Says what separates the old values from the new ones, if the reader has not seen the old run.
 fn unseen_change(state: &State) -> Option<String> {
     let old_design = &state.comparison.unseen_run().filter(|_| state.is_settled())?.design;
@@ -123,10 +138,7 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
         Some(false) => "is-worse",
         _ => "is-explained",
     };
-    (
-        tone,
-        html! { <>if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }</> },
-    )
+    (tone, html! { { says } })
 }
 
 /// Renders the statement. `answer` is the step's answer, if it applies, and `fallback` is shown if there is no run to compare with.

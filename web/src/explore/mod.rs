@@ -10,6 +10,7 @@ mod settings;
 use yew::prelude::*;
 
 use crate::browser;
+use crate::simple::race::buttons::side_switch;
 use crate::store::{Action, Dispatch, DispatchExt, Section, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
@@ -58,7 +59,7 @@ pub(crate) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
     html! {
         <aside class="explore" aria-label="Explore" {onkeydown}>
             <Tabs {section} dispatch={state.dispatcher()} />
-            <div key={section.word()} class="pane" id="pane" role="tabpanel" aria-label={section.title()}>{ content }</div>
+            <div key={section.word()} class="pane" id="pane" role="tabpanel" aria-label={section.title()}>{ side_switch(state) }{ content }</div>
         </aside>
     }
 }

@@ -1,7 +1,6 @@
 //! Playback: the timeline, and the figure or diagram at the cursor.
 
 pub(crate) mod action_bar;
-pub(crate) mod comparison;
 pub(crate) mod cues;
 pub(crate) mod diagram;
 mod fault_choices;
@@ -11,7 +10,6 @@ pub(crate) mod figure;
 pub(crate) mod player;
 mod request_stepper;
 pub(crate) mod requests;
-pub(crate) mod rerun;
 pub(crate) mod show_me;
 pub(crate) mod timeline;
 pub(crate) mod transport;

@@ -1,223 +1,205 @@
-//! Runs one design of a race (a side-by-side comparison) in its own worker, and fetches its figure or frame at the cursor.
+//! Runs one side of a race in its own worker, and fetches its picture at the cursor, its finding and its curve.
 
-use std::cell::RefCell;
 use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_replay::internal::Query;
-use netsplit_session::internal::{FindingKey, FindingRequest, Update};
-use netsplit_session::session::{
-    Design, EditCommand, EditResult, Request, Response, ScenarioRequest,
-};
+use netsplit_session::internal::{Curve, CurveQuery, FindingKey, FindingRequest, Update};
+use netsplit_session::session::{Hint, Request, Response};
 use yew::prelude::*;
 
-use crate::store::race::{Variant, VariantResult};
+use crate::store::race::{RaceReport, Seeded, SideId, Variant, VariantResult, is_same_run};
 use crate::store::{Action, Baseline, Dispatch};
 use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
+/// The runs of a side are numbered from here, so that their findings are never taken for those of the page's own runs.
+const FIRST_RUN: u32 = 1 << 30;
+
+/// What the page wants of a side besides its run.
 #[derive(Clone, PartialEq)]
-pub(crate) enum Picture {
-    Figure(Shared<Figure>),
-    /// A frame and its run.
-    Diagram(Shared<Baseline>, Shared<Frame>),
+pub(crate) struct Wanted {
+    /// The time of the picture; `None` if there is no picture.
+    pub at: Option<f64>,
+    /// The figure's query; `None` for the architecture diagram.
+    pub figure: Option<String>,
+    /// True if a figure needs the frame too, as the popover of a paused figure does.
+    pub needs_frame: bool,
+    /// The finding, if this side's finding controls the race's playback.
+    pub finding: Option<FindingKey>,
+    /// The slider in use, and the points that its curve lacks.
+    pub points: Option<(String, CurveQuery)>,
 }
 
-/// The state of a variant's worker. The worker has one job at a time, so every response belongs to the current job.
+/// The last picture of a side.
+#[derive(Clone, Default)]
+pub(crate) struct Picture {
+    /// `None` for the architecture diagram.
+    pub figure: Option<Shared<Figure>>,
+    /// A frame with its run.
+    pub frame: Option<(Shared<Baseline>, Shared<Frame>)>,
+}
+
+/// The state of a side's worker. The worker has one job at a time, so every response belongs to the current job.
 #[derive(Default)]
 struct WorkerState {
-    /// The shared design and seed of the job in progress.
-    current_job: Option<(Shared<Design>, u32)>,
-    /// The shared design and seed on screen, which a drag may have changed since that job began.
-    wanted_job: Option<(Shared<Design>, u32)>,
-    /// The shared design and seed of the last finished job.
-    finished_job: Option<(Shared<Design>, u32)>,
-    /// The job's design with the variant's settings applied. It moves to `running_design` when its run starts.
-    variant_design: Option<Shared<Design>>,
-    running_design: Option<Shared<Design>>,
-    /// The number of the last run that was requested.
-    last_requested_run: u32,
-    /// The caveats of that run, which arrive just before its summary.
+    current_job: Option<Seeded>,
+    /// The job for the settings on screen, which a drag may have changed since the current job began.
+    wanted_job: Option<Seeded>,
+    finished_job: Option<Seeded>,
+    run_count: u32,
+    /// The caveats of the current job, which arrive just before its summary.
     caveats: Shared<Vec<Caveat>>,
     /// The last completed run, and its figures once they are known.
     completed_run: Option<Shared<Baseline>>,
     figures: Option<Vec<FigureName>>,
+    picture: Picture,
 }
 
-/// Reruns the variant whenever the `shared` design, its seed or `attempt` changes. `wanted_picture` is the time and figure id to draw.
+/// Runs the side whenever its design, its seed or `attempt` changes.
 #[hook]
 pub(crate) fn use_variant(
-    lane: (usize, &Variant),
-    shared: &(Shared<Design>, u32),
+    variant: &Variant,
     attempt: u32,
-    wanted_picture: Option<(f64, Option<String>)>,
-    finding: Option<FindingKey>,
+    wanted: &Wanted,
     dispatch: &Dispatch,
-) -> Option<Picture> {
-    let (index, variant) = lane;
+) -> Picture {
     let worker = use_mut_ref(WorkerState::default);
-    let picture = use_state(|| None);
     let refresh = use_force_update();
-    let client = use_memo((), |()| {
+    let client = use_memo(variant.id, |&side| {
         let worker = Rc::clone(&worker);
-        let picture = picture.setter();
         let dispatch = dispatch.clone();
         let on_report = move |report| {
-            if let Report::Update(update) = report {
-                return match update {
-                    Update::Caveats(caveats) => worker.borrow_mut().caveats = Shared::new(caveats),
-                    update => dispatch.dispatch(Action::Updated(update)),
-                };
-            }
-            let (result, new_picture) = handle_report(&worker, report);
-            if let Some(result) = result {
-                dispatch.dispatch(Action::Raced(index, Shared::new(result)));
-            }
-            match new_picture {
-                Some(next_picture) => picture.set(Some(next_picture)),
+            let action = worker.borrow_mut().receive(side, report);
+            match action {
+                Some(action) => dispatch.dispatch(action),
                 None => refresh.force_update(),
             }
         };
         SessionClient::start(None, Callback::from(on_report))
     });
     use_memo(attempt, |_| worker.borrow_mut().finished_job = None);
-    let request = worker.borrow_mut().next_request(variant, shared);
+    let at = wanted.at.unwrap_or_default();
+    let request =
+        variant.wanted.as_ref().ok().and_then(|job| worker.borrow_mut().next_run(job, at));
     if let Some(request) = request {
         client.request(request);
     }
-    let request = wanted_picture
-        .and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
-    use_memo(request, |request| request.clone().map(|request| client.request(request)));
-    use_memo(finding, |key| {
-        if let Some((key, run)) = key.clone().zip(variant.run()) {
-            client.find(&FindingRequest {
-                key,
-                run: (run.design.text().to_owned(), run.seed),
-                before: None,
-            });
+    let requests = worker.borrow_mut().picture_requests(wanted);
+    use_memo(requests, |requests| {
+        for request in requests {
+            client.request(request.clone());
         }
     });
-    (*picture).clone()
-}
-
-/// Handles a worker report. Returns the variant's result if the job has finished, and the report's picture if it has one.
-fn handle_report(
-    worker: &RefCell<WorkerState>,
-    report: Report,
-) -> (Option<VariantResult>, Option<Picture>) {
-    let mut worker = worker.borrow_mut();
-    let response = match report {
-        Report::Response(response) => *response,
-        Report::Failed(reason) => {
-            // Stop also ends the job that waits, which would otherwise start at once.
-            worker.current_job = worker.current_job.take().and(worker.wanted_job.clone());
-            return (worker.finish_job(Err(reason)), None);
+    use_memo(wanted.finding.clone(), |key| {
+        if let Some((key, run)) = key.clone().zip(variant.run()) {
+            let run = (run.design.text().to_owned(), run.seed);
+            client.find(&FindingRequest { key, run, before: None });
         }
-        Report::Update(_) => return (None, None),
-    };
-    match response {
-        Response::Amended(EditResult::Changed(design)) => {
-            worker.variant_design = Some(design.into());
+    });
+    use_memo(wanted.points.as_ref().map(|(slider, query)| (slider.clone(), query.run)), |_| {
+        let mut hint = Hint::default();
+        let points = wanted.points.as_ref().map(|(_, query)| query);
+        if let Some(run) = variant.run().filter(|_| points.is_some()) {
+            run.design.text().clone_into(&mut hint.scenario);
+            hint.seed = run.seed;
         }
-        Response::Amended(EditResult::Refused(issues)) | Response::Refused { issues, .. } => {
-            return (worker.finish_job(Err(issues.to_string())), None);
-        }
-        Response::Ran { run, summary, frame } => {
-            if let Some(((_, seed), design)) =
-                worker.current_job.clone().zip(worker.running_design.take())
-            {
-                let summary = Shared::new(*summary);
-                let frame = Shared::new(frame);
-                let caveats = worker.caveats.clone();
-                return (
-                    worker.finish_job(Ok(Shared::new(Baseline {
-                        run,
-                        summary,
-                        caveats,
-                        frame,
-                        design,
-                        seed,
-                    }))),
-                    None,
-                );
-            }
-        }
-        Response::Figure { names, figure, .. } => {
-            worker.figures = Some(names);
-            return (None, figure.map(|figure| Picture::Figure(Shared::new(*figure))));
-        }
-        Response::Frames { run, mut frames } => {
-            let finished_run =
-                worker.completed_run.clone().filter(|completed| completed.run == run);
-            return (
-                None,
-                finished_run
-                    .zip(frames.pop())
-                    .map(|(completed, frame)| Picture::Diagram(completed, Shared::new(frame))),
-            );
-        }
-        _ => {}
-    }
-    (None, None)
+        hint.at = at;
+        client.hint(&hint, points);
+    });
+    worker.borrow().picture.clone()
 }
 
 impl WorkerState {
-    /// The next request to send, if the variant's result is outdated: first a request to apply its settings, then a request to run the design.
-    fn next_request(
-        &mut self,
-        variant: &Variant,
-        shared: &(Shared<Design>, u32),
-    ) -> Option<Request> {
-        self.wanted_job = Some(shared.clone());
-        if let Some((design, (_, seed))) = self.variant_design.take().zip(self.current_job.as_ref())
-        {
-            self.last_requested_run += 1;
-            let scenario = self.running_design.insert(design).text().to_owned();
-            return Some(Request::Run {
-                run: self.last_requested_run,
-                scenario,
-                seed: *seed,
-                at: 0.0,
-            });
-        }
-        let is_done = self
-            .finished_job
-            .as_ref()
-            .is_some_and(|(design, seed)| **design == *shared.0 && *seed == shared.1);
+    /// The request for a run, if the worker is free and its result is outdated.
+    fn next_run(&mut self, job: &Seeded, at: f64) -> Option<Request> {
+        self.wanted_job = Some(job.clone());
+        let is_done = self.finished_job.as_ref().is_some_and(|done| is_same_run(done, job));
         if self.current_job.is_some() || is_done {
             return None;
         }
-        self.current_job = Some(shared.clone());
-        Some(Request::Read(ScenarioRequest::Amend {
-            intention: EditCommand::Change(variant.settings.clone()),
-            scenario: shared.0.text().to_owned(),
-            original: shared.0.text().to_owned(),
-            seed: shared.1,
-        }))
+        self.current_job = Some(job.clone());
+        self.run_count += 1;
+        let scenario = job.0.text().to_owned();
+        Some(Request::Run { run: FIRST_RUN + self.run_count, scenario, seed: job.1, at })
     }
 
-    /// The request for the picture at time `at`. If the design lacks `figure`, its first (most specific) figure is used instead.
-    fn picture_request(&self, at: f64, figure: Option<&str>) -> Option<Request> {
-        let run = self.completed_run.as_ref()?.run;
-        let id = figure.filter(|id| *id != DIAGRAM).and_then(|id| match &self.figures {
+    /// The requests for the picture. If the design lacks the figure, its first (most specific) figure is used instead.
+    fn picture_requests(&mut self, wanted: &Wanted) -> Vec<Request> {
+        let Some((run, at)) = self.completed_run.as_ref().map(|done| done.run).zip(wanted.at)
+        else {
+            return Vec::new();
+        };
+        let figure = wanted.figure.as_deref().filter(|query| Query::parse(query).id != DIAGRAM);
+        let id = figure.and_then(|id| match &self.figures {
             Some(names) if !names.iter().any(|name| name.matches(id)) => {
                 names.first().map(|name| Query { id: &name.id, ..Query::parse(id) }.to_string())
             }
             _ => Some(id.to_owned()),
         });
-        Some(match id {
-            Some(id) => Request::Figure { run, at, id },
-            None => Request::Frames { run, at: vec![at] },
-        })
+        self.picture.figure.take_if(|_| id.is_none());
+        let frames =
+            (id.is_none() || wanted.needs_frame).then(|| Request::Frames { run, at: vec![at] });
+        id.map(|id| Request::Figure { run, at, id }).into_iter().chain(frames).collect()
     }
 
-    fn finish_job(&mut self, run: Result<Shared<Baseline>, String>) -> Option<VariantResult> {
-        let shared = self.current_job.take()?;
-        (self.finished_job, self.completed_run, self.figures) =
-            (Some(shared.clone()), run.clone().ok(), None);
-        Some(VariantResult { shared, run })
+    /// Handles a report. Returns the action for the page, if it concerns more than this side's picture.
+    fn receive(&mut self, side: SideId, report: Report) -> Option<Action> {
+        let run = match report {
+            Report::Update(Update::Caveats(caveats)) => {
+                self.caveats = Shared::new(caveats);
+                return None;
+            }
+            Report::Update(Update::Point { run, control, text, point }) => {
+                let curve = Curve { control, points: vec![(text, point)] };
+                return Some(Action::Raced(RaceReport::Points(side, run, curve)));
+            }
+            Report::Update(update) => return Some(Action::Updated(update)),
+            Report::Failed(reason) => {
+                // Stop also ends the job that waits, which would otherwise start at once.
+                self.current_job = self.current_job.take().and(self.wanted_job.clone());
+                Err(reason)
+            }
+            Report::Response(response) => self.read_response(*response)?,
+        };
+        let job = self.current_job.take()?;
+        self.finished_job = Some(job.clone());
+        self.completed_run = run.clone().ok();
+        Some(Action::Raced(RaceReport::Finished(side, Shared::new(VariantResult { job, run }))))
+    }
+
+    /// Keeps a picture, or returns the outcome of the current job.
+    fn read_response(&mut self, response: Response) -> Option<Result<Shared<Baseline>, String>> {
+        match response {
+            Response::Refused { issues, .. } => return Some(Err(issues.to_string())),
+            Response::Ran { run, summary, frame } => {
+                let (design, seed) = self.current_job.clone()?;
+                let summary = Shared::new(*summary);
+                let caveats = self.caveats.clone();
+                let frame = Shared::new(frame);
+                return Some(Ok(Shared::new(Baseline {
+                    run,
+                    summary,
+                    caveats,
+                    frame,
+                    design,
+                    seed,
+                })));
+            }
+            Response::Figure { names, figure, .. } => {
+                self.figures = Some(names);
+                let figure = figure.map(|figure| Shared::new(*figure));
+                self.picture.figure = figure.or(self.picture.figure.take());
+            }
+            Response::Frames { run, mut frames } => {
+                let completed = self.completed_run.clone().filter(|done| done.run == run)?;
+                self.picture.frame = Some((completed, Shared::new(frames.pop()?)));
+            }
+            _ => {}
+        }
+        None
     }
 }
 
@@ -227,18 +209,20 @@ mod tests {
     use netsplit_session::session::OpenedLink;
 
     use super::*;
-    use crate::store::race::Race;
 
     #[test]
     fn stop_also_ends_the_job_that_waits() {
-        let design: Shared<Design> = OpenedLink::of(&Link::open("", "")).unwrap().first.0.into();
-        let race = Race::parse_designs(r#"[["A", [], []]]"#);
-        let worker = RefCell::new(WorkerState::default());
-        let request =
-            |seed| worker.borrow_mut().next_request(&race.variants()[0], &(design.clone(), seed));
-        assert!(request(1).is_some() && request(2).is_none());
-        let (result, _) = handle_report(&worker, Report::Failed(String::new()));
-        assert!(result.is_some_and(|result| result.shared.1 == 2 && result.run.is_err()));
-        assert!(request(2).is_none() && request(3).is_some());
+        let design = OpenedLink::of(&Link::open("", "")).unwrap().first.0;
+        let starts = |worker: &mut WorkerState, seed| {
+            worker.next_run(&(design.clone().into(), seed), 0.0).is_some()
+        };
+        let mut worker = WorkerState::default();
+        assert!(starts(&mut worker, 1) && !starts(&mut worker, 2));
+        let action = worker.receive(SideId(0), Report::Failed(String::new()));
+        let Some(Action::Raced(RaceReport::Finished(_, result))) = action else {
+            panic!("{action:?}");
+        };
+        assert!(result.job.1 == 2 && result.run.is_err());
+        assert!(!starts(&mut worker, 2) && starts(&mut worker, 3));
     }
 }

@@ -12,6 +12,7 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use super::curve::{self, SliderSamples};
+use super::race::curves::RaceCurves;
 use crate::browser::{self, address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
@@ -27,7 +28,7 @@ use crate::workers::reader::{self, queries::PathControls};
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
-            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
+            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
             is_compact={state.settings.step_index().is_none() && !state.view.is_embed()}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
@@ -55,8 +56,7 @@ struct ControlsProps {
     curves: [Shared<Vec<Curve>>; 2],
     /// The metrics on display.
     metrics: Vec<Metric>,
-    /// True in a race (a side-by-side comparison). A race has no curves, because a curve describes only one design.
-    is_race: bool,
+    race: Option<RaceCurves>,
     dispatch: Dispatch,
 }
 
@@ -66,7 +66,7 @@ fn inactive_reason(
     faults: &FaultList,
     control: &ControlState,
 ) -> Option<&'static str> {
-    let summary = props.summary.as_ref().filter(|_| is_slider(control) && !props.is_race)?;
+    let summary = props.summary.as_ref().filter(|_| is_slider(control) && props.race.is_none())?;
     let mut reason = None;
     for path in slider_paths(&props.design, &control.name) {
         reason = Some(faults.inactive_reason(path, summary)?);
@@ -76,12 +76,12 @@ fn inactive_reason(
 
 /// The track of a slider, with its curve if the slider is in use.
 fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scale) -> Html {
-    if props.is_race {
-        return curve::plain_track(Html::default());
-    }
     let ends = curve::end_labels(kind, scale);
     if props.in_use.as_ref() != Some(&control.name) {
         return curve::plain_track(ends);
+    }
+    if let Some(race) = &props.race {
+        return race.draw(&control.name, (kind, scale), &props.metrics, ends);
     }
     let [current, previous] = props.curves.each_ref().map(|curves| {
         SliderSamples::of(curves.iter().find(|curve| curve.control == control.name), kind, scale)

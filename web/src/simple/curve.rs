@@ -28,7 +28,7 @@ impl<'a> SliderSamples<'a> {
         position / f64::from(self.last_position.max(1))
     }
 
-    fn series(&self, metric: &Metric) -> Series {
+    pub(super) fn series(&self, metric: &Metric) -> Series {
         let values = self.points.iter().filter_map(|(position, _, point)| {
             Some((
                 self.track_fraction((*position).into()),
@@ -83,7 +83,7 @@ impl<'a> SliderSamples<'a> {
     }
 
     /// The values at both ends and in the middle, as a sentence.
-    fn describe(&self, metric: &Metric) -> String {
+    pub(super) fn describe(&self, metric: &Metric) -> String {
         let count = self.points.len();
         let key_points = self
             .points
@@ -111,7 +111,10 @@ fn nearest_boundary_label(current: &SliderSamples<'_>, position: u32) -> Option<
 }
 
 /// The index of the first metric whose values clearly vary across the current and previous curves.
-fn first_varying_metric(curves: [&SliderSamples<'_>; 2], metrics: &[Metric]) -> Option<usize> {
+pub(super) fn first_varying_metric(
+    curves: [&SliderSamples<'_>; 2],
+    metrics: &[Metric],
+) -> Option<usize> {
     metrics.iter().position(|metric| {
         let (mut min, mut max) = (f64::NAN, f64::NAN);
         for (_, value) in curves.map(|curve| curve.series(metric)).concat() {
@@ -122,7 +125,12 @@ fn first_varying_metric(curves: [&SliderSamples<'_>; 2], metrics: &[Metric]) -> 
 }
 
 /// Names the metric and its range, in the quarter of the plot that has the fewest points.
-fn legend(metric: &Metric, is_headline: bool, range: ValueRange, series: &Series) -> Html {
+pub(super) fn legend(
+    metric: &Metric,
+    is_headline: bool,
+    range: ValueRange,
+    series: &Series,
+) -> Html {
     let point_count = |corner: &(bool, bool)| {
         let quarters = series.iter().map(|(x, y)| (*x < 0.5, range.fraction_from_top(*y) < 0.5));
         quarters.filter(|quarter| quarter == corner).count()

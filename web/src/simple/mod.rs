@@ -4,7 +4,7 @@ pub(crate) mod controls;
 mod curve;
 mod figure_menu;
 mod plot;
-mod race;
+pub(crate) mod race;
 mod results;
 mod stage;
 mod timeline;
@@ -19,7 +19,6 @@ use crate::lesson::banner;
 use crate::lesson::glossary::Term;
 use crate::lesson::{steps, story};
 use crate::playback::action_bar;
-use crate::playback::comparison::differences;
 use crate::store::{State, StateHandle};
 use crate::studies::StudyCard;
 use crate::ui::first_paint::PaintStage;
@@ -45,6 +44,7 @@ pub(crate) fn draw(
     html! {
         <main class="simple" aria-busy={state.is_pending().then_some("true")}>
             { slots.heading }
+            { race::buttons::toolbar(state) }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
                 <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
@@ -56,7 +56,6 @@ pub(crate) fn draw(
                 }
                 { timeline::draw(state, on_step) }
                 if paint_stage >= PaintStage::Panel { { below_timeline(state) } }
-                { differences(state) }
                 if slots.has_controls { { controls::draw(state) } }
             </div>
         </main>
@@ -75,7 +74,7 @@ fn below_timeline(state: &StateHandle) -> Html {
         if study.is_some() || detail.is_some() {
             <div class={classes!("c-below", study.map(|_| "has-study"))}>
                 if let Some(study) = study {
-                    <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.comparison.pinned_design()} dispatch={state.dispatcher()} />
+                    <StudyCard study={study.clone()} design={state.design().clone()} baseline={state.race.rival_design()} dispatch={state.dispatcher()} />
                 }
                 { detail.unwrap_or_default() }
             </div>

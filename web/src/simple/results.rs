@@ -14,7 +14,7 @@ use crate::evidence::notices::warning_list;
 use crate::evidence::value::value_with_previous;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
-use crate::store::{Action, Baseline, DispatchExt, State, StateHandle, Tab};
+use crate::store::{Action, DispatchExt, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 
@@ -22,7 +22,6 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-results" /> };
     };
-    let baseline = state.comparison.baseline().map(|baseline| &**baseline);
     // Expand the list of checks if the open verdict has no tab that shows its evidence.
     let is_open = state.view.is_embed()
         && state.panel.evidence().proof.is_some()
@@ -38,7 +37,7 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
                     <ul><li>{ change::ABORTED_STATEMENT }</li></ul>
                 </Popup>
             } else {
-                { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }
+                { check_summary(state, summary, state.runs.caveats(), is_open) }
             }
         </section>
     }
@@ -89,10 +88,8 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
     let checks = checks(summary, state.runs.caveats());
     let curve_point = pending_point(state)
         .filter(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()));
-    let begins_gesture = curve_point.is_some()
-        && state.runs.is_current()
-        && !state.settings.is_dragging()
-        && state.comparison.baseline().is_none();
+    let begins_gesture =
+        curve_point.is_some() && state.runs.is_current() && !state.settings.is_dragging();
     let reference = state.comparison.reference_run().filter(|reference_run| {
         curve_point.is_some()
             || reference_run.run != state.runs.shown_id() && !state.runs.is_aborted()
@@ -224,11 +221,9 @@ pub(super) fn check_summary(
     state: &StateHandle,
     summary: &Summary,
     caveats: &[Caveat],
-    baseline: Option<&Baseline>,
     is_open: bool,
 ) -> Html {
     let current_checks = checks(summary, caveats);
-    let baseline_checks = baseline.map_or_else(Vec::new, |run| checks(&run.summary, &run.caveats));
     let mut notices = crate::store::finding::caveats(state, caveats);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
@@ -269,9 +264,7 @@ pub(super) fn check_summary(
         None => "All checks passed",
     };
     let line = |check: &Check<'_>| {
-        let baseline_check = baseline_checks.iter().find(|pinned| pinned.name == check.name);
-        let baseline_note = baseline_check.map(|pinned| format!(" (A: {})", pinned.outcome()));
-        html! { <li>{ witness_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
+        html! { <li>{ witness_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
     };
     html! {
         <Popup class="c-checks" {is_open}>

@@ -57,11 +57,12 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
 }
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
-fn chart_or_tab(state: &StateHandle, summary: Shared<Summary>) -> Html {
+pub(super) fn chart_or_tab(state: &StateHandle, summary: Shared<Summary>) -> Html {
     if let Some(detail) = detail::draw(state) {
         return html! { <div class="c-scroll" tabindex="0">{ detail }</div> };
     }
-    let baseline = state.comparison.reference_run().cloned();
+    let rival = state.race.rival().and_then(|rival| rival.run());
+    let baseline = rival.or(state.comparison.reference_run()).cloned();
     let cursor = quantize_cursor(state.playback.cursor(), summary.duration);
     let wanted = state.panel.linked_chart();
     html! { <FittedChart key={wanted.unwrap_or_default()} {summary} {baseline} {cursor} wanted={wanted.map(str::to_owned)} /> }
@@ -96,7 +97,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
 }
 
 /// The node, process or call in the diagram that a DOM event targets.
-fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
+pub(super) fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
     let part = selection_at_target(event, topology)?.name().to_owned();
     Some(MenuTarget::new(part, pointer::closest_element(event, ".p-press")?, event))
 }

@@ -9,6 +9,7 @@ use netsplit_session::editor::Edit;
 use netsplit_session::internal::{DefaultCurves, Update};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
+use super::race::{RaceCommand, RaceReport};
 use super::{
     ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Section, Selection,
     Step, Tab, Topic,
@@ -51,8 +52,6 @@ pub enum Action {
     },
     /// Sets several parameters, given as paths and values, in one undo step.
     Change(Vec<(String, String)>),
-    /// Replaces the design with its fixed version, given as JSON, in one undo step.
-    ApplyFix(String),
     /// Ends a drag or a text edit.
     EndGesture,
     /// A slider is hovered, focused or moved.
@@ -153,18 +152,12 @@ pub enum Action {
     Deselect,
     /// Opens or closes a dialog.
     ShowDialog(Option<Dialog>),
-    /// Pins the displayed run as the baseline.
-    Pin,
-    /// Removes the baseline.
-    Unpin,
-    /// Names run A (0) or B (1).
-    Name(usize, String),
-    /// Swaps the baseline and the current settings.
-    Swap,
-    /// The first scenario becomes the baseline of the second; both are JSON.
+    /// Starts, changes or ends a race.
+    Race(RaceCommand),
+    /// Opens a race of two scenarios, given as JSON. The second becomes the design.
     Compare(String, String),
-    /// Delivers the result of the race variant with this index.
-    Raced(usize, Shared<super::race::VariantResult>),
+    /// Delivers a worker's contribution to the race.
+    Raced(RaceReport),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
     /// Shows an error message.
@@ -184,7 +177,7 @@ impl Action {
                 | Self::ResetStep
                 | Self::Step(_)
                 | Self::Approach(_)
-                | Self::Swap
+                | Self::Race(RaceCommand::Keep(_))
                 | Self::Compare(..)
         ) || matches!(self, Self::Undo) && !can_redo
     }

@@ -25,8 +25,7 @@ impl State {
         } else {
             !self.workspace.is_open()
         };
-        let is_folded =
-            self.race.is_active() || self.comparison.is_pinned() || self.is_prediction();
+        let is_folded = self.race.is_active() || self.is_prediction();
         (!answer.is_empty() && shows_question && !is_folded).then_some(answer)
     }
 

@@ -33,7 +33,6 @@ pub(super) enum PendingChange {
     Rerun,
     Undo,
     Redo,
-    Swap,
     Study(Option<Topic>),
 }
 
@@ -78,10 +77,7 @@ impl PendingChange {
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
         !self.opens_scenario()
-            && matches!(
-                self,
-                Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_) | Self::Swap
-            )
+            && matches!(self, Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_))
     }
 
     pub(super) fn opens_scenario(&self) -> bool {

@@ -128,7 +128,6 @@ impl PendingEdits {
             PendingChange::Step(step) => LessonMessage::EnterDefault(*step).into(),
             PendingChange::Undo => SettingsMessage::Undo.into(),
             PendingChange::Redo => SettingsMessage::Redo.into(),
-            PendingChange::Swap => ComparisonMessage::Swap.into(),
             PendingChange::Study(Some(topic)) => {
                 StudiesMessage::Start(Box::new(topic.clone())).into()
             }
@@ -184,11 +183,7 @@ impl PendingEdits {
                 self.report_refusal(&EditCommand::Try(*index), &issues)
             }
             (PendingChange::CompareWith(_), EditResult::Changed(design)) => {
-                let reference = PendingReference {
-                    design: design.into(),
-                    seed: settings.seed(),
-                    is_pinned: false,
-                };
+                let reference = PendingReference { design: design.into(), seed: settings.seed() };
                 effects![ComparisonMessage::Fetch(reference)]
             }
             // The step's other settings may be invalid without its main change, so apply the whole step.
@@ -210,9 +205,6 @@ impl PendingEdits {
             gesture: change.gesture_name().map(str::to_owned),
         };
         match (amended, intention) {
-            (EditResult::Compared(a, b), _) => {
-                effects![ComparisonMessage::Compare(a.into(), b.into())]
-            }
             (EditResult::Edited { design, new, .. }, EditCommand::Set(name, _)) => {
                 self.apply_rename(name, design.into(), new)
             }
@@ -232,7 +224,9 @@ impl PendingEdits {
             (EditResult::Changed(design), _) => {
                 effects![SettingsMessage::Edit(design.into(), input)]
             }
-            (EditResult::Opened(_) | EditResult::Refused(_), _) => Effects::new(),
+            (EditResult::Opened(_) | EditResult::Refused(_) | EditResult::Compared(..), _) => {
+                Effects::new()
+            }
         }
     }
 

@@ -30,7 +30,7 @@ impl State {
 pub(super) fn keep_messages(state: &State, action: &Action) -> Effects {
     let begins_change = match action {
         Action::Set { .. } => !state.gesture().is_active,
-        Action::ApplyFix(_) | Action::Reset | Action::Undo | Action::Redo => true,
+        Action::Reset | Action::Undo | Action::Redo => true,
         Action::Change(_)
         | Action::Step(_)
         | Action::Approach(_)
@@ -61,6 +61,7 @@ pub(super) fn release_message(before: &State, after: &State) -> Option<PlaybackM
     let is_other_screen = before.settings.lesson_position().step
         != after.settings.lesson_position().step
         || before.seed() != after.seed()
+        || !before.race.is_active() && after.race.is_active()
         || before.figures.chosen_id() != after.figures.chosen_id()
         || before.playback.injected_fault() != after.playback.injected_fault()
         || before.settings.origin().serial_number != after.settings.origin().serial_number

@@ -5,7 +5,6 @@ use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_session::internal::simple_figure;
 use netsplit_session::session::OpenedLink;
 
-use super::comparison::Comparison;
 use super::finding::Findings;
 use super::message::{Effects, ErrorsMessage, effects};
 use super::opening::view_param;
@@ -33,7 +32,7 @@ pub(crate) struct Figures {
 /// The facts outside [`Figures`] that decide which figure is shown.
 #[derive(Clone, Copy)]
 pub(super) struct FigureRules<'a> {
-    /// The story's figure, or the architecture diagram in a comparison.
+    /// The story's figure.
     default_figure: &'a str,
     /// True while the workspace is open, which always shows the architecture diagram.
     is_editing: bool,
@@ -42,15 +41,11 @@ pub(super) struct FigureRules<'a> {
 impl<'a> FigureRules<'a> {
     pub(super) fn new(
         settings: &'a Settings,
-        comparison: &Comparison,
         workspace: &Workspace,
         findings: &'a Findings,
     ) -> Self {
-        let default = if comparison.is_pinned() {
-            DIAGRAM
-        } else {
-            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()))
-        };
+        let default =
+            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()));
         Self { default_figure: default, is_editing: workspace.is_open() }
     }
 }

@@ -152,9 +152,9 @@ pub(crate) fn misses_own_slo(state: &State) -> bool {
 }
 
 /// True if the sentence is the diagnosis of the run on screen: when a custom design opens, and after an edit of its diagram or text that leaves an SLO
-/// failing. A control, a pinned run and a challenge get the explanation of their change instead.
+/// failing. A control and a challenge get the explanation of their change instead.
 pub(crate) fn shows_diagnosis(state: &State) -> bool {
-    let State { comparison, findings, runs, settings, .. } = state;
+    let State { findings, runs, settings, .. } = state;
     let has_symptoms = findings.latest.as_deref().is_some_and(|(key, finding)| {
         key.run == runs.shown_id()
             && key.variant.is_none()
@@ -168,7 +168,6 @@ pub(crate) fn shows_diagnosis(state: &State) -> bool {
         && !is_narrated(state)
         && runs.is_current()
         && !state.edits.is_busy()
-        && comparison.baseline().is_none()
         && (comparison_run(state).is_none() || is_drawing)
 }
 
@@ -205,14 +204,6 @@ fn initial_metrics(state: &State) -> Vec<String> {
 
 /// The ids of the metrics to show by default, starting with the headline metric.
 pub(super) fn default_metric_ids(state: &State) -> Vec<String> {
-    if state.race.is_active() {
-        return [
-            &state.lesson.highlighted()[..],
-            state.race.headline_metric(),
-            &state.outline().tiles,
-        ]
-        .concat();
-    }
     let adopted = state.findings.displayed.as_ref();
     let adopted = adopted.filter(|answer| is_for_current_step(answer, &state.settings));
     adopted.map_or_else(|| initial_metrics(state), |answer| answer.1.metrics.clone())

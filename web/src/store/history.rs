@@ -6,6 +6,7 @@ use netsplit_session::session::Design;
 
 use super::SourceText;
 use super::position::LessonPosition;
+use super::race::RaceSetup;
 use crate::ui::shared::Shared;
 
 const MAX_UNDO_STEPS: usize = 200;
@@ -30,6 +31,7 @@ pub(crate) struct Snapshot {
     pub(crate) source: Option<Shared<SourceText>>,
     pub(crate) seed: u32,
     pub(crate) lesson_position: LessonPosition,
+    pub(crate) race: Shared<RaceSetup>,
     /// Snapshots share their origin, unless a scenario was opened as an undo step.
     pub(crate) origin: Shared<DesignOrigin>,
 }
@@ -46,6 +48,13 @@ impl Snapshot {
                 || nodes != other_nodes && self.design.outline.title != other.design.outline.title
         };
         self.origin != other.origin || self.source != other.source && replaces_design()
+    }
+
+    /// Ends the race, unless an embed's author has set it.
+    pub(super) fn end_race(&mut self) {
+        if self.race.is_readers() {
+            self.race = Shared::default();
+        }
     }
 
     /// True if both have the same design and seed.
@@ -70,6 +79,7 @@ impl UndoHistory {
             current: Snapshot {
                 design,
                 source: None,
+                race: Shared::default(),
                 seed,
                 lesson_position: LessonPosition::start(&origin.original),
                 origin: Shared::new(origin),
@@ -96,6 +106,11 @@ impl UndoHistory {
                 && snapshot.origin == self.current.origin
         };
         self.undo_stack.iter().rev().take_while(is_in_step).last().unwrap_or(&self.current)
+    }
+
+    /// The snapshots that undo leads to, newest first.
+    pub(super) fn earlier(&self) -> impl Iterator<Item = &Snapshot> {
+        self.undo_stack.iter().rev()
     }
 
     pub(crate) fn can_undo(&self) -> bool {

@@ -18,6 +18,7 @@ impl State {
             && view.section().is_none()
             && !self.needs_panel()
             && !view.is_embed()
+            && !self.race.is_active()
             && self.figures.chosen_id().is_none()
             && self.playback.injected_fault().is_none()
             && self.seed() == DEFAULT_SEED

@@ -7,6 +7,7 @@ use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
 use super::finding::{comparison_run, wanted_key};
 use super::options::changed_controls;
+use super::race::Variant;
 use super::{Section, State, Tab, Window};
 use crate::ui::shared::Shared;
 
@@ -100,12 +101,11 @@ impl State {
 
     /// The sides of the comparison; empty without one.
     fn sides(&self) -> Vec<Side> {
-        let Some(baseline) = self.comparison.baseline() else { return Vec::new() };
-        let [first, second] = (**self.comparison.run_names()).clone();
-        vec![
-            Side { name: first, design: baseline.design.clone(), seed: baseline.seed },
-            Side { name: second, design: self.design().clone(), seed: self.seed() },
-        ]
+        let side = |variant: &Variant| {
+            let (design, seed) = variant.wanted.clone().ok()?;
+            Some(Side { name: variant.name.clone(), design, seed })
+        };
+        self.race.variants().iter().filter_map(side).collect()
     }
 
     /// A link holds two sides.

@@ -13,11 +13,12 @@ use super::finding::Findings;
 use super::inspector::Inspector;
 use super::lesson::Lesson;
 use super::message::{
-    EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, ScreenMessage, effects,
+    EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, RaceMessage,
+    ScreenMessage, SettingsMessage, effects,
 };
 use super::panel::Panel;
 use super::pins::Pins;
-use super::race::Race;
+use super::race::{Race, RaceSetup};
 use super::runs::Runs;
 use super::screen::Screen;
 use super::settings::Settings;
@@ -25,13 +26,15 @@ use super::sliders::Sliders;
 use super::study::Studies;
 use super::workspace::Workspace;
 use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
+use crate::ui::shared::Shared;
 
 /// The facts that the browser and the hosting page supply at start-up.
 #[derive(Default)]
 pub(crate) struct Environment {
     pub preferences: Preferences,
     pub entry: EntryContext,
-    pub race: Race,
+    /// The race of the hosting block.
+    pub race: RaceSetup,
     /// The lab that could not be fetched.
     pub missing: Option<LoadError>,
 }
@@ -54,7 +57,12 @@ impl State {
     }
 
     pub(crate) fn start(link: &OpenedLink, environment: Environment) -> Self {
-        let mut state = Self { race: environment.race, ..Self::new(link, environment.preferences) };
+        let mut state = Self::new(link, environment.preferences);
+        if environment.race.is_active() {
+            state.deliver_with_effects(
+                SettingsMessage::AdjustRace(Shared::new(environment.race)).into(),
+            );
+        }
         let mut effects = state.start_features(link, environment.entry);
         effects.extend(environment.missing.map(|error| ErrorsMessage::LoadFailed(error).into()));
         effects.push(EditsMessage::Advance.into());
@@ -107,6 +115,7 @@ impl State {
 
     /// Returns the start-up effects. A challenge opens with its settings.
     fn start_features(&mut self, link: &OpenedLink, entry: EntryContext) -> Effects {
+        self.deliver_with_effects(RaceMessage::Sync.into());
         let needs_panel = self.needs_panel();
         if self.settings.is_challenge() && self.view.section().is_none() {
             self.deliver_with_effects(ScreenMessage::OfferSettings.into());

@@ -1,6 +1,6 @@
 //! Chooses the sliders and numbers of the stage: the link's lists or else the defaults, and then the reader's pins.
 
-use netsplit_base::summary::{Metric, Summary};
+use netsplit_base::summary::Metric;
 use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
@@ -65,7 +65,16 @@ impl State {
                 || raised.contains(control)
                 || !self.pins.removed_sliders().contains(&control.name)
         });
-        row.retain(|control| !self.race.overrides_control(control));
+        row.retain(|control| self.race.shares(&control.name));
+        if self.race.is_readers() && options.controls.is_none() {
+            // The conditions take the place of the control that tells the sides apart.
+            let mut conditions = Vec::from_iter(&self.design().standard);
+            conditions.retain(|control| {
+                self.race.shares(&control.name)
+                    && !self.pins.removed_sliders().contains(&control.name)
+            });
+            add_unique(&mut row, conditions, MAX_SCENARIO_CONTROLS);
+        }
         row.into_iter().cloned().collect()
     }
 
@@ -150,8 +159,9 @@ impl State {
         self.view.options().tiles.is_some() || !self.pins.numbers().is_empty()
     }
 
-    /// The numbers of the stage, with their values in this run.
-    pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
+    /// The numbers of the stage, starting with the headline metric. In a race, each comes from the first side that has it.
+    pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
+        let summaries = self.shown_summaries();
         let options = self.view.options();
         let pins = self.pins.numbers();
         let mut ids: Vec<&String> = Vec::new();
@@ -163,7 +173,10 @@ impl State {
                 ids.extend(self.lesson.highlighted().iter());
             }
             ids.extend(listed);
-        } else {
+        } else if self.race.is_active() {
+            ids.extend(self.lesson.highlighted().iter().filter(|_| !self.race.is_readers()));
+            ids.extend(self.race.metrics());
+        } else if let Some(summary) = summaries.first() {
             let defaults = default_metrics(summary, &super::finding::default_metric_ids(self));
             ids.extend(defaults.into_iter().map(|metric| &metric.id));
         }
@@ -171,7 +184,7 @@ impl State {
         let mut metrics: Vec<&Metric> = Vec::new();
         for id in ids {
             if !pins.removed.contains(id) && metrics.iter().all(|metric| metric.id != *id) {
-                metrics.extend(summary.metric(id));
+                metrics.extend(summaries.iter().copied().find_map(|summary| summary.metric(id)));
             }
         }
         metrics

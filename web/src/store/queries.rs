@@ -1,7 +1,7 @@
 //! Read-only queries that span several features, and shortcuts to the values that most views need.
 
 use netsplit_base::params::Issues;
-use netsplit_base::summary::{Metric, Summary};
+use netsplit_base::summary::Summary;
 use netsplit_session::internal::Move;
 use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
@@ -71,14 +71,15 @@ impl State {
 
     /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
     pub(crate) fn pending_edit_and_run(&self) -> Option<Move> {
-        let change = self.edits.in_flight()?;
+        // The sides of a race need the edited design before its run.
+        let change = self.edits.in_flight().filter(|_| !self.race.is_active())?;
         let playback = &self.playback;
         let start_of = |step| playback.step_start_time(step, self.design(), &self.view);
         let at = match change {
             PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
-            | PendingChange::Amend(EditCommand::Open(_) | EditCommand::Compare(..), _) => {
+            | PendingChange::Amend(EditCommand::Open(_), _) => {
                 return None;
             }
             PendingChange::Prepare(step, ..) => start_of(*step),
@@ -111,6 +112,7 @@ impl State {
     pub(crate) fn pending_target(&self) -> Option<Target> {
         self.settings
             .pending_target()
+            .filter(|_| !self.race.is_readers())
             .filter(|_| !self.view.is_embed() || self.settings.awaits_target_change())
     }
 
@@ -119,12 +121,6 @@ impl State {
         let race_runs = self.race.variants().iter().filter_map(Variant::run);
         let main_summary = self.runs.summary().filter(|_| !self.race.is_active());
         race_runs.map(|run| &run.summary).chain(main_summary).collect()
-    }
-
-    /// The metrics of the simple view, starting with the headline metric.
-    pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
-        let summaries = self.shown_summaries();
-        summaries.first().map_or_else(Vec::new, |summary| self.metrics_of(summary))
     }
 
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.
@@ -138,7 +134,8 @@ impl State {
     /// The design as a `Content` of `web/workspace/versions.js`.
     pub(crate) fn content_json(&self) -> Value {
         let draft = self.editor_text().and_then(|(text, is_draft)| is_draft.then_some(text));
-        json!({ "title": self.outline().title, "scenario": self.design().text(), "text": self.settings.valid_text(), "draft": draft })
+        let design = self.race.home_design().unwrap_or_else(|| self.design().clone());
+        json!({ "title": self.outline().title, "scenario": design.text(), "text": self.settings.valid_text(), "draft": draft })
     }
 
     /// True if the design belongs in "My designs". Opening a link or moving its sliders saves nothing.

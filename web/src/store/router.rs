@@ -17,6 +17,7 @@ use super::message::{
 };
 use super::panel::PanelContext;
 use super::playback::ExampleMessage;
+use super::race::{RaceCommand, RaceReport};
 use super::{Action, HistoryMode, Intervention, Section, Selection, State};
 use crate::ui::shared::Shared;
 
@@ -38,6 +39,9 @@ impl yew::Reducible for State {
         }
         if let Some(message) = super::example::release_message(&self, &state) {
             state.deliver_with_effects(message.into());
+        }
+        while !state.edits.is_busy() && state.race.can_proceed(&state.settings) {
+            state.deliver_with_effects(RaceMessage::Proceed.into());
         }
         // A view of single events is unreadable in motion.
         if state.needs_panel() && !self.needs_panel() && !state.view.is_embed() {
@@ -91,7 +95,7 @@ impl State {
             Message::Edits(message) => return edits.update(message, settings),
             Message::Errors(message) => return errors.update(message),
             Message::Figures(message) => {
-                let rules = FigureRules::new(settings, comparison, workspace, findings);
+                let rules = FigureRules::new(settings, workspace, findings);
                 return figures.update(message, rules, runs);
             }
             Message::Findings(message) => return findings.update(message, settings),
@@ -112,9 +116,9 @@ impl State {
             Message::Address(message) => address.update(message),
             Message::Pins(message) => pins.update(message),
             Message::Inspector(message) => inspector.update(message),
-            Message::Race(message) => race.update(message, settings, lesson),
+            Message::Race(message) => return race.update(message, settings, lesson, comparison),
             Message::Sliders(message) => sliders.update(message, settings, runs),
-            Message::Studies(message) => studies.update(message, settings, runs, comparison, panel),
+            Message::Studies(message) => studies.update(message, settings, runs, race, panel),
         }
         Effects::new()
     }
@@ -130,7 +134,6 @@ impl State {
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
             Action::Set { name, text, dragging } => self.set_control(name, text, dragging),
             Action::Change(settings) => amend(EditCommand::Change(settings)),
-            Action::ApplyFix(design) => amend(EditCommand::Write(design)),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
@@ -181,12 +184,9 @@ impl State {
             Action::Evidence(action) => effects![PanelMessage::Evidence(action)],
             Action::Deselect => effects![PanelMessage::Deselect],
             Action::ShowDialog(dialog) => effects![ScreenMessage::ShowDialog(dialog)],
-            Action::Pin => effects![ComparisonMessage::Pin],
-            Action::Unpin => effects![ComparisonMessage::Unpin],
-            Action::Name(run, name) => effects![ComparisonMessage::Name(run, name)],
-            Action::Swap => enqueue(PendingChange::Swap),
-            Action::Compare(a, b) => amend(EditCommand::Compare(a, b)),
-            Action::Raced(index, result) => effects![RaceMessage::Finished(index, result)],
+            Action::Race(command) => effects![RaceMessage::Command(command)],
+            Action::Compare(a, b) => effects![RaceMessage::Command(RaceCommand::between(a, b))],
+            Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
@@ -212,6 +212,18 @@ impl State {
         };
         effects.push(InspectorMessage::Select(selection).into());
         effects
+    }
+
+    /// Drops the late points of a slider that is no longer in use.
+    fn race_report(&self, report: RaceReport) -> Effects {
+        match &report {
+            RaceReport::Points(.., curve)
+                if self.slider_in_use().as_ref() != Some(&curve.control) =>
+            {
+                Effects::new()
+            }
+            _ => effects![RaceMessage::Report(report)],
+        }
     }
 
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
@@ -242,13 +254,9 @@ impl State {
         let Intervention { edit, cursor, request_to_trace: request } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
+        let reference = super::finding::comparison_run(self);
         let reference =
-            super::finding::comparison_run(self).filter(|_| !self.comparison.is_pinned());
-        let reference = reference.map(|run| PendingReference {
-            design: run.design.clone(),
-            seed: run.seed,
-            is_pinned: false,
-        });
+            reference.map(|run| PendingReference { design: run.design.clone(), seed: run.seed });
         effects![
             PlaybackMessage::SaveScreen(reference),
             PlaybackMessage::Fault(cursor, drawn_request),

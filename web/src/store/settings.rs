@@ -9,10 +9,12 @@ use super::change::TYPING_GESTURE;
 use super::history::{DesignOrigin, Snapshot, UndoHistory};
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, LessonMessage,
-    PlaybackMessage, RunsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage, effects,
+    PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
+    effects,
 };
 use super::opening::linked_run;
 use super::position::LessonPosition;
+use super::race::{RaceSetup, Seeded};
 use super::runs::Runs;
 use super::workspace::Workspace;
 use super::{HistoryMode, Ownership, SourceText, Step};
@@ -36,6 +38,10 @@ pub(super) enum SettingsMessage {
     Edit(Shared<Design>, EditInput),
     /// Sets the design and the seed.
     Replace(Shared<Design>, u32),
+    /// Sets the sides of a race together with the design that they derive from. Only [`HistoryMode::Push`] adds an undo step.
+    Race(Shared<RaceSetup>, Seeded, HistoryMode),
+    /// Changes the definition of a race in a way that keeps its designs.
+    AdjustRace(Shared<RaceSetup>),
     /// Goes to a step with its design, as one undo step.
     EnterStep(LessonPosition, Shared<Design>),
     /// Goes to the step at which a link opens. The reader has not acted, so there is nothing to undo.
@@ -65,7 +71,9 @@ impl Settings {
             serial_number: number,
         };
         let (design, seed) = linked_run(link).clone();
-        Self { history: UndoHistory::new(design.into(), seed, origin) }
+        let mut history = UndoHistory::new(design.into(), seed, origin);
+        history.current_mut().race = Shared::new(RaceSetup::for_link(link));
+        Self { history }
     }
 
     pub(super) fn reopened(&self, link: &OpenedLink, number: u32, mode: HistoryMode) -> Self {
@@ -85,11 +93,18 @@ impl Settings {
         match message {
             SettingsMessage::Edit(design, cause) => (next.design, input) = (design, cause),
             SettingsMessage::Replace(design, seed) => (next.design, next.seed) = (design, seed),
+            SettingsMessage::Race(race, run, mode) => return self.set_race(race, run, mode),
+            SettingsMessage::AdjustRace(race) => {
+                self.history.current_mut().race = race;
+                return effects![RaceMessage::Sync];
+            }
             SettingsMessage::EnterStep(position, design) => {
+                next.end_race();
                 (next.lesson_position, next.design) = (position, design);
             }
             SettingsMessage::OpenAtStep(position, design) => {
                 let current = self.history.current_mut();
+                current.race.change().open_with(&design);
                 (current.lesson_position, current.design) = (position, design);
                 return self.effects_since(&next, None, true);
             }
@@ -100,6 +115,7 @@ impl Settings {
                 input.gesture = Some(TYPING_GESTURE.to_owned());
             }
             SettingsMessage::Reset => {
+                next.end_race();
                 next.design = self.original().clone();
                 next.lesson_position = LessonPosition::start(&next.design);
                 effects.push(LessonMessage::Refresh.into());
@@ -132,14 +148,37 @@ impl Settings {
         effects
     }
 
-    /// Adds a snapshot to the history, unless it changes nothing.
-    fn record_snapshot(&mut self, next: Snapshot, input: EditInput) -> Effects {
+    fn set_race(
+        &mut self,
+        race: Shared<RaceSetup>,
+        (design, seed): Seeded,
+        mode: HistoryMode,
+    ) -> Effects {
         let before = self.history.current().clone();
+        let next = Snapshot { design, seed, race, ..before.clone() };
+        if mode == HistoryMode::Push {
+            self.history.record_edit(next, None);
+        } else {
+            self.history.end_gesture();
+            *self.history.current_mut() = next;
+        }
+        let mut effects = effects![ComparisonMessage::ForgetEarlier];
+        effects.extend(self.effects_since(&before, None, true));
+        effects
+    }
+
+    /// Adds a snapshot to the history, unless it changes nothing.
+    fn record_snapshot(&mut self, mut next: Snapshot, input: EditInput) -> Effects {
+        let before = self.history.current().clone();
+        if next.is_other_design(&before) {
+            next.end_race();
+        }
         let is_new_gesture = !self.is_dragging();
         if !next.is_same_run(&before)
             || next.lesson_position.step != before.lesson_position.step
             || next.lesson_position.prepared.is_some() != before.lesson_position.prepared.is_some()
             || next.source != before.source
+            || next.race != before.race
         {
             self.history.record_edit(next, input.gesture.as_deref());
         }
@@ -156,8 +195,7 @@ impl Settings {
                 RunsMessage::ScenarioReplaced,
                 InspectorMessage::Select(None),
                 StudiesMessage::Close,
-                FiguresMessage::Reset,
-                ComparisonMessage::Unpin
+                FiguresMessage::Reset
             ]);
         }
         effects.extend(effects![PlaybackMessage::RecallFault, LessonMessage::Refresh]);
@@ -181,9 +219,13 @@ impl Settings {
                 EditsMessage::ClearInputs,
                 LessonMessage::Refresh,
                 RunsMessage::Start,
+                RaceMessage::Outdate(moved_control.clone()),
                 PlaybackMessage::FollowResult(moved_control.is_some()),
                 SlidersMessage::Outdate { moved: moved_control, is_new_gesture },
             ];
+        }
+        if current.race != before.race {
+            effects.extend(effects![RaceMessage::Sync, RaceMessage::Outdate(None)]);
         }
         let is_new_step = current.lesson_position.step != before.lesson_position.step
             || current.lesson_position.prepared != before.lesson_position.prepared;
@@ -237,6 +279,33 @@ impl Settings {
 
     pub(super) fn seed(&self) -> u32 {
         self.history.current().seed
+    }
+
+    pub(super) fn race(&self) -> &Shared<RaceSetup> {
+        &self.history.current().race
+    }
+
+    /// The texts of the design's earlier versions, newest first: those of this step, then `unseen`, and outside a lesson the original.
+    pub(super) fn earlier_versions(&self, unseen: Option<&Shared<Design>>) -> Vec<String> {
+        let mut newer = self.history.current();
+        let mut original = self.step_index().is_none().then(|| self.original());
+        let mut versions = Vec::new();
+        for snapshot in self.history.earlier() {
+            if snapshot.is_other_design(newer)
+                || snapshot.lesson_position.step != newer.lesson_position.step
+            {
+                original = None;
+                break;
+            }
+            versions.push(&snapshot.design);
+            newer = snapshot;
+        }
+        versions
+            .into_iter()
+            .chain(unseen)
+            .chain(original)
+            .map(|design| design.text().to_owned())
+            .collect()
     }
 
     pub(crate) fn origin(&self) -> &DesignOrigin {

@@ -7,7 +7,7 @@ use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{all_controls, control_name, slider_paths};
 
 use super::change::PendingChange;
-use super::message::{EditsMessage, Effects, PinsMessage, effects};
+use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};
 use super::{State, part_control};
 use crate::ui::lock::is_locked;
 use crate::ui::setting_name::setting_name;
@@ -40,7 +40,7 @@ impl State {
         controls.retain(|control| {
             row.iter().all(|shown| shown.name != control.name)
                 && !is_locked(self.design(), &control.name)
-                && !self.race.overrides_control(control)
+                && self.race.shares(&control.name)
         });
         Some(controls.iter().map(|control| (control.name.clone(), control.label.clone())).collect())
     }
@@ -65,8 +65,12 @@ impl State {
         let mut listed = self.view.options().controls.iter().flatten();
         let is_authors = self.view.is_embed() && listed.any(|other| control_name(other) == name);
         let joining = PartSlider::parse(&name).filter(|_| !is_authors);
-        let mut effects =
-            effects![EditsMessage::Enqueue(PendingChange::set(name, text, is_dragging))];
+        let mut effects = Effects::new();
+        if self.race.is_readers() {
+            let is_in_row = self.own_controls().iter().any(|control| control.name == name);
+            effects.push(RaceMessage::Scope(name.clone(), is_in_row).into());
+        }
+        effects.push(EditsMessage::Enqueue(PendingChange::set(name, text, is_dragging)).into());
         effects.extend(joining.map(|slider| PinsMessage::Slider(slider.name(), true).into()));
         effects
     }

@@ -24,12 +24,7 @@ impl<'a> Stage<'a> {
         let playback = &state.playback;
         Self {
             figures: &state.figures,
-            rules: FigureRules::new(
-                &state.settings,
-                &state.comparison,
-                &state.workspace,
-                &state.findings,
-            ),
+            rules: FigureRules::new(&state.settings, &state.workspace, &state.findings),
             runs: &state.runs,
             early_time: state.is_pending().then(|| playback.result_time()),
         }

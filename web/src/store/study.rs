@@ -3,8 +3,8 @@
 use netsplit_analysis::experiment::RequestGoal;
 use netsplit_session::session::{Design, LinkRequest};
 
-use super::comparison::Comparison;
 use super::panel::Panel;
+use super::race::Race;
 use super::runs::Runs;
 use super::settings::Settings;
 use crate::ui::shared::Shared;
@@ -57,8 +57,10 @@ pub struct Study {
     pub number: u32,
     /// The scenario.
     pub design: Shared<Design>,
-    /// The scenario of the baseline (A), if a run was pinned.
+    /// The scenario of the other side, in a race.
     pub baseline: Option<Shared<Design>>,
+    /// The names of `baseline` and `design`.
+    pub names: [String; 2],
     /// The link to the scenario.
     pub(crate) link: LinkRequest,
     pub(crate) seed: u32,
@@ -86,7 +88,7 @@ impl Studies {
         message: StudiesMessage,
         settings: &Settings,
         runs: &Runs,
-        comparison: &Comparison,
+        race: &Race,
         panel: &Panel,
     ) {
         let violated = runs.summary().into_iter().flat_map(|summary| summary.violated());
@@ -97,7 +99,9 @@ impl Studies {
                 topic: *topic,
                 number: self.current().map_or(0, |study| study.number) + 1,
                 design: settings.design().clone(),
-                baseline: comparison.pinned_design(),
+                baseline: race.rival_design(),
+                names: [race.rival(), race.edited()]
+                    .map(|side| side.map_or("This design", |side| &side.name).to_owned()),
                 link: settings.link_request(),
                 seed: settings.seed(),
                 violated: violated.map(str::to_owned).collect(),

@@ -33,10 +33,10 @@ pub(crate) fn Check(props: &StudyCardProps) -> Html {
     html! {
         <div ref={node_ref}>
             { status_with_button(props, &task_handle, is_current) }
-            { validation_errors(&samples) }
+            { validation_errors(&samples, &study.names) }
             { truncation_warning(&samples) }
             if has_results {
-                { results_table(&results) }
+                { results_table(&results, &study.names) }
             }
             if let [a, b] = links.as_slice() {
                 <Snippet name="CLI command" text={format!("netsplit compare {} {} --seeds {SEED_COUNT}", shell_quote(a), shell_quote(b))} />
@@ -45,29 +45,28 @@ pub(crate) fn Check(props: &StudyCardProps) -> Html {
     }
 }
 
-fn validation_errors(samples: &Samples) -> Html {
-    let names: &[&str] = if samples.design_count() == 2 { &["A", "B"] } else { &["This design"] };
-    let designs = names.iter().enumerate();
+fn validation_errors(samples: &Samples, names: &[String; 2]) -> Html {
+    let designs = names[names.len() - samples.design_count()..].iter().enumerate();
     let errors =
         designs.filter_map(|(design, name)| Some((name, samples.validation_error(design)?)));
     html! {
         { for errors.map(|(name, message)| html! {
-            <p key={*name} class="refused" role="alert">{ format!("{name} is invalid. {message}") }</p>
+            <p  class="refused" role="alert">{ format!("{name} is invalid. {message}") }</p>
         }) }
     }
 }
 
 /// Renders the results table for one or two designs: SLOs and verdicts first, then metrics.
-fn results_table(answers: &[Vec<RunResults>]) -> Html {
+fn results_table(answers: &[Vec<RunResults>], names: &[String; 2]) -> Html {
     let (Some(a), Some(b)) = (answers.first(), answers.last()) else {
         return Html::default();
     };
     let has_baseline = answers.len() == 2;
     let runs = b.len();
     let hint = if has_baseline {
-        "Values are means with 95 % confidence intervals. Designs A and B run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
+        "Values are means with 95 % confidence intervals. Both designs run on the same seeds. A grey difference is not statistically significant: its confidence interval includes zero."
     } else {
-        "Values are means with 95 % confidence intervals. To measure the effect of a change, first pin a run as baseline A."
+        "Values are means with 95 % confidence intervals. To measure the effect of a change, first press Compare."
     };
     html! {
         <>
@@ -77,8 +76,8 @@ fn results_table(answers: &[Vec<RunResults>]) -> Html {
                     <tr>
                         <th scope="col">{ format!("{runs} seed{}", if runs == 1 { "" } else { "s" }) }</th>
                         if has_baseline {
-                            <th scope="col">{ "A" }</th>
-                            <th scope="col">{ "B" }</th>
+                            <th scope="col">{ "A: " }{ &names[0] }</th>
+                            <th scope="col">{ "B: " }{ &names[1] }</th>
                             <th scope="col">{ "B \u{2212} A" }</th>
                         } else {
                             <th scope="col">{ "This design" }</th>

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::share::files;
+use crate::store::race::{FoundFix, RaceCommand};
 use crate::store::{Action, Dispatch, DispatchExt, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
@@ -38,9 +39,13 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
         );
     };
     let dispatch = props.dispatch.clone();
-    let apply_fix = move |event: Event| {
-        dispatch.dispatch(Action::ApplyFix(scripts::texts_of(&event, "scenarios").concat()));
-        dispatch.dispatch(Action::ShowDialog(None));
+    let show_fix = move |event: Event| {
+        if let Ok([scenario, name, statement, trigger]) =
+            <[_; 4]>::try_from(scripts::texts_of(&event, "scenarios"))
+        {
+            let fix = FoundFix { scenario, name, statement, trigger };
+            dispatch.dispatch(Action::Race(RaceCommand::Fix(fix)));
+        }
     };
     let title = match (&props.design, props.fix_seed) {
         (None, _) => "New design",
@@ -52,7 +57,7 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some((design, seed)) = props.design.as_ref().zip(props.fix_seed) {
-                <netsplit-fix scenario={design.text().to_owned()} seed={seed.to_string()} onchange={apply_fix} />
+                <netsplit-fix scenario={design.text().to_owned()} seed={seed.to_string()} onchange={show_fix} />
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {

@@ -27,7 +27,7 @@ pub enum Split {
     /// The current design with each of two sets of overrides.
     Overrides([Vec<(String, String)>; 2]),
     /// Two whole scenarios, as JSON.
-    Documents([String; 2]),
+    Scenarios([String; 2]),
 }
 
 /// Requests the designs of a [`Split`].
@@ -69,7 +69,7 @@ impl SplitRequest {
         let original = documents.read(&self.original)?;
         let mut choices = Vec::new();
         let sides = match &self.split {
-            Split::Documents([a, b]) => [Document::parse(a)?, Document::parse(b)?],
+            Split::Scenarios([a, b]) => [Document::parse(a)?, Document::parse(b)?],
             Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
             Split::LastChange(versions) => {
                 let mut versions = versions.iter().filter_map(|text| documents.read(text).ok());

@@ -4,6 +4,7 @@ mod gestures;
 mod introduction;
 mod links;
 mod playground;
+mod race;
 mod sliders;
 mod source;
 mod steps;
@@ -24,6 +25,7 @@ use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source}
 use serde_json::json;
 use yew::Reducible;
 
+use crate::store::race::{RaceCommand, RaceReport};
 use crate::store::{
     Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Section, Selection, State,
     Step, Tab, Topic, Window,
@@ -47,9 +49,26 @@ impl SyncWorker for Rc<State> {
             Some(request) => {
                 self.after(Action::Received(Box::new(request.answer(&Documents::default()))))
             }
-            None => self,
+            None => match race_report(&self) {
+                Some(report) => self.after(Action::Raced(report)),
+                None => self,
+            },
         }
     }
+}
+
+/// The reader worker's answer to what a race is waiting for.
+fn race_report(state: &State) -> Option<RaceReport> {
+    let documents = Documents::default();
+    if let Some(opening) = state.race.opening() {
+        return Some(RaceReport::Paired(Ok(opening.request.pair(&documents).unwrap())));
+    }
+    let key = state.race.wanted_lineup(&state.settings)?;
+    Some(RaceReport::LinedUp(key, state.race.lineup_request(&state.settings).lineup(&documents)))
+}
+
+fn compare() -> Action {
+    Action::Race(RaceCommand::Toggle)
 }
 
 fn document_of(design: &Design) -> Document {
@@ -197,15 +216,6 @@ fn beside_the_events_playback_stops_at_the_end_and_restarts_from_zero() {
 }
 
 #[test]
-fn swap_exchanges_the_baseline_and_the_current_run() {
-    let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state.after(set_control("rate", "200/s", false)).after(run_result(2, 2.0));
-    let state = state.after(Action::Swap);
-    assert_eq!(control_text(&state, "rate"), "150/s");
-    assert!(state.comparison.baseline().is_some());
-}
-
-#[test]
 fn a_link_restores_the_scenario_and_cursor() {
     let state = start_lab().after(set_control("rate", "200/s", false)).after(Action::Seek(4.5));
     let address = address_bar_link(&state);
@@ -231,40 +241,6 @@ fn a_link_restores_the_view() {
     let names: Vec<_> = state.screen().parameters().into_iter().map(|(name, _)| name).collect();
     // A selection alone would open the architecture diagram instead of the lab's figure.
     assert_eq!(names, ["tab", "select", "stretch", "figure"]);
-}
-
-#[test]
-fn a_link_restores_the_baseline() {
-    let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state.after(set_control("rate", "200/s", false));
-    let address = address_bar_link(&state);
-    let loading_state = Rc::new(open(&Link::open(&address, "")));
-    let original = document_of(start_lab().design());
-    assert_eq!(
-        document_of(&loading_state.comparison.pending_reference().unwrap().design),
-        original
-    );
-    let loaded_state = loading_state.after(run_result(1, 2.0));
-    assert_eq!(
-        (loaded_state.runs.newest_id(), control_text(&loaded_state, "rate").as_str()),
-        (2, "200/s")
-    );
-    let baseline = loaded_state.comparison.baseline().cloned().expect("the first run is pinned");
-    assert_eq!(document_of(&baseline.design), original);
-}
-
-#[test]
-fn run_names_are_kept_in_links_and_swap_with_their_runs() {
-    let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state.after(set_control("rate", "200/s", false)).after(run_result(2, 2.0));
-    let state = state.after(Action::Name(0, " Quiet ".to_owned()));
-    let address = address_bar_link(&state);
-    let restored_state = open(&Link::open(&address, ""));
-    assert_eq!(**restored_state.comparison.run_names(), ["Quiet".to_owned(), String::new()]);
-    let state = state.after(Action::Swap);
-    assert_eq!(**state.comparison.run_names(), [String::new(), "Quiet".to_owned()]);
-    let state = state.after(Action::Unpin);
-    assert_eq!(**state.comparison.run_names(), [String::new(), String::new()]);
 }
 
 #[test]
@@ -372,41 +348,6 @@ fn a_link_may_open_a_tab_and_select() {
 }
 
 #[test]
-fn comparing_two_scenarios_pins_the_first_as_baseline() {
-    let state = start_lab();
-    let before = document_of(state.design());
-    let mut other_baseline = before.clone();
-    let mut after = before.clone();
-    other_baseline.set("workload.users.rate", json!("200/s")).unwrap();
-    after.set("workload.users.rate", json!("300/s")).unwrap();
-    let compare = |baseline: &Document| Action::Compare(baseline.text(), after.text());
-    let run = state.runs.newest_id();
-    let state = state.after(run_result(run, 0.0));
-    let without_rerun = Rc::clone(&state).after(compare(&before));
-    assert_eq!(
-        (without_rerun.runs.newest_id(), &document_of(without_rerun.design())),
-        (run + 1, &after)
-    );
-    assert!(without_rerun.comparison.baseline().is_some());
-    let awaiting_baseline = state.after(compare(&other_baseline));
-    assert_eq!(
-        (
-            awaiting_baseline.runs.newest_id(),
-            &document_of(&awaiting_baseline.comparison.pending_reference().unwrap().design)
-        ),
-        (run + 2, &other_baseline)
-    );
-    assert!(awaiting_baseline.comparison.baseline().is_none());
-    let with_baseline = awaiting_baseline.after(run_result(run + 2, 0.0));
-    assert_eq!(
-        (with_baseline.runs.newest_id(), &document_of(with_baseline.design())),
-        (run + 3, &after)
-    );
-    let baseline = with_baseline.comparison.baseline().cloned().expect("the first run is pinned");
-    assert_eq!(document_of(&baseline.design), other_baseline);
-}
-
-#[test]
 fn diagram_edits_can_be_undone() {
     let add = |kind: &str, at: &str| {
         let kind = kind.to_owned();
@@ -441,6 +382,6 @@ fn a_link_is_offered_only_once_it_has_the_latest_change() {
     let after_edit = refresh_link(with_pending_edit.process_requests());
     assert!(after_edit.screen().address().contains("attempts=3"));
     let run = after_edit.runs.newest_id();
-    let after_pin = refresh_link(after_edit.after(run_result(run, 0.0)).after(Action::Pin));
-    assert!(after_pin.screen().address().contains("baseline="));
+    let race = after_edit.after(run_result(run, 0.0)).after(compare());
+    assert!(!race.is_link_current() && address_bar_link(&race).contains("baseline="));
 }

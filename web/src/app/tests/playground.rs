@@ -60,11 +60,13 @@ fn an_unknown_figure_in_a_link_is_reported() {
 }
 
 #[test]
-fn editing_and_comparing_show_the_diagram() {
-    for action in [Action::Editor(true), Action::Pin] {
-        let state = with_figure("").after(run_result(1, 0.0));
-        assert_eq!(state.after(action).stage().wanted_figure(), DIAGRAM);
-    }
+fn editing_shows_the_diagram_and_comparing_keeps_the_figure() {
+    let state = with_figure("").after(run_result(1, 0.0));
+    assert_eq!(
+        Rc::clone(&state).after(compare()).stage().wanted_figure(),
+        state.stage().wanted_figure()
+    );
+    assert_eq!(state.after(Action::Editor(true)).stage().wanted_figure(), DIAGRAM);
 }
 
 #[test]

@@ -155,7 +155,7 @@ fn an_answer_is_stated_only_with_its_own_run() {
         assert!(!is_answered(&changed));
         assert!(is_answered(&finish_runs(changed.after(Action::Undo))));
     }
-    assert!(!is_answered(&done.after(Action::Pin)));
+    assert!(done.after(compare()).stated_answer().is_none());
     assert!(is_answered(&visit("?lab=start&step=2")));
     assert!(!is_answered(&visit("?lab=start&step=2&embed=1")), "its question is not shown");
     assert!(!is_answered(&visit("?lab=start&step=2&seed=2")));

@@ -4,13 +4,11 @@ use super::*;
 
 #[test]
 fn a_check_is_current_until_either_design_changes() {
-    let state = start_lab().after(run_result(1, 0.0)).after(Action::Pin);
-    let state = state.after(set_control("rate", "300/s", false));
+    let state = super::links::visit("?lab=start&rate=300/s&baseline=");
     let state = state.after(Action::Study(Some(Topic::Check)));
     let study = state.studies.current().cloned().unwrap();
-    let is_current = |state: &State| {
-        study.was_started_with(state.design(), state.comparison.pinned_design().as_ref())
-    };
+    let is_current =
+        |state: &State| study.was_started_with(state.design(), state.race.rival_design().as_ref());
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
     assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
@@ -23,7 +21,7 @@ fn a_check_is_current_until_either_design_changes() {
     assert!(!is_current(&state));
     let state = state.after(Action::Undo);
     assert!(is_current(&state), "it is what it was");
-    let state = state.after(Action::Unpin);
+    let state = state.after(compare());
     assert!(!is_current(&state));
     let state = state.after(Action::Study(Some(Topic::Check)));
     let second_study = state.studies.current().unwrap();

@@ -1,7 +1,9 @@
 //! Resolves the `netsplit` blocks of a document for the `<netsplit-lab>` element.
 
-use netsplit_formats::block::{Block, BlockError, Source, Variant};
-use netsplit_formats::internal::{block_revisions, resolve_with_revisions, with_engine};
+use netsplit_formats::block::{Block, BlockError, Source};
+use netsplit_formats::internal::{
+    block_revisions, resolve_with_revisions, variant_json, with_engine,
+};
 use netsplit_model::presets::{self, Revision};
 use netsplit_session::internal::block_address;
 use serde_json::{Value, json};
@@ -52,15 +54,13 @@ fn resolve(
         (_, Some((source, revisions)), _) => resolve_with_revisions(&block, source, revisions)?,
         (_, None, _) => block.resolve("")?,
     };
-    let variant_to_json =
-        |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
     Ok(json!({
         "link": block_address(&block, &resolved.link),
         "title": resolved.title,
         "height": resolved.height,
         "maxHeight": resolved.max_height,
         "hide": resolved.hide,
-        "designs": resolved.variants.iter().map(variant_to_json).collect::<Value>(),
+        "designs": resolved.variants.iter().map(variant_json).collect::<Value>(),
         "steps": resolved.steps,
     }))
 }

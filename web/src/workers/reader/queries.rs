@@ -3,11 +3,12 @@
 use netsplit_analysis::experiment::applicable_faults;
 use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_model::internal::path_control;
-use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
+use netsplit_model::scenario::{ControlState, Document, apply, parameters};
 use netsplit_scenario::internal::{PartSetting, PartSlider, inactive_parameters, part_controls};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
-    OperationChoice, fault_domains, operation_choices, trigger_and_cause,
+    Lineup, LineupRequest, OperationChoice, Pair, SplitRequest, TradeOff, TradeOffRequest,
+    fault_domains, operation_choices, trigger_and_cause,
 };
 use netsplit_session::session::{Documents, LinkRequest};
 use serde::de::DeserializeOwned;
@@ -63,7 +64,9 @@ queries!(
     NodeZones,
     FaultDomains,
     CallOperations,
-    Differences,
+    SplitRequest,
+    LineupRequest,
+    TradeOffRequest,
     EqualExcept,
     Addresses,
     Variables
@@ -315,26 +318,28 @@ impl Query for CallOperations {
     }
 }
 
-/// Lists the parameters that differ, with both values. Empty if parameters cannot express the difference.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct Differences {
-    /// The scenarios.
-    pub scenarios: [String; 2],
-}
-
-impl Query for Differences {
-    type Answer = Vec<(String, [String; 2])>;
+impl Query for SplitRequest {
+    type Answer = Option<Result<Pair, String>>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let [a, b] = (self.scenarios.each_ref()).map(|text| without_provenance(text, documents));
-        let (a, b) = (a?, b?);
-        let reverse_changes = differences(&b, &a).unwrap_or_default();
-        let with_both_values = |(path, after)| {
-            let (_, before) = reverse_changes.iter().find(|(other, _)| *other == path)?;
-            Some((path, [before.clone(), after]))
-        };
-        let forward_changes = differences(&a, &b).unwrap_or_default();
-        Ok(forward_changes.into_iter().filter_map(with_both_values).collect())
+        Ok(Some(self.pair(documents).map_err(|issues| issues.to_string())))
+    }
+}
+
+impl Query for LineupRequest {
+    type Answer = Lineup;
+
+    fn answer(&self, documents: &Documents) -> Result<Lineup, Issues> {
+        Ok(self.lineup(documents))
+    }
+}
+
+/// It simulates, so it must go to a worker of its own.
+impl Query for TradeOffRequest {
+    type Answer = TradeOff;
+
+    fn answer(&self, documents: &Documents) -> Result<TradeOff, Issues> {
+        self.trade_off(documents)
     }
 }
 

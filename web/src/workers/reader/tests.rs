@@ -1,7 +1,7 @@
 use netsplit_model::presets;
 use netsplit_model::scenario::apply;
 
-use super::queries::{Differences, FaultOptions, Parameters};
+use super::queries::{FaultOptions, Parameters};
 use super::*;
 
 /// Evaluates a query, serializing both the request and the response.
@@ -30,13 +30,6 @@ fn parameters_include_their_original_values() {
     assert_eq!(changed, [["5", "7"]]);
     let primary_labels: Vec<_> = listing.primary.iter().map(|control| &control.label).collect();
     assert_eq!(primary_labels, ["Replicas", "Service time", "Timeout (A \u{2192} B)"]);
-}
-
-#[test]
-fn differences_have_both_values() {
-    let scenarios = ["5", "7"].map(with_replicas);
-    let expected = ("nodes.app.replicas".to_owned(), ["5", "7"].map(str::to_owned));
-    assert_eq!(run_query(Differences { scenarios }), [expected]);
 }
 
 #[test]

@@ -1,0 +1,94 @@
+//! Tests of the commands of a race, and of its links.
+
+use super::links::visit;
+use super::*;
+use crate::store::race::{FoundFix, SideId};
+
+fn values(state: &State, control: &str) -> Vec<String> {
+    let designs = state.race.variants().iter().map(|side| side.wanted.clone().unwrap().0);
+    designs.map(|design| design.control(control).unwrap().text.clone()).collect()
+}
+
+fn names(state: &State) -> Vec<&str> {
+    state.race.variants().iter().map(|side| side.name.as_str()).collect()
+}
+
+fn race_of_attempts() -> Rc<State> {
+    visit("?lab=start").after(set_control("attempts", "3", false)).after(compare())
+}
+
+#[test]
+fn conditions_and_the_row_act_on_both_sides_and_other_settings_on_one() {
+    let state = race_of_attempts().after(set_control("rate", "200/s", false));
+    assert_eq!(values(&state, "attempts"), ["1", "3"]);
+    assert_eq!(values(&state, "rate"), ["200/s", "200/s"]);
+    assert!(state.shown_controls().iter().all(|control| control.name != "attempts"));
+    let pin = |is_pinned| Action::PinSlider("replicas".to_owned(), is_pinned);
+    let state = state.after(pin(true)).after(set_control("replicas", "7", false));
+    assert_eq!(values(&state, "replicas"), ["7", "7"]);
+    let state = state.after(pin(false)).after(Action::Race(RaceCommand::Edit(SideId(0))));
+    let state = state.after(set_control("replicas", "9", false));
+    assert_eq!(values(&state, "replicas"), ["9", "7"]);
+    assert_eq!(values(&state.after(Action::Undo), "replicas"), ["7", "7"]);
+}
+
+#[test]
+fn stopping_returns_to_the_readers_design_and_can_be_undone() {
+    let state = race_of_attempts().after(Action::Race(RaceCommand::Edit(SideId(0))));
+    assert_eq!(control_text(&state, "attempts"), "1");
+    let state = state.after(compare());
+    assert!(!state.race.is_active() && control_text(&state, "attempts") == "3");
+    let state = state.after(Action::Undo);
+    assert_eq!(values(&state, "attempts"), ["1", "3"]);
+    assert!(!state.after(Action::Step(Step::Try(1))).race.is_active());
+}
+
+#[test]
+fn a_link_keeps_the_order_and_the_names_of_the_sides() {
+    let rename = RaceCommand::Name(SideId(0), " Quiet ".to_owned());
+    let state =
+        race_of_attempts().after(Action::Race(rename)).after(Action::Race(RaceCommand::Swap));
+    let recipient = visit(&address_bar_link(&state));
+    assert_eq!(values(&recipient, "attempts"), ["3", "1"]);
+    assert_eq!(names(&recipient), ["Attempts = 3", "Quiet"]);
+    let recipient = recipient.after(Action::Race(RaceCommand::Edit(SideId(0))));
+    assert_eq!(names(&recipient.after(set_control("attempts", "2", false)))[0], "Attempts = 2");
+}
+
+#[test]
+fn a_released_comparison_opens_with_both_of_its_runs() {
+    for view in ["", "&embed=1", "&step=2", "&step=2&embed=1"] {
+        let address = format!("?lab=start&rate=200/s&seed=3&baseline=rate%3D50/s%26seed%3D9{view}");
+        let baseline = Link::follow(&address).unwrap().baseline().unwrap().0;
+        let state = visit(&address);
+        let [left, right] = [0, 1].map(|side| state.race.variants()[side].wanted.clone().unwrap());
+        assert!(document_of(&left.0) == baseline && *right.0 == **state.design(), "{view}");
+        assert_eq!((left.1, right.1), (9, 3));
+    }
+    assert!(!visit("?lab=start&attempts=2&changed-from=").race.is_active());
+}
+
+#[test]
+fn a_fix_changes_the_design_only_when_it_is_applied() {
+    let state = visit("?lab=start").after(Action::Race(RaceCommand::Fix(FoundFix {
+        scenario: Link::open("lab=start&attempts=2", "").document.text(),
+        name: "Retry".to_owned(),
+        statement: "It holds.".to_owned(),
+        trigger: "rate".to_owned(),
+    })));
+    assert_eq!(names(&state), ["Your design", "Retry"]);
+    assert!(!state.settings.is_changed() && state.race.fix_statement().is_some());
+    assert!(state.shown_controls().iter().any(|control| control.name == "rate"));
+    let state = state.after(set_control("rate", "300/s", false));
+    assert_eq!(state.race.fix_statement(), None, "the search has not tested this rate");
+    let apply = RaceCommand::Keep(state.race.fix_side().unwrap());
+    assert_eq!(control_text(&state.after(Action::Race(apply)), "attempts"), "2");
+}
+
+#[test]
+fn two_scenarios_keep_their_own_conditions() {
+    let scenario = |rate| Link::open(&format!("lab=start&rate={rate}/s"), "").document.text();
+    let state = visit("?lab=start").after(Action::Compare(scenario(200), scenario(300)));
+    assert_eq!(values(&state, "rate"), ["200/s", "300/s"]);
+    assert_eq!(control_text(&state, "rate"), "300/s");
+}

@@ -1,0 +1,125 @@
+//! The curves of all sides behind the slider in use, and the place where one design overtakes the other.
+
+use netsplit_base::params::Kind;
+use netsplit_base::summary::{Metric, Polarity};
+use netsplit_session::internal::{Scale, is_noticeable};
+use yew::prelude::*;
+
+use crate::simple::curve::{SliderSamples, first_varying_metric, legend};
+use crate::simple::plot::{self, Series, ValueRange};
+use crate::store::race::{Race, SideCurves, SideId};
+
+/// The sides of a race, with their curves.
+#[derive(Clone, PartialEq)]
+pub(in crate::simple) struct RaceCurves {
+    sides: Vec<(SideId, String)>,
+    curves: SideCurves,
+}
+
+/// The side that takes the lead, and the fraction of the track from which it has it. A lead that changes hands again may be noise, and gives `None`.
+fn overtaking(metric: &Metric, series: &[Series]) -> Option<(usize, f64)> {
+    let ([first, second], Polarity::Higher | Polarity::Lower) = (series, metric.better) else {
+        return None;
+    };
+    let mut leads = Vec::new();
+    for (at, a) in first {
+        let (_, b) = second.iter().find(|(other, _)| other.total_cmp(at).is_eq())?;
+        if is_noticeable(metric.unit, *a, *b) {
+            leads.push((usize::from((b > a) == (metric.better == Polarity::Higher)), *at));
+        }
+    }
+    let stretches: Vec<_> = leads.chunk_by(|lead, next| lead.0 == next.0).collect();
+    match stretches[..] {
+        [[_, _, ..], [lead, _, ..]] => Some(*lead),
+        _ => None,
+    }
+}
+
+impl RaceCurves {
+    pub(in crate::simple) fn of(race: &Race) -> Option<Self> {
+        let sides = race.variants().iter().map(|variant| (variant.id, variant.name.clone()));
+        race.is_active().then(|| Self { sides: sides.collect(), curves: race.curves().clone() })
+    }
+
+    /// Renders the plot and the track of a slider, above a note or else the labels `ends`.
+    pub(in crate::simple) fn draw(
+        &self,
+        control: &str,
+        (kind, scale): (Kind, &Scale),
+        metrics: &[Metric],
+        ends: Html,
+    ) -> Html {
+        let samples_of = |(side, _): &(SideId, String)| {
+            SliderSamples::of(self.curves.of(*side, control), kind, scale)
+        };
+        let samples: Vec<_> = self.sides.iter().map(samples_of).collect();
+        let series_of = |metric| samples.iter().map(|side| side.series(metric)).collect::<Vec<_>>();
+        let crossing = metrics
+            .iter()
+            .enumerate()
+            .find_map(|(index, metric)| Some((index, overtaking(metric, &series_of(metric))?)));
+        let (crossing_index, lead) = crossing.unzip();
+        let varying = samples.iter().filter_map(|side| first_varying_metric([side, side], metrics));
+        let metric = metrics.get(crossing_index.or(varying.min()).unwrap_or(0));
+        let series = metric.map(series_of).unwrap_or_default();
+        let all_points = series.concat();
+        let plots = metric.filter(|_| !all_points.is_empty()).map(|metric| {
+            let range =
+                ValueRange::covering(metric.unit, metric.better, [&all_points, &all_points]);
+            let descriptions = self
+                .sides
+                .iter()
+                .zip(&samples)
+                .map(|((_, name), side)| format!("{name}. {} ", side.describe(metric)));
+            html! {
+                <>
+                    { for series.iter().map(|points| plot::draw(points, &Series::new(), range)) }
+                    { legend(metric, false, range, &all_points) }
+                    <span class="unseen">{ descriptions.collect::<String>() }</span>
+                </>
+            }
+        });
+        let note = lead.map(|(side, at)| {
+            let value = kind.print(scale.value((at * f64::from(scale.last())).round() as u32));
+            html! { <p class="c-note">{ format!("{} overtakes at {value}", self.sides[side].1) }</p> }
+        });
+        let point_count = series.iter().map(Vec::len).min().unwrap_or(0);
+        html! {
+            <div class="c-curve c-rivals" data-points={point_count.to_string()} style={lead.map(|(_, at)| format!("--at:{at:.4}"))}>
+                { plots }
+                <div class="c-track">if lead.is_some() { <b /> }</div>
+                { note.unwrap_or(ends) }
+            </div>
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use netsplit_base::unit::Unit;
+
+    use super::*;
+
+    #[test]
+    fn a_design_overtakes_only_with_a_lasting_lead() {
+        let latency = Metric {
+            id: "p99".to_owned(),
+            name: String::new(),
+            value: None,
+            unit: Unit::Seconds,
+            definition: String::new(),
+            better: Polarity::Lower,
+            note: None,
+            line: None,
+        };
+        let against_two = |values: [f64; 5]| {
+            let series =
+                |values: [f64; 5]| [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().zip(values).collect();
+            overtaking(&latency, &[values, [2.0; 5]].map(series))
+        };
+        assert_eq!(against_two([1.0, 1.5, 2.1, 3.0, 4.0]), Some((1, 0.75)));
+        assert_eq!(against_two([4.0, 3.0, 1.0, 1.0, 1.0]), Some((0, 0.5)));
+        assert_eq!(against_two([1.0, 3.0, 1.0, 3.0, 3.0]), None);
+        assert_eq!(against_two([1.9, 1.9, 2.0, 2.1, 2.1]), None);
+    }
+}

@@ -1,0 +1,114 @@
+//! The picture of one side, whose parts open the same popover as a single design's.
+
+use netsplit_model::internal::Pictures;
+use netsplit_replay::internal::Gesture;
+use netsplit_session::internal::CurveQuery;
+use yew::prelude::*;
+
+use crate::controls::hint::missing_points;
+use crate::playback::diagram::Diagram;
+use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
+use crate::playback::figure::FigureView;
+use crate::playback::variant::{Picture, Wanted, use_variant};
+use crate::simple::stage::{FittedChart, menu_target};
+use crate::store::race::{RaceCommand, SideId, Variant};
+use crate::store::{Action, Dispatch, State, StateHandle, finding};
+use crate::ui::quantize_cursor;
+
+/// True if each side shows a chart in place of its figure.
+pub(super) fn shows_charts(state: &State) -> bool {
+    match state.view.options().pictures {
+        Pictures::Charts => true,
+        Pictures::Figure => state.view.is_embed() && state.panel.linked_chart().is_some(),
+        Pictures::Diagram | Pictures::Both => false,
+    }
+}
+
+pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
+    let variant = state.race.variants()[index].clone();
+    let options = state.view.options();
+    let cursor = state.playback.cursor();
+    let shows_chart = shows_charts(state);
+    let wanted = Wanted {
+        at: (!shows_chart && !state.workspace.is_open()).then_some(cursor),
+        figure: options
+            .allows_figure()
+            .then(|| state.playback.figure_query(state.stage().wanted_figure())),
+        needs_frame: !state.playback.is_playing(),
+        finding: finding::wanted_key(state)
+            .filter(|key| key.variant == Some(index as u32) && !state.settings.is_dragging()),
+        points: wanted_points(state, variant.id),
+    };
+    let chart = variant.run().filter(|_| shows_chart).map(|run| {
+        let cursor = quantize_cursor(cursor, run.summary.duration);
+        html! { <FittedChart key={state.panel.linked_chart().unwrap_or_default()} summary={run.summary.clone()} baseline={None} {cursor} wanted={state.panel.linked_chart().map(str::to_owned)} /> }
+    });
+    let mut gesture = state.gesture();
+    gesture.is_active |= state.race.is_pending(&state.settings);
+    html! { <Pane {variant} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+}
+
+fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
+    let slider = state.slider_in_use().filter(|_| !state.race.is_pending(&state.settings))?;
+    let curves = state.race.curves();
+    let curve = curves.of(side, &slider);
+    let changes =
+        missing_points(state, &|text| curve.is_some_and(|known| known.at(text).is_some()))?;
+    (!changes.is_empty()).then_some((slider, CurveQuery { run: curves.version(), changes }))
+}
+
+#[derive(Properties, PartialEq)]
+struct PaneProps {
+    variant: Variant,
+    wanted: Wanted,
+    gesture: Gesture,
+    /// The chart that stands in place of the figure.
+    chart: Option<Html>,
+    /// The page's own run, whose design the popover changes.
+    page_run: Option<DisplayedRun>,
+    dispatch: Dispatch,
+}
+
+#[component]
+fn Pane(props: &PaneProps) -> Html {
+    let variant = &props.variant;
+    let attempt = use_state(|| 0);
+    let Picture { figure, frame } = use_variant(variant, *attempt, &props.wanted, &props.dispatch);
+    let displayed = props.page_run.clone().zip(variant.run()).map(|(mut displayed, run)| {
+        let current_frame = frame.as_ref().filter(|(drawn, _)| drawn == run);
+        displayed.frame = current_frame.map_or(&run.frame, |(_, frame)| frame).clone();
+        displayed.summary = run.summary.clone();
+        displayed.figure.clone_from(&figure);
+        displayed
+    });
+    let (open_popover, popover) = use_fault_menu(displayed);
+    let dispatch = props.dispatch.clone();
+    let on_pick = use_callback((open_popover, variant.id), move |target, (open_popover, side)| {
+        // The part or message may exist only on this side.
+        dispatch.dispatch(Action::Race(RaceCommand::Edit(*side)));
+        open_popover.emit(target);
+    });
+    let content = match (variant.problem(), figure.zip(variant.run()), frame) {
+        (Some(problem), ..) => html! {
+            <p class="c-errors" role="alert">
+                { problem }{ " " }
+                if variant.wanted.is_ok() { <button type="button" class="link" onclick={move |_| attempt.set(*attempt + 1)}>{ "Run again" }</button> }
+            </p>
+        },
+        _ if props.wanted.at.is_none() => props.chart.clone().unwrap_or_default(),
+        (_, Some((figure, run)), _) => {
+            html! { <FigureView {figure} gesture={props.gesture} design={run.design.clone()} {on_pick} /> }
+        }
+        (_, None, Some((run, frame))) => {
+            let summary = run.summary.clone();
+            let on_pick = move |event: Event| {
+                if let Some(target) = menu_target(&event, &summary.topology) {
+                    on_pick.emit(target);
+                }
+            };
+            html! { <Diagram topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
+        }
+        (_, None, None) => Html::default(),
+    };
+    html! { <div class="c-pane">{ content }{ popover }</div> }
+}

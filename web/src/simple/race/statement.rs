@@ -1,0 +1,82 @@
+//! The statement of a race. A worker of its own repeats the runs on more seeds, and any change ends that worker.
+
+use gloo_timers::callback::Timeout;
+use netsplit_session::internal::TradeOffRequest;
+use yew::prelude::*;
+
+use crate::store::race::{RaceReport, TradeOffKey};
+use crate::store::{Action, DEBOUNCE_MS, State, StateHandle};
+use crate::workers::reader;
+
+enum Statement<'a> {
+    /// The runs are not complete.
+    Pending,
+    /// A statement that needs no other seeds.
+    Known(&'a str),
+    Measured(TradeOffKey),
+}
+
+fn statement(state: &State) -> Statement<'_> {
+    let race = &state.race;
+    if !race.is_active() || race.is_pending(&state.settings) || state.edits.is_busy() {
+        return Statement::Pending;
+    }
+    let Some(runs) = race.variants().iter().map(|variant| variant.run().cloned()).collect() else {
+        return Statement::Known("A design has no result, so there is nothing to compare.");
+    };
+    match (race.fix_statement(), race.differences()) {
+        (Some(text), _) => Statement::Known(text),
+        (None, []) if state.view.is_embed() => Statement::Known("These designs are the same."),
+        (None, []) => {
+            Statement::Known("Both sides are the same. Click a name to change its design.")
+        }
+        (None, [only]) if only.name == "seed" => {
+            Statement::Known("Only the random seed differs, so any difference is chance.")
+        }
+        (None, _) => {
+            let shown = state.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
+            Statement::Measured(TradeOffKey { runs, shown })
+        }
+    }
+}
+
+#[hook]
+pub(super) fn use_trade_off(state: &StateHandle, is_visible: bool) {
+    let wanted = match statement(state) {
+        Statement::Measured(key) if is_visible && state.race.trade_off(&key).is_none() => Some(key),
+        _ => None,
+    };
+    let worker = use_mut_ref(|| None);
+    use_memo(wanted, |key| {
+        worker.take();
+        let key = key.clone()?;
+        let request = TradeOffRequest {
+            sides: key.runs.iter().map(|run| (run.design.text().to_owned(), run.seed)).collect(),
+            shown: key.shown.clone(),
+            events: key.runs.iter().map(|run| run.summary.events).sum(),
+        };
+        let dispatch = state.dispatcher();
+        let deliver = move |trade_off| {
+            dispatch.dispatch(Action::Raced(RaceReport::Weighed(key.clone(), trade_off)));
+        };
+        let delay = if state.settings.is_dragging() { DEBOUNCE_MS } else { 0 };
+        Some(Timeout::new(delay, move || {
+            worker.replace(Some(reader::ask_separately(request, deliver)));
+        }))
+    });
+}
+
+pub(super) fn draw(state: &State) -> Html {
+    let sentence = |(side, text): &(Option<u32>, String)| {
+        let variant = side.and_then(|side| state.race.variants().get(side as usize));
+        html! { <>if let Some(variant) = variant { <b>{ &variant.name }</b>{ " " } }{ text }{ " " }</> }
+    };
+    let text = match statement(state) {
+        Statement::Pending => None,
+        Statement::Known(text) => Some(html! { { text } }),
+        Statement::Measured(key) => {
+            state.race.trade_off(&key).map(|found| found.sentences.iter().map(sentence).collect())
+        }
+    };
+    html! { <p class={classes!("because", text.is_none().then_some("is-pending"))} role="status">{ text }</p> }
+}

@@ -1,0 +1,330 @@
+//! A race: designs that run side by side. The reader worker derives each side from the page's design, and each side runs in a worker of its own.
+
+mod commands;
+mod curves;
+mod setup;
+
+use netsplit_session::internal::{
+    Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, TradeOff, race_metrics,
+};
+use netsplit_session::session::Design;
+
+use super::Baseline;
+use super::comparison::Comparison;
+use super::lesson::Lesson;
+use super::message::{Effects, SettingsMessage, effects};
+use super::settings::Settings;
+use crate::ui::shared::Shared;
+use commands::Opening;
+pub use commands::{FoundFix, RaceCommand};
+pub(crate) use curves::SideCurves;
+pub use setup::SideId;
+pub(crate) use setup::{RaceSetup, Seeded};
+
+/// One side of a race.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Variant {
+    pub id: SideId,
+    pub name: String,
+    /// The run that the side should show, or the reason why its design is invalid.
+    pub wanted: Result<Seeded, String>,
+    /// The number of shared changes that do not apply to the side.
+    pub skipped_count: usize,
+    /// The side's last run, which may have earlier settings.
+    pub result: Option<Shared<VariantResult>>,
+}
+
+/// The run of one side of a race.
+#[derive(Clone, PartialEq, Debug)]
+pub struct VariantResult {
+    pub(crate) job: Seeded,
+    /// The finished run, or an error message.
+    pub(crate) run: Result<Shared<Baseline>, String>,
+}
+
+pub(crate) fn is_same_run(a: &Seeded, b: &Seeded) -> bool {
+    *a.0 == *b.0 && a.1 == b.1
+}
+
+impl Variant {
+    pub(crate) fn run(&self) -> Option<&Shared<Baseline>> {
+        self.result.as_ref().filter(|_| self.wanted.is_ok())?.run.as_ref().ok()
+    }
+
+    /// The reason why the side has no run.
+    pub(crate) fn problem(&self) -> Option<&String> {
+        self.wanted.as_ref().err().or_else(|| self.result.as_ref()?.run.as_ref().err())
+    }
+
+    fn is_pending(&self) -> bool {
+        let is_done =
+            |wanted| self.result.as_ref().is_some_and(|done| is_same_run(&done.job, wanted));
+        self.wanted.as_ref().is_ok_and(|wanted| !is_done(wanted))
+    }
+}
+
+/// The inputs from which the sides derive.
+#[derive(Clone, PartialEq, Debug)]
+pub struct LineupKey(Shared<RaceSetup>, Seeded);
+
+/// The runs and the numbers that a statement is about.
+#[derive(Clone, PartialEq, Debug)]
+pub struct TradeOffKey {
+    pub(crate) runs: Vec<Shared<Baseline>>,
+    pub(crate) shown: Vec<String>,
+}
+
+/// A worker's contribution to a race.
+#[derive(Debug)]
+pub enum RaceReport {
+    /// The designs of the race that is opening, or an error message.
+    Paired(Result<Pair, String>),
+    /// The designs of all sides.
+    LinedUp(LineupKey, Lineup),
+    /// A side has run.
+    Finished(SideId, Shared<VariantResult>),
+    /// Points of a side's curve, with the version of the settings that they start from.
+    Points(SideId, u32, Curve),
+    /// The statement.
+    Weighed(TradeOffKey, TradeOff),
+}
+
+pub(super) enum RaceMessage {
+    Command(RaceCommand),
+    /// Executes the oldest command that waits.
+    Proceed,
+    /// This control is about to change, in the slider row (true) or elsewhere.
+    Scope(String, bool),
+    /// The settings hold another setup.
+    Sync,
+    /// The settings have changed. The field names the control, if only one has moved.
+    Outdate(Option<String>),
+    Report(RaceReport),
+}
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(crate) struct Race {
+    /// The setup of the current settings.
+    setup: Shared<RaceSetup>,
+    commands: Vec<RaceCommand>,
+    opening: Option<Shared<Opening>>,
+    /// The inputs of `variants` and `differences`.
+    lineup_key: Option<LineupKey>,
+    variants: Shared<Vec<Variant>>,
+    differences: Shared<Differences>,
+    /// The ids of the metrics that tell the designs apart.
+    metrics: Vec<String>,
+    /// True while `metrics` were chosen for these differences, so that no shared slider swaps them.
+    keeps_metrics: bool,
+    curves: SideCurves,
+    trade_off: Option<Shared<(TradeOffKey, TradeOff)>>,
+}
+
+impl Race {
+    pub(super) fn update(
+        &mut self,
+        message: RaceMessage,
+        settings: &Settings,
+        lesson: &Lesson,
+        comparison: &Comparison,
+    ) -> Effects {
+        let mut effects = Effects::new();
+        match message {
+            RaceMessage::Command(command) => self.commands.push(command),
+            RaceMessage::Proceed => {
+                let command = self.commands.remove(0);
+                return self.execute(command, settings, comparison);
+            }
+            RaceMessage::Scope(name, is_shared) => return self.scope(name, is_shared),
+            RaceMessage::Sync if settings.race().is_active() => {
+                self.setup = settings.race().clone()
+            }
+            RaceMessage::Sync => {
+                *self = Self { commands: std::mem::take(&mut self.commands), ..Self::default() };
+            }
+            RaceMessage::Outdate(moved) => self.curves.outdate(moved.as_deref()),
+            RaceMessage::Report(RaceReport::Paired(pair)) => return self.start(pair, settings),
+            RaceMessage::Report(RaceReport::LinedUp(key, lineup)) => {
+                if key.0 == self.setup {
+                    self.lineup_key = Some(key);
+                    effects = self.line_up(lineup);
+                }
+            }
+            RaceMessage::Report(RaceReport::Finished(side, result)) => {
+                for variant in self.variants.change().iter_mut().filter(|found| found.id == side) {
+                    variant.result = Some(result.clone());
+                }
+            }
+            RaceMessage::Report(RaceReport::Points(side, version, curve)) => {
+                self.curves.add(side, version, curve);
+            }
+            RaceMessage::Report(RaceReport::Weighed(key, trade_off)) => {
+                self.trade_off = Some(Shared::new((key, trade_off)));
+            }
+        }
+        if !self.keeps_metrics && self.is_active() && !self.is_pending(settings) {
+            let runs = self.variants.iter().filter_map(Variant::run);
+            let summaries: Vec<_> = runs.map(|run| &*run.summary).collect();
+            self.metrics = race_metrics(&summaries, &lesson.outline().tiles);
+            self.keeps_metrics = summaries.len() == self.variants.len();
+        }
+        effects
+    }
+
+    fn line_up(&mut self, lineup: Lineup) -> Effects {
+        if let Some(differences) = lineup.differences.filter(|new| *new != *self.differences) {
+            self.keeps_metrics = false;
+            self.differences = Shared::new(differences);
+        }
+        let sides = &self.setup.sides;
+        let derived_names = self.differences.names(sides.len());
+        let mut variants = Vec::new();
+        for ((side, entrant), derived) in sides.iter().zip(lineup.entrants).zip(&derived_names) {
+            variants.push(Variant {
+                id: side.id,
+                name: if side.name.is_empty() { derived } else { &side.name }.clone(),
+                wanted: entrant.design.map(|design| (design.into(), entrant.seed)),
+                skipped_count: entrant.skipped.len(),
+                result: self.variant(side.id).and_then(|old| old.result.clone()),
+            });
+        }
+        self.variants = Shared::new(variants);
+        // A link spells out the derived names. They must follow the designs again.
+        let is_spelled_out =
+            sides.iter().zip(&derived_names).any(|(side, name)| side.name == *name);
+        if !is_spelled_out || !self.setup.is_readers() {
+            return Effects::new();
+        }
+        let mut setup = (*self.setup).clone();
+        for (side, derived) in setup.sides.iter_mut().zip(&derived_names) {
+            if side.name == *derived {
+                side.name.clear();
+            }
+        }
+        effects![SettingsMessage::AdjustRace(Shared::new(setup))]
+    }
+
+    /// The inputs of the current settings, unless the sides derive from them already.
+    pub(crate) fn wanted_lineup(&self, settings: &Settings) -> Option<LineupKey> {
+        let key = LineupKey(self.setup.clone(), (settings.design().clone(), settings.seed()));
+        (self.is_active() && self.lineup_key.as_ref() != Some(&key)).then_some(key)
+    }
+
+    pub(crate) fn lineup_request(&self, settings: &Settings) -> LineupRequest {
+        LineupRequest {
+            scenario: settings.design().text().to_owned(),
+            original: settings.original().text().to_owned(),
+            seed: settings.seed(),
+            sides: self.setup.sides.iter().map(|side| side.definition.clone()).collect(),
+            shared: self.setup.is_readers().then(|| self.setup.shared.clone()),
+        }
+    }
+
+    pub(crate) fn opening(&self) -> Option<&Shared<Opening>> {
+        self.opening.as_ref()
+    }
+
+    pub(super) fn can_proceed(&self, settings: &Settings) -> bool {
+        !self.commands.is_empty()
+            && self.opening.is_none()
+            && self.wanted_lineup(settings).is_none()
+    }
+
+    pub(crate) fn is_active(&self) -> bool {
+        self.setup.is_active()
+    }
+
+    /// True for a race that the reader can end.
+    pub(crate) fn is_readers(&self) -> bool {
+        self.setup.is_readers()
+    }
+
+    /// True if a side has no result for the current settings yet.
+    pub(crate) fn is_pending(&self, settings: &Settings) -> bool {
+        self.opening.is_some()
+            || self.wanted_lineup(settings).is_some()
+            || self.variants.iter().any(Variant::is_pending)
+    }
+
+    /// True until every side has a first result.
+    pub(crate) fn is_starting(&self) -> bool {
+        let is_blank = |variant: &Variant| variant.result.is_none() && variant.wanted.is_ok();
+        self.is_active() && (self.variants.is_empty() || self.variants.iter().any(is_blank))
+    }
+
+    pub(crate) fn variants(&self) -> &[Variant] {
+        &self.variants
+    }
+
+    fn variant(&self, side: SideId) -> Option<&Variant> {
+        self.variants.iter().find(|variant| variant.id == side)
+    }
+
+    fn run_of(&self, side: SideId) -> Option<Seeded> {
+        self.variant(side)?.wanted.clone().ok()
+    }
+
+    /// The design and seed of each side, if all are valid.
+    fn runs(&self) -> Option<Vec<Seeded>> {
+        self.setup.sides.iter().map(|side| self.run_of(side.id)).collect()
+    }
+
+    /// The side that is the page's design.
+    pub(crate) fn edited(&self) -> Option<&Variant> {
+        self.variant(self.setup.edited?)
+    }
+
+    /// The side that faces the page's design.
+    pub(crate) fn rival(&self) -> Option<&Variant> {
+        let edited = self.setup.edited?;
+        self.variants.iter().find(|variant| variant.id != edited)
+    }
+
+    pub(crate) fn rival_design(&self) -> Option<Shared<Design>> {
+        Some(self.run_of(self.rival()?.id)?.0)
+    }
+
+    /// The reader's own design, while the other side is being edited.
+    pub(super) fn home_design(&self) -> Option<Shared<Design>> {
+        let home = self.setup.home.filter(|home| self.setup.edited != Some(*home))?;
+        Some(self.run_of(home)?.0)
+    }
+
+    /// The side of the fix, if the race shows one.
+    pub(crate) fn fix_side(&self) -> Option<SideId> {
+        self.setup.fix.as_ref().map(|_| SideId(1))
+    }
+
+    /// The statement of the fix, while both sides are as the search has tested them.
+    pub(crate) fn fix_statement(&self) -> Option<&str> {
+        let (statement, tested) = self.setup.fix.as_ref()?;
+        let is_tested =
+            |(id, run)| self.run_of(SideId(id)).is_some_and(|now| is_same_run(&now, run));
+        (0..).zip(tested).all(is_tested).then_some(statement)
+    }
+
+    pub(crate) fn choices(&self) -> &[Choice] {
+        &self.setup.choices
+    }
+
+    pub(crate) fn differences(&self) -> &[Difference] {
+        &self.differences.settings
+    }
+
+    /// True if all sides have this control or parameter, and agree on it.
+    pub(super) fn shares(&self, name: &str) -> bool {
+        self.differences.is_shared(name) && self.setup.fixed.iter().all(|fixed| fixed != name)
+    }
+
+    pub(super) fn metrics(&self) -> &[String] {
+        &self.metrics
+    }
+
+    pub(crate) fn curves(&self) -> &SideCurves {
+        &self.curves
+    }
+
+    pub(crate) fn trade_off(&self, key: &TradeOffKey) -> Option<&TradeOff> {
+        self.trade_off.as_ref().filter(|known| known.0 == *key).map(|known| &known.1)
+    }
+}

@@ -1,0 +1,130 @@
+//! The definition of a race's sides. It belongs to the undo history, like the design that the sides derive from.
+
+use netsplit_model::internal::View;
+use netsplit_model::link::LONGEST_NAME;
+use netsplit_session::internal::{Choice, Fork, SideDefinition};
+use netsplit_session::session::{Design, OpenedLink};
+use serde_json::Value;
+
+use crate::ui::shared::Shared;
+
+/// Identifies a side, wherever it stands.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SideId(pub(crate) u8);
+
+/// A design with its seed.
+pub(crate) type Seeded = (Shared<Design>, u32);
+
+#[derive(Clone, Debug)]
+pub(super) struct SideSetup {
+    pub id: SideId,
+    /// Empty if the side is named by what differs.
+    pub name: String,
+    pub definition: SideDefinition,
+}
+
+/// The sides of a race; there are none without a race.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct RaceSetup {
+    pub(super) sides: Vec<SideSetup>,
+    /// The side that is the page's design. A block has none: all its sides override that design.
+    pub(super) edited: Option<SideId>,
+    /// The side that remains when the reader stops comparing; `None` in an embed's own race, which never ends.
+    pub(super) home: Option<SideId>,
+    /// The controls that have been moved in the slider row, and so act on both sides.
+    pub(super) shared: Vec<String>,
+    /// The controls that a block's sides override.
+    pub(super) fixed: Vec<String>,
+    /// The lab's other designs, if the race has opened on one of them.
+    pub(super) choices: Vec<Choice>,
+    /// The statement of a fix, and the runs of which it is true.
+    pub(super) fix: Option<(String, [Seeded; 2])>,
+}
+
+pub(super) fn side_name(text: &str) -> String {
+    text.trim().chars().take(LONGEST_NAME).collect()
+}
+
+impl RaceSetup {
+    /// A race of two designs, of which `edited` is the page's.
+    pub(super) fn of_pair(runs: &[Seeded; 2], names: [&str; 2], edited: SideId) -> Self {
+        let side = |(id, name)| SideSetup {
+            id: SideId(id),
+            name: side_name(name),
+            definition: SideDefinition::default(),
+        };
+        let sides = (0..).zip(names).map(side).collect();
+        let mut setup = Self { sides, home: Some(edited), ..Self::default() };
+        setup.fork_from(edited, runs);
+        setup
+    }
+
+    /// The race of a link with a `baseline`.
+    pub(crate) fn for_link(link: &OpenedLink) -> Self {
+        let view = View::read(&link.view);
+        let Some(second) = link.second.as_ref().filter(|_| view.baseline.is_some()) else {
+            return Self::default();
+        };
+        let runs = [&link.first, second].map(|(design, seed)| (design.clone().into(), *seed));
+        let names = view.names.each_ref().map(|name| name.as_deref().unwrap_or_default());
+        let setup = Self::of_pair(&runs, names, SideId(1));
+        Self { home: setup.home.filter(|_| !view.is_embed), ..setup }
+    }
+
+    /// Reads the `designs` of `web/element/protocol.d.ts`.
+    pub(crate) fn for_block(json: &str) -> Self {
+        let designs: Value = serde_json::from_str(json).unwrap_or_default();
+        let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+        let items = |list: &Value| list.as_array().cloned().unwrap_or_default();
+        let mut setup = Self::default();
+        for (id, design) in (0..).zip(items(&designs)) {
+            let [name, settings, fixed, seed, fork] = [0, 1, 2, 3, 4].map(|field| &design[field]);
+            let definition = SideDefinition {
+                settings: items(settings)
+                    .iter()
+                    .map(|set| (text(&set[0]), text(&set[1])))
+                    .collect(),
+                seed: seed.as_u64().map(|seed| seed as u32),
+                fork: fork.is_array().then(|| Fork { base: text(&fork[0]), own: text(&fork[1]) }),
+            };
+            setup.fixed.extend(items(fixed).iter().map(text));
+            setup.sides.push(SideSetup { id: SideId(id), name: text(name), definition });
+        }
+        setup
+    }
+
+    /// Makes one side the page's design, and the other a fork of it. `runs` are in the order of the sides.
+    pub(super) fn fork_from(&mut self, edited: SideId, runs: &[Seeded]) {
+        let Some((_, base)) = self.sides.iter().zip(runs).find(|(side, _)| side.id == edited)
+        else {
+            return;
+        };
+        for (side, (design, seed)) in self.sides.iter_mut().zip(runs) {
+            let fork = Fork { base: base.0.text().to_owned(), own: design.text().to_owned() };
+            side.definition = SideDefinition {
+                fork: (side.id != edited).then_some(fork),
+                settings: Vec::new(),
+                seed: (*seed != base.1).then_some(*seed),
+            };
+        }
+        self.edited = Some(edited);
+        self.shared.clear();
+    }
+
+    /// Pairs a link's baseline with the design that its lesson step gives, so that the step does not change the baseline.
+    pub(crate) fn open_with(&mut self, design: &Design) {
+        let sides = self.sides.iter_mut().filter(|_| self.edited.is_some());
+        for fork in sides.filter_map(|side| side.definition.fork.as_mut()) {
+            design.text().clone_into(&mut fork.base);
+        }
+    }
+
+    pub(crate) fn is_active(&self) -> bool {
+        !self.sides.is_empty()
+    }
+
+    /// True for a race that the reader can end.
+    pub(crate) fn is_readers(&self) -> bool {
+        self.home.is_some()
+    }
+}
