@@ -36,6 +36,8 @@ fn tag_wires(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, along: WirePoint
         }
         is_whole &= tag.covers(&ids);
         spots.extend([0.5, 0.3, 0.7].map(|share| along(index, share)));
+        // A short wire has no room between its cards.
+        spots.extend([2.5, -2.5, 0.0].map(|ems| along(index, 0.5).shifted(0.0, ems * canvas.em)));
         if !wire.is_cut && wire.label.style != Style::Bad {
             let point = |step| along(index, f64::from(step) / f64::from(SEGMENTS));
             lines.add_polyline(&(0..=SEGMENTS).map(point).collect::<Vec<_>>());

@@ -20,7 +20,7 @@ use crate::workers::reader::queries::FaultOption;
 const STOPPING_FAULTS: [&str; 3] = ["crash", "restart", "pause"];
 
 /// The elements that show the effect of a slider.
-const KEPT_VISIBLE: &str = "rect.f-card, circle.f-target, .f-button, .c-number, .because";
+const KEPT_VISIBLE: &str = ".f-card, [data-part] > .f-target, .f-message, .c-number, .because";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PartPopoverProps {
@@ -71,7 +71,7 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
         <Popover class="fault-menu" label={if ends.is_some() { target.label.clone() } else { label.clone() }} source={target.source.clone()} anchor={target.anchor}
             avoids={KEPT_VISIBLE} {is_ready} {node_ref} {on_dismiss}>
             if ends.is_some() { <h2>{ &target.label }</h2>{ faults.clone() } }
-            <div class="part">
+            <div class="part-controls">
                 <h2>{ label.clone() }</h2>
                 <PartSliders {controls} design={run.design.clone()} entries={run.entries.clone()} dispatch={run.dispatch.clone()} />
                 if ends.is_none() { { faults } }
