@@ -94,7 +94,7 @@ fn row(check: &Check<'_>, props: &ChecksProps) -> Html {
     };
     let is_open = props.is_open(check) && !props.is_stale;
     let key = format!("{}{}", if check.is_slo { SLO_KEY_PREFIX } else { "" }, check.id);
-    let verdict = (!is_open).then(|| OpenVerdict { badge: key, evidence: check.evidence.cloned() });
+    let verdict = (!is_open).then(|| OpenVerdict { key, evidence: check.evidence.cloned() });
     let onclick = props
         .dispatch
         .callback(move |_| Action::Evidence(EvidenceAction::Verdict(verdict.clone())));

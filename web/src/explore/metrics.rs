@@ -47,21 +47,23 @@ struct MetricsProps {
 #[component]
 fn Metrics(props: &MetricsProps) -> Html {
     let metrics = &props.summary.metrics;
-    let first_groups = use_memo((), |()| props.pinned.clone());
+    let opening_ids = use_memo((), |()| props.pinned.clone());
     let unfolded = use_mut_ref(Vec::new);
     let mut unfolded = unfolded.borrow_mut();
-    for group in first_groups.iter().take(1).chain(&props.chosen).map(|id| metric_group(id)) {
+    for group in opening_ids.iter().take(1).chain(&props.chosen).map(|id| metric_group(id)) {
         if !unfolded.contains(&group) {
             unfolded.push(group);
         }
     }
     let groups: Vec<_> = metrics.iter().map(|metric| metric_group(&metric.id)).collect();
-    let titles = first_groups.iter().map(|id| metric_group(id)).chain(groups.iter().copied());
+    let titles = opening_ids.iter().map(|id| metric_group(id)).chain(groups.iter().copied());
     let group = |title: &'static str| {
         let members = metrics.iter().zip(&groups).filter(|(_, group)| **group == title);
         let (first, _) = members.clone().next()?;
+        // "Latency: p50 20 ms" does not repeat the title.
+        let name = first.name.replace(title, "").replace(&title.to_lowercase(), "");
         let preview =
-            first.value.map(|value| format!("{} {}", first.name, first.unit.print(value)));
+            first.value.map(|value| format!("{} {}", name.trim(), first.unit.print(value)));
         let content = members.map(|(metric, _)| row(metric, props)).collect();
         let preview = preview.filter(|text| title.len() + text.len() <= MAX_ROW_LENGTH);
         Some(rows::fold(title, &preview.unwrap_or_default(), unfolded.contains(&title), content))
@@ -91,6 +93,7 @@ fn row(metric: &Metric, props: &MetricsProps) -> Html {
         let print = |metric: &Metric| metric.value.map(|value| metric.unit.print(value));
         earlier.metric(&metric.id).and_then(print) != print(metric)
     });
+    let lacks_chart = is_chosen && chart_of(&props.summary, &metric.id).is_none();
     let (from, to) = props.summary.window;
     html! {
         <div key={metric.id.clone()} class="metric" data-number={metric.id.clone()}>
@@ -99,10 +102,11 @@ fn row(metric: &Metric, props: &MetricsProps) -> Html {
             </button>
             { pin_button(&metric.name, is_pinned, on_pin) }
             if is_chosen {
-                <p class="evidence">
+                <details class="evidence" open={lacks_chart}>
+                    <summary>{ "Definition" }</summary>
                     { &metric.definition }{ format!(" Measurement window: {from:.0} s to {to:.0} s.") }
-                    { chart_of(&props.summary, &metric.id).is_none().then_some(" This number has no chart over time.") }
-                </p>
+                    { lacks_chart.then_some(" This number has no chart over time.") }
+                </details>
             }
         </div>
     }

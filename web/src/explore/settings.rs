@@ -33,7 +33,8 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
         }
     }
     let mut standard = html! { <div class="standard">{ list(&design.standard) }</div> };
-    if state.settings.original().locks().is_some() {
+    let is_locked = state.settings.original().locks().is_some();
+    if is_locked {
         standard = lock::locked_fieldset(standard);
     }
     let dispatch = state.dispatcher();
@@ -44,16 +45,29 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
                 <h2>{ "Controls" }</h2>
                 <div>{ list(&own) }</div>
                 { other_step_settings(state) }
-                { rows::fold("Latency, failures and load", "", design.controls.is_empty() || is_sheet, standard) }
+                { rows::fold("Latency, failures and load", "", !is_locked && (design.controls.is_empty() || is_sheet), standard) }
             </section>
             <h2>{ "Design" }</h2>
             { parts(state).unwrap_or_default() }
-            if !state.workspace.is_open() { { rows::tool("Edit the design", "", None, dispatch.callback(|_| Action::Editor(true))) } }
+            if !state.workspace.is_open() { { edit_row(state, is_sheet) } }
             <h2>{ "Run" }</h2>
             { faults(state).unwrap_or_default() }
             <p class="item seed"><span>{ "Seed" }</span><b>{ state.seed() }</b>{ icon_button(Icon::Dice, "New seed", false, dispatch.callback(|_| Action::Seed(browser::new_seed()))) }</p>
         </ContextProvider<PinnedSettings>>
     }
+}
+
+/// Opens the workspace. A sheet closes, because it would leave the canvas little room.
+fn edit_row(state: &StateHandle, is_sheet: bool) -> Html {
+    let dispatch = state.dispatcher();
+    let onclick = move |_: MouseEvent| {
+        dispatch.dispatch(Action::Editor(true));
+        if is_sheet {
+            dispatch.dispatch(super::toggle(false));
+        }
+        focus_after_render(".workspace .viewport");
+    };
+    rows::tool("Edit the design", "", None, onclick.into())
 }
 
 /// A control with its pin. If the stage shows the control, only its name is repeated here.
@@ -116,7 +130,12 @@ fn parts(state: &StateHandle) -> Option<Html> {
         });
         html! { <button type="button" class="item tool" data-select={name.clone()} {onclick}><span>{ label.replace("->", " \u{2192} ") }</span></button> }
     };
-    Some(rows::fold("Nodes and calls", "", false, nodes.chain(calls).map(row).collect()))
+    Some(rows::fold(
+        "Nodes and calls",
+        "",
+        state.workspace.is_open(),
+        nodes.chain(calls).map(row).collect(),
+    ))
 }
 
 fn faults(state: &StateHandle) -> Option<Html> {

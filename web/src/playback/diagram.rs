@@ -11,7 +11,7 @@ use netsplit_session::internal::region_latencies;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt, FaultList, Selection};
+use crate::store::{FaultList, Selection};
 use crate::ui::focus::button_handlers;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
@@ -30,18 +30,11 @@ pub(crate) struct DiagramProps {
     pub evidence: Vec<u32>,
     #[prop_or_default]
     pub selection: Option<Selection>,
-    /// The height up to which the diagram grows, in pixels; `None` if it fills its container.
-    #[prop_or_default]
-    pub max_height: Option<f64>,
     pub class: Classes,
     /// Receives a click, or the key that stands for one; `None` if the diagram is a mere picture.
     #[prop_or_default]
     pub on_pick: Option<Callback<Event>>,
 }
-
-/// The minimum height of a diagram that chooses its own, and the height up to which it is shown whole, in pixels.
-const MIN_HEIGHT: f64 = 220.0;
-pub(super) const MAX_HEIGHT: f64 = 820.0;
 
 #[component]
 pub(crate) fn Diagram(props: &DiagramProps) -> Html {
@@ -55,20 +48,14 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         evidence_processes: props.evidence.clone(),
         interactive: props.on_pick.is_some(),
     };
-    let mut sheet = Sheet::fixed((width, height), props.design.positions());
-    if let Some(max_height) = props.max_height {
-        sheet.heights = (MIN_HEIGHT, max_height);
-    }
+    let sheet = Sheet::fixed((width, height), props.design.positions());
     let drawn = (width > 0.0).then(|| diagram.draw(&sheet, &props.frame, &marks));
     let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn.as_ref(), true);
-    let style = drawn
-        .zip(props.max_height)
-        .map(|(drawn, max)| format!("height:{:.0}px", drawn.scene.height.min(max)));
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);
     html! {
         <>
-            <div class={classes!(props.class.clone(), zoomed.class)} {style} ref={node_ref} {onclick} {onkeydown}>{ zoomed.svg }</div>
+            <div class={classes!(props.class.clone(), zoomed.class)} ref={node_ref} {onclick} {onkeydown}>{ zoomed.svg }</div>
             { zoomed.button }
         </>
     }
@@ -84,12 +71,6 @@ pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged>
             with_tags(Arranged::new(topology.clone(), latencies.clone()), tags.clone())
         },
     )
-}
-
-/// Selects the part of the diagram that an event targets.
-pub(super) fn select_target(topology: &Topology, dispatch: &Dispatch) -> Callback<Event> {
-    let topology = topology.clone();
-    dispatch.callback(move |event| Action::Select(selection_at_target(&event, &topology)))
 }
 
 /// The processes involved in any verdict's evidence at time `at`.

@@ -21,12 +21,13 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let is_playing = state.playback.is_playing();
     let (icon, name) = if is_playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     let onclick = state.dispatcher().callback(move |_| Action::Play(!is_playing));
+    let time = state.playback.timeline_time(state.design());
+    let is_round = (time * 10.0 - (time * 10.0).round()).abs() < 0.005;
     let decimals = match state.settings.duration() {
-        ..100.0 if state.playback.clip().has_slow_motion() || !is_playing => 3,
+        ..100.0 if state.playback.clip().has_slow_motion() || !is_playing && !is_round => 3,
         ..10.0 => 2,
         _ => 1,
     };
-    let time = state.playback.timeline_time(state.design());
     let is_quiet = is_playing && !state.view.has_acted() && state.view.section().is_none();
     html! {
         <div class={classes!("transport", is_quiet.then_some("is-quiet"))}>

@@ -190,7 +190,7 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
 #[hook]
 pub(crate) fn use_default_curves(state: &StateHandle) {
     let lab = Sliders::precomputed_curves_name(&state.settings, &state.runs)
-        .filter(|_| !state.race.is_active());
+        .filter(|_| !state.race.is_active() && !state.settings.is_challenge());
     let dispatch = state.dispatcher();
     use_effect_with(lab.map(str::to_owned), move |lab| {
         // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.

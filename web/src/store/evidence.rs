@@ -16,7 +16,7 @@ const MAX_BARS_AND_ROWS: (u32, u32) = (400, 18);
 /// The maximum number of messages in the space-time diagram, and also the maximum number of events.
 const MAX_ARROWS: u32 = 400;
 
-/// Prefix of an SLO's badge key. A verdict's key is its id.
+/// Prefix of an SLO's key. A verdict's key is its id.
 pub const SLO_KEY_PREFIX: &str = "want ";
 
 /// View state of the Operations and Space-time tabs.
@@ -45,8 +45,8 @@ pub struct EvidenceView {
 /// A verdict or SLO whose details are open.
 #[derive(Clone, PartialEq, Debug)]
 pub struct OpenVerdict {
-    /// The key that identifies the verdict's or SLO's badge.
-    pub badge: String,
+    /// The key that identifies the verdict or SLO.
+    pub key: String,
     /// Evidence of the violation.
     pub evidence: Option<Evidence>,
 }
@@ -90,18 +90,18 @@ pub enum EvidenceAction {
 impl OpenVerdict {
     /// The verdict id or SLO expression.
     pub fn id(&self) -> &str {
-        self.badge.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&self.badge)
+        self.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&self.key)
     }
 
     /// Looks up this verdict in the summary of a new run. An SLO is matched by its index, so that it stays open when its text is edited.
     pub(crate) fn for_new_run(&self, previous: Option<&Summary>, summary: &Summary) -> Self {
         let new_slo_key = || {
-            let slo_text = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
+            let slo_text = self.key.strip_prefix(SLO_KEY_PREFIX)?;
             let index = previous?.objectives.iter().position(|slo| slo.want == slo_text)?;
             Some(format!("{SLO_KEY_PREFIX}{}", summary.objectives.get(index)?.want))
         };
         let mut open_verdict =
-            Self { badge: new_slo_key().unwrap_or_else(|| self.badge.clone()), evidence: None };
+            Self { key: new_slo_key().unwrap_or_else(|| self.key.clone()), evidence: None };
         open_verdict.evidence =
             summary.verdict(open_verdict.id()).and_then(|verdict| verdict.evidence.clone());
         open_verdict

@@ -294,9 +294,9 @@ impl Panel {
             );
             return effects![ErrorsMessage::Report(problem)];
         }
-        let badge = if is_slo { format!("{SLO_KEY_PREFIX}{id}") } else { id };
+        let key = if is_slo { format!("{SLO_KEY_PREFIX}{id}") } else { id };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
-        self.open_verdict(Some(OpenVerdict { badge, evidence }))
+        self.open_verdict(Some(OpenVerdict { key, evidence }))
     }
 
     /// Reports a chart that the link names and the run lacks.

@@ -17,7 +17,8 @@ use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
-use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, Section, StateHandle};
+use crate::ui::focus::focus_after_render;
 use inline_field::InlineField;
 use palette::Palette;
 
@@ -28,6 +29,10 @@ const DRAG_THRESHOLD: f64 = 6.0;
 pub(crate) fn draw(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();
     let shows_text = state.workspace.shows_text();
+    let on_done = dispatch.callback(|_| {
+        focus_after_render(".c-time .play");
+        Action::Editor(false)
+    });
     let failed_fields = state.edits.field_inputs().iter().filter(|entry| {
         ["title", "claim", "label", "positions", slos::NEW_SLO_PATH]
             .iter()
@@ -41,7 +46,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
             <div class="toolbar">
                 <Palette at={state.inspector.insertion_point()} original={state.settings.original().clone()} dispatch={dispatch.clone()} />
                 <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
-                <button type="button" onclick={dispatch.callback(|_| Action::Editor(false))}>{ "Done" }</button>
+                <button type="button" onclick={on_done}>{ "Done" }</button>
             </div>
             <div class="panes">
                 if shows_text { { text::draw(state) } }
@@ -55,7 +60,12 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
                     </div>
                 </div>
             </div>
-            <div class="selection">{ selection::actions(state) }</div>
+            <div class="selection">
+                if state.inspector.selection().is_some() && state.view.section().is_none() {
+                    <button type="button" onclick={dispatch.callback(|_| Action::Explore(Some(Section::Settings)))}>{ "All settings" }</button>
+                }
+                { selection::actions(state) }
+            </div>
         </section>
     }
 }

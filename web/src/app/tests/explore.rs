@@ -54,7 +54,7 @@ fn a_number_or_an_slo_opens_its_chart() {
             "{metric}"
         );
     }
-    let verdict = OpenVerdict { badge: format!("want {slo}"), evidence: None };
+    let verdict = OpenVerdict { key: format!("want {slo}"), evidence: None };
     let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(verdict))));
     assert_eq!(state.panel.linked_chart(), Some("availability"));
 }

@@ -336,8 +336,8 @@ fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
         frame: Frame::default(),
     })));
     assert_eq!((state.panel.tab(), state.playback.cursor()), (Tab::Operations, 5.5));
-    let badge = state.panel.evidence().proof.as_ref().map(|proof| proof.badge.as_str());
-    assert_eq!(badge, Some("conservation"));
+    let key = state.panel.evidence().proof.as_ref().map(|proof| proof.key.as_str());
+    assert_eq!(key, Some("conservation"));
 }
 
 #[test]

@@ -97,7 +97,7 @@ fn run_with_slo(run: u32, want: &str) -> Action {
 #[test]
 fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     const PATH: &str = "objectives.0.want";
-    let open_verdict = OpenVerdict { badge: "want p99 <= 1s".to_owned(), evidence: None };
+    let open_verdict = OpenVerdict { key: "want p99 <= 1s".to_owned(), evidence: None };
     let state = start_lab().after(run_with_slo(1, "p99 <= 1s"));
     let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(open_verdict))));
     let state = state.after(set_control(PATH, "happiness >= 3", false));

@@ -38,7 +38,7 @@ fn the_time_range_follows_the_cursor() {
 #[test]
 fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
     let evidence = |requests: &[u32], processes: &[u32]| OpenVerdict {
-        badge: "linearizable".to_owned(),
+        key: "linearizable".to_owned(),
         evidence: Some(Evidence {
             at: 12.0,
             requests: requests.to_vec(),

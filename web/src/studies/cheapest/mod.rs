@@ -105,7 +105,7 @@ fn prerequisite_warnings(suggestions: &Suggestions, dispatch: &Dispatch) -> Html
                 <p class="caution" role="status">
                     { "The optimizer needs at least one SLO, but this scenario has none. " }
                     <button type="button" class="do" {onclick}>{ "Add SLOs for 99.9 % availability and a p99 of 250 ms" }</button>
-                    { ", then select their badges above the metrics to edit them." }
+                    { ", then edit them under Metrics." }
                 </p>
             }
             if suggestions.lacks_prices {
