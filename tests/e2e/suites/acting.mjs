@@ -132,6 +132,8 @@ export const tests = {
     assert.ok((await reader.messages()).includes(first));
     await afterRun(page, () => slider(page, "r").press("Home"));
     await shows(page.locator(".c-actions"), /“write v\d+” .* It does not arrive/);
+    await shows(page.locator(".because"), /was lost.* This (write|read) /);
+    await shows(page.locator(".c-operation"), /^This (write|read).*Duration.*\d m?s$/);
     const undo = () => afterRun(page, () => button(page, BUTTON.undo).click());
     await undo();
     await undo();

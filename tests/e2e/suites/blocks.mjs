@@ -166,7 +166,7 @@ export const tests = {
     assert.equal(await frame.locator(".c-checks summary").innerText(), "Checks are decided later");
     assert.equal(await frame.locator(".is-failing").count(), 0);
     await frame.locator("[data-go=next]").click();
-    await frame.locator(".c-checks summary", { hasText: "failed" }).waitFor();
+    await frame.locator(".c-checks .c-failed").waitFor();
   }),
 
   "a slide has a maximum height, a bare figure, and the keys that the block does not use": onPost(

@@ -100,7 +100,7 @@ async function misfits(picture) {
     const { left, right, bottom, width } = element.getBoundingClientRect();
     return width === 0 || left < 0 || right > innerWidth || bottom > innerHeight;
   };
-  const verdict = "summary.c-failed b + span, summary b:empty + span, summary:not(.c-failed) b:not(:empty)";
+  const verdict = ".c-checks summary > span";
   const parts = all(`.c-head > *, .play, [data-timeline], .because, [data-control] :is(input, select, button), [data-metric]:first-child, ${verdict}`);
   const [controls, sliders, numbers] = ["[data-control]", "[data-control] [type=range]", "[data-metric]"].map((one) => all(one).length);
   return [
@@ -157,7 +157,7 @@ export const tests = {
   "a failed check says so, and opens its explanation": async (world) => {
     const page = await world.open("?lab=start&embed=1", SMALL);
     const outcome = page.locator(".c-checks summary");
-    assert.match(await outcome.textContent(), /\d checks? failed/);
+    assert.match(await outcome.textContent(), /^Availability below/);
     await outcome.click();
     await page.getByRole("listitem").filter({ hasText: ": failed" }).first().waitFor();
     assert.deepEqual(await violations(page), []);

@@ -1,10 +1,10 @@
-// The text of a lab's steps in the simple view of a phone.
+// The statement: it is short, readable and whole, also on a phone.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { FULL, SITE } from "../harness.mjs";
-import { settled } from "../page.mjs";
+import { afterRun, settled, shows, typed } from "../page.mjs";
 import { SCREENS, go } from "../steps.mjs";
 
 const labFile = (name) => JSON.parse(readFileSync(path.join(SITE, "labs", `${name}.json`), "utf8"));
@@ -45,6 +45,21 @@ async function everyStepIsWhole(world) {
   assert.deepEqual(texts, []);
 }
 
+/** @param {import("../harness.mjs").World} world */
+async function statementMatchesScreen(world) {
+  world.prefetches = false;
+  const page = await world.open("?lab=start&t=15s&tiles=cost", SCREENS.phone);
+  const statement = page.locator(".because > span");
+  await typed(page, "attempts").fill("2");
+  await afterRun(page, () => typed(page, "attempts").press("Enter"));
+  await shows(statement, /^More requests succeed on another replica when App 2 is down\.$/);
+  assert.ok(await statement.evaluate((text) => parseFloat(getComputedStyle(text).fontSize) >= 16));
+  await shows(page.locator("[data-metric=availability]"), /→ 100/);
+  await shows(page.locator(".f-callout"), /App 2 is down/);
+  await page.locator(".f-callout").waitFor({ state: "hidden" });
+}
+
 export const tests = {
+  "a statement brings its number to the stage, and no callout repeats it": statementMatchesScreen,
   "no step's text is cut on a phone (one lab; all with --full)": Object.assign(everyStepIsWhole, FULL ? { minutes: 30 } : {}),
 };

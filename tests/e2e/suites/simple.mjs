@@ -153,7 +153,7 @@ export const tests = {
     await button(page.locator(".c-extra"), /latency/i).click();
     await slider(page, "global.latency").waitFor();
     assert.deepEqual(await controls(), ["pools", "slow", "global.loss", "global.latency"]);
-    await shows(page.locator(".c-failed"), /2 checks failed\s+Availability for B below 99%/);
+    await shows(page.locator(".c-failed"), /^Availability for B below 99%, and 1 more/);
   },
 
   "an answer gives way to the measured sentence and returns, which shifts nothing": async (world) => {

@@ -70,7 +70,7 @@ fn duplicates_are_attributed_to_broker_redelivery() {
         &sentences,
         [
             "redelivered to Payment. More writes get applied twice.",
-            "Fewer writes get applied twice. Before, more did because unacknowledged events were redelivered to Payment",
+            "Fewer writes get applied twice, but some still do because unacknowledged events are redelivered to Payment",
         ],
     );
 }

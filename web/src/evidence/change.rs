@@ -2,7 +2,8 @@
 
 use gloo_timers::callback::Timeout;
 
-use netsplit_session::internal::{Check, checks};
+use netsplit_analysis::internal::fits_statement;
+use netsplit_session::internal::{Check, Finding, checks};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -60,7 +61,7 @@ fn diagnosis(state: &State) -> Option<Html> {
 }
 
 /// The button that starts the search for a fix. A block and a downloaded file cannot load the tools.
-fn fix_button(state: &StateHandle) -> Html {
+pub(crate) fn fix_button(state: &StateHandle) -> Html {
     if !finding::misses_own_slo(state) || state.lacks_results() || host::is_present() {
         return Html::default();
     }
@@ -68,15 +69,34 @@ fn fix_button(state: &StateHandle) -> Html {
     html! { <button type="button" class="find-fix" {onclick}>{ "Find a fix" }</button> }
 }
 
+/// Renders a finding's statement, with the first mention of its cause's place in bold.
+pub(crate) fn emphasised(finding: &Finding) -> Html {
+    let says = finding.says.as_str();
+    let mention = finding.topic.place_labels.iter().find_map(|label| {
+        let (before, after) = says.split_once(label.as_str())?;
+        let is_word =
+            !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric);
+        is_word.then(|| html! { <>{ before }<b>{ label }</b>{ after }</> })
+    });
+    mention.unwrap_or_else(|| html! { { says } })
+}
+
+/// The words of the step's answer or of the measured statement.
+fn plain_text(state: &State) -> &str {
+    let before = finding::comparison_run(state).map(|reference| reference.run);
+    let found = state.findings.for_runs(before, state.runs.shown_id(), &state.settings);
+    state.stated_answer().or(found.map(|found| found.says.as_str())).unwrap_or_default()
+}
+
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
-fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
+fn explanation(state: &State) -> Option<(Html, Option<bool>)> {
     let baseline = finding::comparison_run(state).filter(|_| state.is_settled())?;
     if let Some(reason) = finding::incomparable_reason(state) {
-        return Some((reason, None));
+        return Some((html! { { reason } }, None));
     }
     let result =
         state.findings.for_runs(Some(baseline.run), state.runs.shown_id(), &state.settings)?;
-    Some((&result.says, result.is_better))
+    Some((emphasised(result), result.is_better))
 }
 
 /// The label of each control that differs, with its values in `a` and `b`.
@@ -150,11 +170,19 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
         (None, Some(_)) => (PENDING, Html::default()),
         (None, None) => measured_statement(state, fallback),
     };
+    let button = if finding::hides_harm(state) { " Show me" } else { "" };
+    let fits_after = |change: &str| {
+        fits_statement(format!("{change} {}{button}", plain_text(state)).trim_start())
+    };
+    // A reader who has moved the slider can do without its name.
+    let change = unseen_change(state)
+        .filter(|change| state.sliders.last_moved().is_none() || fits_after(change));
+    let is_short =
+        !finding::shows_diagnosis(state) && fits_after(change.as_deref().unwrap_or_default());
     html! {
-        <Fitted class={classes!("because", tone)} role="status">
+        <Fitted class={classes!("because", tone, is_short.then_some("is-short"))} role="status">
             if tone != PENDING {
-                { fix_button(state) }
-                if let Some(change) = unseen_change(state) { <i>{ change }{ " " }</i> }
+                if let Some(change) = change { <i>{ change }{ " " }</i> }
                 { text }
                 { crate::playback::show_me::draw(state) }
             }

@@ -3,6 +3,7 @@
 pub(crate) mod controls;
 mod curve;
 mod figure_menu;
+mod operation;
 mod plot;
 pub(crate) mod race;
 mod results;

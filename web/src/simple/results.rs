@@ -4,7 +4,7 @@ use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::time::Span;
-use netsplit_model::scenario::Widget;
+use netsplit_model::scenario::{StepTarget, Widget};
 use netsplit_scenario::internal::cause::Harm;
 use netsplit_session::internal::{Check, Point, checks};
 use yew::prelude::*;
@@ -29,16 +29,23 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
         && state.view.options().applied_step().is_none();
     html! {
         <section class={classes!("c-results", state.findings.opened_with_symptoms(state).then_some("has-symptoms"))} aria-label="Results">
-            { metric_tiles(state, summary) }
-            { change::draw(state, answer, initial_prompt(state)) }
-            if state.runs.is_aborted() {
-                <Popup class="c-checks" is_open=false>
-                    <summary class="c-inconclusive">{ Icon::Unknown.draw() }<span>{ "Not checked" }</span></summary>
-                    <ul><li>{ change::ABORTED_STATEMENT }</li></ul>
-                </Popup>
+            if let Some(operation) = state.statement_topic().and_then(|topic| topic.operation.as_ref()) {
+                { super::operation::draw(operation, state.is_settled() && state.findings.has_finding_for(state.runs.shown_id())) }
             } else {
-                { check_summary(state, summary, state.runs.caveats(), is_open) }
+                { metric_tiles(state, summary) }
             }
+            { change::draw(state, answer, initial_prompt(state)) }
+            <div class="c-status">
+                if state.lacks_results() {
+                    <Popup class="c-checks" is_open=false>
+                        <summary class="c-inconclusive">{ Icon::Unknown.draw() }<span>{ "Not checked" }</span></summary>
+                        <ul><li>{ change::ABORTED_STATEMENT }</li></ul>
+                    </Popup>
+                } else {
+                    { check_summary(state, summary, state.runs.caveats(), is_open) }
+                }
+                { change::fix_button(state) }
+            </div>
         </section>
     }
 }
@@ -66,21 +73,10 @@ fn is_about_answer(state: &State) -> bool {
 fn tile_metrics(state: &State) -> Vec<&Metric> {
     let mut metrics = state.shown_metrics();
     let is_named = |metric: &&Metric| state.step_shows(&metric.id);
-    if is_about_answer(state)
-        && state.view.options().tiles.is_none()
-        && metrics.iter().any(is_named)
-    {
+    if is_about_answer(state) && !state.has_chosen_numbers() && metrics.iter().any(is_named) {
         metrics.retain(is_named);
     }
     metrics
-}
-
-/// The CSS class that says which tiles a narrow screen keeps: the first by default, and all that an answer speaks of unless it also needs the checks.
-fn tiles_class(state: &State, metrics: &[&Metric]) -> Option<&'static str> {
-    let is_named = is_about_answer(state)
-        && state.lesson.highlighted().len() == metrics.len()
-        && metrics.iter().all(|metric| state.step_shows(&metric.id));
-    state.view.options().tiles.is_none().then_some(if is_named { "is-named" } else { "is-default" })
 }
 
 fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
@@ -122,7 +118,7 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
             is_failing,
         )
     });
-    html! { <div class={classes!("c-numbers", tiles_class(state, &metrics), curve_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
+    html! { <div class={classes!("c-numbers", curve_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
 /// A number, which opens its chart. An embed keeps the pictures that its author chose.
@@ -181,7 +177,7 @@ fn initial_prompt(state: &State) -> Html {
                 return Html::default();
             };
             if !finding.says.is_empty() {
-                return html! { &finding.says };
+                return change::emphasised(finding);
             }
             let cue = state
                 .runs
@@ -209,6 +205,16 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
 }
 
+/// The button that opens a failed check in the Explore panel.
+fn evidence_button(state: &StateHandle, check: &Check<'_>) -> Html {
+    if check.evidence.is_none() || state.view.is_embed() || state.race.is_active() {
+        return Html::default();
+    }
+    let target = StepTarget::Verdict(check.id.to_owned());
+    let onclick = state.dispatcher().callback(move |_| Action::Show(target.clone()));
+    html! { <button type="button" aria-label={format!("Evidence: {}", check.failure)} {onclick}>{ "Evidence" }</button> }
+}
+
 /// True if the step shows the check's verdict or metric.
 fn is_step_topic(state: &State, check: &Check<'_>) -> bool {
     let subject = check.subject();
@@ -229,7 +235,7 @@ pub(super) fn check_summary(
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
     let mut decided_checks: Vec<_> =
         current_checks.iter().filter(|check| !state.is_decided_later(summary, check)).collect();
-    // Naming a failure that the answer does not speak of would compete with it.
+    // The failure that the answer speaks of is named first.
     let is_off_topic = |check: &Check<'_>| {
         is_about_answer(state)
             && !state.lesson.highlighted().is_empty()
@@ -248,27 +254,18 @@ pub(super) fn check_summary(
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    let mut count_label = worst.map(|worst| {
-        let outcome = worst.outcome();
-        match decided_checks.iter().filter(|check| check.outcome() == outcome).count() {
-            1 => format!("1 check {outcome}"),
-            count => format!("{count} checks {outcome}"),
-        }
+    let text = Check::failure_headline(&decided_checks, summary).unwrap_or_else(|| match worst {
+        Some(worst) => format!("{}: {}", worst.name, worst.outcome()),
+        None if has_later_checks => "Checks are decided later".to_owned(),
+        None if current_checks.is_empty() => "No checks".to_owned(),
+        None => "All checks passed".to_owned(),
     });
-    let count_only = count_label.take_if(|_| worst.is_some_and(|check| is_off_topic(check)));
-    let text = match worst {
-        Some(worst) if worst.holds == CheckOutcome::No => worst.failure.as_str(),
-        Some(worst) => &worst.name,
-        None if has_later_checks => "Checks are decided later",
-        None if current_checks.is_empty() => "No checks",
-        None => "All checks passed",
-    };
     let line = |check: &Check<'_>| {
-        html! { <li>{ witness_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
+        html! { <li>{ witness_button(state, check) }{ evidence_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
     };
     html! {
         <Popup class="c-checks" {is_open}>
-            <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ count_only.as_deref().unwrap_or(text) }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
+            <summary {class}>{ icon.draw() }<span>{ text }{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.to_string()) }</li> }) }

@@ -28,7 +28,7 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     html! {
         <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
             if state.view.options().pictures != Pictures::Charts {
-                <div class={classes!("c-pane", lag_class(state))}>{ figure_or_diagram(state, topology, frame) }</div>
+                <div class={classes!("c-pane", lag_class(state), state.callout_repeats_statement().then_some("repeats-statement"))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
             if has_side_pane(state) && paint_stage >= PaintStage::Panel {
                 <div class="c-pane c-detail">{ chart_or_tab(state, summary) }</div>

@@ -104,6 +104,11 @@ impl Findings {
         self.latest.as_ref().is_some_and(|answer| answer.0.run == run)
     }
 
+    /// The current step's most recent finding, which may be that of an earlier run.
+    pub(super) fn latest_of_step(&self, settings: &Settings) -> Option<&(FindingKey, Finding)> {
+        Some(&**self.latest.as_ref().filter(|answer| is_for_current_step(answer, settings))?)
+    }
+
     /// The finding for these runs, once it has arrived.
     pub(crate) fn for_runs(
         &self,
@@ -111,8 +116,7 @@ impl Findings {
         run: u32,
         settings: &Settings,
     ) -> Option<&Finding> {
-        let (key, finding) =
-            &**self.latest.as_ref().filter(|answer| is_for_current_step(answer, settings))?;
+        let (key, finding) = self.latest_of_step(settings)?;
         ((key.before, key.run) == (before, run)).then_some(finding)
     }
 }

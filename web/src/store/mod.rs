@@ -38,6 +38,7 @@ mod slider_row;
 pub(crate) mod sliders;
 pub mod source;
 mod stage;
+mod statement;
 pub mod study;
 pub(crate) mod target;
 mod workspace;

@@ -187,6 +187,7 @@ impl State {
                 metrics.extend(summaries.iter().copied().find_map(|summary| summary.metric(id)));
             }
         }
+        self.add_stated_metric(&mut metrics);
         metrics
     }
 }

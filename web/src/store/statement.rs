@@ -1,6 +1,7 @@
 //! What the measured statement speaks of, which the numbers and the figure must match.
 
-use netsplit_base::summary::{Metric, Summary};
+use netsplit_base::summary::Metric;
+use netsplit_replay::internal::drawing;
 use netsplit_session::internal::StatementTopic;
 
 use super::{State, finding};
@@ -23,18 +24,24 @@ impl State {
         (is_stated && !has_other_text).then_some(&found.topic)
     }
 
+    /// True if the figure's callout gives the same cause as the statement.
+    pub(crate) fn callout_repeats_statement(&self) -> bool {
+        let stated = self.statement_topic().and_then(|topic| topic.cause.as_ref());
+        stated.zip(self.stage().drawn_figure()).is_some_and(|(cause, figure)| {
+            drawing::of(&figure).callout_cause.as_ref() == Some(cause)
+        })
+    }
+
     /// Adds the number that the statement speaks of. It takes the place of the second default number, but never of a chosen number.
-    pub(super) fn add_stated_metric<'a>(
-        &self,
-        metrics: &mut Vec<&'a Metric>,
-        summary: &'a Summary,
-    ) {
+    pub(super) fn add_stated_metric<'a>(&'a self, metrics: &mut Vec<&'a Metric>) {
         let stated = self.statement_topic().and_then(|topic| topic.metric.as_ref());
         let is_wanted = |id: &&String| {
             metrics.iter().all(|shown| shown.id != **id)
                 && !self.pins.numbers().removed.contains(id)
         };
-        if let Some(metric) = stated.filter(is_wanted).and_then(|id| summary.metric(id)) {
+        if let Some(metric) =
+            stated.filter(is_wanted).and_then(|id| self.runs.summary()?.metric(id))
+        {
             if !self.has_chosen_numbers() {
                 metrics.truncate(1);
             }

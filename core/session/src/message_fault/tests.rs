@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
+use netsplit_base::unit::Unit;
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_replay::internal::drawing::{self, Delivery, Stop};
@@ -234,6 +235,28 @@ fn the_statement_compares_the_operation_with_the_run_without_the_fault() {
             drawn.0.title()
         )
     );
+}
+
+#[test]
+fn a_later_drag_reports_the_same_operation() {
+    for (id, message, noun) in
+        [("saga-orchestration", "compensate", "saga"), ("raft-election", "vote", "election")]
+    {
+        let lab = Screen::lab(id);
+        let mut messages = lab.messages().into_iter();
+        let drawn = messages.find(|(drawn, _)| drawn.name.to_lowercase().contains(message));
+        let acted = lab.lose(&drawn.unwrap());
+        let document = acted.changed("global.latency", "0.1ms");
+        let run = experiment::run(&document, 1).unwrap();
+        let dragged =
+            Finder::default().find(&document, &run, Some(&acted.document), &acted.brief).unwrap();
+        let before = acted.finding.topic.operation.expect(&acted.finding.says);
+        let after = dragged.topic.operation.expect(&dragged.says);
+        assert_eq!((&*after.noun, after.durations.0), (noun, before.durations.1));
+        assert_ne!(after.durations.0, after.durations.1);
+        let duration = Unit::Seconds.print(after.durations.1.unwrap());
+        assert!(dragged.says.contains(&format!("after {duration}")), "{}", dragged.says);
+    }
 }
 
 #[test]

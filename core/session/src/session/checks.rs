@@ -4,6 +4,9 @@ use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id
 use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_scenario::internal::is_accounting;
 
+/// The number of characters that a line of failed checks has room for.
+const MAX_HEADLINE_LENGTH: usize = 42;
+
 /// An SLO or a verdict.
 #[derive(Clone, Debug)]
 pub struct Check<'a> {
@@ -82,6 +85,26 @@ impl Check<'_> {
         self.holds == CheckOutcome::Yes && self.warnings.is_empty()
     }
 
+    /// Names the failed checks, or the first of them if they do not all fit on a line. `None` if none has failed.
+    pub fn failure_headline(checks: &[&Self], summary: &Summary) -> Option<String> {
+        let mut failed = checks.to_vec();
+        failed.retain(|check| check.holds == CheckOutcome::No);
+        let (first, others) = failed.split_first()?;
+        let name = |check: &Self| {
+            summary.metric(check.subject()).map_or(&check.name, |metric| &metric.name).clone()
+        };
+        let both = match others {
+            [] => return Some(first.failure.clone()),
+            [second] if second.subject() != first.subject() => {
+                let kind = if first.is_slo && second.is_slo { "SLOs" } else { "checks" };
+                Some(format!("{} and {} {kind} fail", name(first), name(second)))
+            }
+            _ => None,
+        };
+        let both = both.filter(|text| text.chars().count() <= MAX_HEADLINE_LENGTH);
+        Some(both.unwrap_or_else(|| format!("{}, and {} more", first.failure, others.len())))
+    }
+
     /// The outcome in words.
     pub fn outcome(&self) -> &'static str {
         if self.warnings.is_empty() { outcome_word(self.holds) } else { "passed with a warning" }
@@ -157,6 +180,17 @@ mod tests {
         ] {
             assert_eq!(checks(&run_with_slo(slo).0, &[])[0].failure, failure);
         }
+    }
+
+    #[test]
+    fn a_failed_check_is_named_however_many_fail() {
+        let runs = ["availability <= 5%", "p99 <= 1us", "p50 <= 1us"].map(run_with_slo);
+        let failed = runs.each_ref().map(|(summary, _)| checks(summary, &[]).remove(0));
+        let headline = |count| Check::failure_headline(&failed.each_ref()[..count], &runs[0].0);
+        assert_eq!(headline(0), None);
+        assert_eq!(headline(1).unwrap(), "Availability above 5%");
+        assert_eq!(headline(2).unwrap(), "Availability and p99 latency SLOs fail");
+        assert_eq!(headline(3).unwrap(), "Availability above 5%, and 2 more");
     }
 
     #[test]

@@ -8,7 +8,7 @@ use super::elections::Election;
 use super::leaders::{HIGHLIGHT_DURATION, StoreView};
 use super::{Consensus, network};
 use crate::figures::appends::{Append, WritePath};
-use crate::figures::causes::effect_with_cause;
+use crate::figures::causes::{CauseKey, effect_with_cause};
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
 use crate::figures::system::cards;
@@ -55,6 +55,9 @@ pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus)
     let table = cluster.log_table(active_write);
     let mut drawing = Drawing {
         callout: cluster.callout(active_write),
+        callout_cause: view.lasting_vacancy().map(|reason| {
+            CauseKey::of(Mechanism::NoLeader(reason).at(store.processes.start), &cursor.plan.shape)
+        }),
         cards: view.replicas().map(|replica| cluster.server_card(replica, table.first)).collect(),
         is_cluster: true,
         logs: table,

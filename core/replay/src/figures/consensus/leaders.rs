@@ -265,6 +265,21 @@ impl<'a> StoreView<'a> {
         self.store.quorums.map_or("majority", |_| "quorum")
     }
 
+    /// The reason why the store has no leader, unless that is a stage of an election or a failover.
+    pub(super) fn lasting_vacancy(&self) -> Option<Vacancy> {
+        let periods = &self.store.leaderless_periods;
+        let period = periods.get(periods.partition_point(|period| period.to <= self.at))?;
+        let is_lasting = matches!(
+            period.reason,
+            Vacancy::NoMajority
+                | Vacancy::NoCommitQuorum
+                | Vacancy::Partitioned
+                | Vacancy::SlowVotes
+                | Vacancy::RareHeartbeats
+        );
+        (is_lasting && period.from <= self.at).then_some(period.reason)
+    }
+
     /// The tone and the headline for the measured reason why the store has no working leader.
     pub(super) fn leaderless_headline(&self) -> Option<(Tone, String)> {
         let periods = &self.store.leaderless_periods;

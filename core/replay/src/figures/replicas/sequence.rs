@@ -9,7 +9,7 @@ use super::operations::{Attempt, Read};
 use super::quorum::{Exchange, QuorumSource, ReadExample, StoredVersion, quorum_exchanges};
 use super::settings_at;
 use crate::figures::axis::Axis;
-use crate::figures::causes::effect_with_cause;
+use crate::figures::causes::{CauseKey, effect_with_cause};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
 use crate::figures::example::Partner;
@@ -243,6 +243,9 @@ impl<'a> QuorumDiagram<'a> {
             let result = self.add_read(cursor, example, &axis, drawing);
             if read.replied <= cursor.at {
                 drawing.callout = result;
+                drawing.callout_cause = cursor
+                    .cause_at_store(Harm::StaleReads, read.call.request, store.first_process)
+                    .map(|cause| CauseKey::of(cause, &cursor.plan.shape));
             } else if example.write_back.first().is_some_and(|first| first.sent <= cursor.at) {
                 let value = self.version_label(read.call.value);
                 drawing.callout = Style::Waiting

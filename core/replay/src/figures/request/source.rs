@@ -15,7 +15,7 @@ use super::examples::{Candidates, Example, Finding, Selection};
 use super::notes::{self, Note};
 use super::traced::TracedRequest;
 use super::{RequestTrace, caption, format_duration, lanes};
-use crate::figures::causes::{RequestCause, cause_sentence, effect_with_cause};
+use crate::figures::causes::{CauseKey, RequestCause, cause_sentence, effect_with_cause};
 use crate::figures::cursor::playback_second;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
@@ -120,9 +120,12 @@ impl Source for WaterfallSource {
             }
             CaptionTopic::Delayed(cause) => {
                 drawing.callout = Style::Waiting.label(explained(Some(cause)));
+                drawing.callout_cause = Some(CauseKey::of(cause, &moment.plan.shape));
             }
             CaptionTopic::Failure => {
                 drawing.callout.text = explained(cause.map(|known| known.cause));
+                drawing.callout_cause =
+                    cause.map(|known| CauseKey::of(known.cause, &moment.plan.shape));
             }
             _ => {}
         }

@@ -9,6 +9,7 @@ use netsplit_scenario::internal::cause::Harm;
 
 use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
 use crate::figures::axis::{Axis, linear_ticks};
+use crate::figures::causes::CauseKey;
 use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
@@ -177,7 +178,7 @@ impl ReplicaTimeline {
     }
 
     /// A summary of the replicas' state at the cursor or, if recent requests have failed, the cause of the failures.
-    fn callout(&self, moment: &Cursor<'_>) -> Label {
+    fn callout(&self, moment: &Cursor<'_>) -> (Label, Option<CauseKey>) {
         let processes = &moment.plan.shape.processes;
         let is_sibling = |process: &u32| {
             self.history.ever_exists(*process)
@@ -228,9 +229,10 @@ impl ReplicaTimeline {
             .any(|request| request.completed <= to && !request.is_success())
         {
             let cause = moment.cause_and_callout(Harm::Failures, (from, to));
-            return Style::Bad.label(cause.as_ref().map_or("Requests fail", |(_, text)| text));
+            let label = Style::Bad.label(cause.as_ref().map_or("Requests fail", |(_, text)| text));
+            return (label, cause.map(|(cause, _)| CauseKey::of(cause, &moment.plan.shape)));
         }
-        style.label(text)
+        (style.label(text), None)
     }
 }
 
@@ -313,9 +315,11 @@ impl Source for ReplicaTimeline {
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let Some(length) = self.excerpt_length else {
+            let (callout, callout_cause) = self.callout(moment);
             return Drawing {
                 now: time_fraction(Instant::ZERO, moment.recording.end, moment.at),
-                callout: self.callout(moment),
+                callout,
+                callout_cause,
                 ..self.full_drawing.clone()
             };
         };
