@@ -19,10 +19,10 @@ export const raceRows = (designs, width) => (width < 640 ? designs : width >= 32
 export function reservedHeight({ height, maxHeight = Infinity, hide = [], designs = 0, view }, width) {
   const isNarrow = width <= 540;
   const rows = raceRows(designs, width);
-  const race = width < 640 ? (isNarrow ? 270 : 180) + 290 * rows : 180 + (rows === 1 ? 320 : 540);
+  const race = width < 640 ? (isNarrow ? 340 : 260) + 270 * rows : 260 + (rows === 1 ? 360 : 560);
   const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 220 : 0);
   /** @type {Record<string, number>} */
-  const saved = { title: 40, timeline: 50, sentence: designs ? 0 : 40 };
+  const saved = { title: 40, timeline: 50, sentence: designs ? 60 : 40 };
   const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single);
   return Math.min(height ?? natural, maxHeight);
 }

@@ -58,8 +58,8 @@ export interface Block {
   height?: number | null;
   maxHeight?: number | null;
   hide?: string[];
-  /** The designs of a race: the name, the settings, and the names of the controls that they override. */
-  designs?: [string, [string, string][], string[]][];
+  /** The designs of a race: the name, the settings, the controls that they override, an own seed, and the block's and an own scenario. */
+  designs?: [string, [string, string][], string[], number | null, [string, string] | null][];
   steps?: number;
 }
 

@@ -9,6 +9,15 @@ fn run_on_scenario(arguments: &[&str]) -> crate::harness::CliOutput {
 }
 
 #[test]
+fn compare_prints_what_matters_and_the_rest_on_request() {
+    let arguments = ["compare", "-", "--with", "global.errors=30%", "--seeds", "4", "--verbose"];
+    let short = run_on_scenario(&arguments[..6]).stdout;
+    assert!(short.lines().count() <= 18 && !short.contains("goodput"), "{short}");
+    assert!(short.contains("\nTrade-off: A wins on availability") && short.contains("\nWhy: "));
+    assert!(run_on_scenario(&arguments).stdout.contains("goodput"));
+}
+
+#[test]
 fn compare_separates_real_differences_from_noise() {
     let output =
         run_on_scenario(&["compare", "-", "--with", "rate=100/s", "--seeds", "5", "--json"]);

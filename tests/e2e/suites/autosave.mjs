@@ -85,14 +85,15 @@ export const tests = {
 
   "an own design has no Reset, the design before an undo can be restored, and a reload keeps a comparison": async (world) => {
     const page = await world.open(tree(2, 1));
-    await analyse(page, "Pin this run");
+    await button(page, "Compare").click();
+    await page.locator(".c-race").waitFor();
     await startEditing(page);
     await afterRun(page, () => slider(page, "rate").press("End"));
-    await page.waitForURL(/baseline=[^&]*rate/);
+    await page.waitForURL(/baseline=/);
     await saved(page);
     await page.reload();
     await saved(page);
-    await analyse(page, "Stop comparing");
+    await button(page, "Stop comparing").click();
     await afterRun(page, () => slider(page, "rate").press("Home"));
     assert.equal(await page.getByText("Reset all settings").count(), 0);
     await afterRun(page, () => button(page, "Undo").click());

@@ -167,11 +167,11 @@ export const tests = {
     const link = "?lab=start&embed=1&controls=rate&tiles=p99,nonsense&baseline=attempts%3D2";
     const page = await world.open(`${link}&view=both`, SMALL);
     await page.locator("[data-chart] svg").waitFor();
-    await page.locator(PICTURE).nth(1).waitFor();
-    assert.equal(await page.locator(PICTURE).count(), 2);
+    await page.locator(PICTURE).nth(2).waitFor();
+    assert.equal(await page.locator(PICTURE).count(), 3);
     assert.deepEqual(await page.locator("[data-control]").evaluateAll((all) => all.map((one) => one.dataset.control)), ["rate"]);
     assert.deepEqual(Object.keys(await metrics(page)), ["p99"]);
-    await page.locator("[data-metric]").getByText("→").waitFor();
+    assert.deepEqual(await page.locator(".c-design h2").allInnerTexts(), ["Attempts = 2", "Attempts = 1"]);
     await page.getByRole("alert").getByText('no metric "nonsense"').waitFor();
     await page.goto(world.address(`${link}&view=diagram`));
     await diagram(page).waitFor();

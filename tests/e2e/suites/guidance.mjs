@@ -14,7 +14,7 @@ export const tests = {
     await dialog(page).getByText("Measuring the effect of the fix").last().waitFor({ state: "detached", timeout: 120_000 });
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => dialog(page).locator("button.do").first().click());
-    await page.locator(".between b").first().waitFor();
+    await page.locator(".c-design").nth(1).waitFor();
     assert.equal(await dialog(page).count(), 0, "the figures are to be seen");
     await afterRun(page, () => button(page, /^undo$/i).click());
   },
@@ -38,7 +38,7 @@ export const tests = {
     await failure.getByText(/^Trigger: .* Without that, availability is/).waitFor();
     await failure.getByText(/^Cause: /).waitFor();
     await afterRun(page, () => failure.getByRole("button", { name: /^Retry lb->app/ }).click());
-    await page.locator(".between b").first().waitFor();
+    await page.locator(".c-design").nth(1).waitFor();
   },
 
   "a place to begin becomes a scenario, on a phone too": async (world) => {

@@ -147,8 +147,9 @@ export const tests = {
 
   "a link brings what is open, and the run that is compared with": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await page.keyboard.press("c");
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
+    await page.keyboard.press("c");
+    await page.locator(".c-design svg.p-scene").nth(1).waitFor();
     await selectNode(page, NODE);
     await openDetail(page, "Operations");
     const tiles = await page.locator("[data-metric]").allInnerTexts();
@@ -156,7 +157,7 @@ export const tests = {
     await detail(other, "Operations").waitFor();
     await explore(other);
     await inspector(other).waitFor();
-    await other.waitForFunction(() => document.documentElement.dataset.run === "2" && document.documentElement.dataset.state === "ready");
+    await other.locator(".c-design svg.p-scene").nth(1).waitFor();
     assert.deepEqual(await other.locator("[data-metric]").allInnerTexts(), tiles);
   },
 

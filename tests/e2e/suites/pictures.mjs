@@ -1,4 +1,4 @@
-// What leaves the page as a picture, a film or an embed, and the diagram of the pinned run beside the other.
+// What leaves the page as a picture, a film or an embed.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -19,22 +19,6 @@ async function saved(page, name) {
 }
 
 export const tests = {
-  "A stands beside B, at the same moment": async (world) => {
-    const page = await world.open(`?lab=${LAB}`, WIDE);
-    await analyse(page, /^Pin this run/);
-    await page.getByText("This run is pinned").waitFor();
-    await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
-    await page.locator(".between").getByText(CONTROL.low, { exact: false }).first().waitFor();
-    await settled(page);
-    const before = await diagram(page, "A").innerHTML();
-    assert.notEqual(await diagram(page, "B").innerHTML(), before, "the designs differ");
-    await page.locator('[data-timeline=""]').press("End");
-    await page.waitForFunction((before) => document.querySelector("figure [data-diagram]").innerHTML !== before, before);
-    assert.deepEqual(await violations(page), []);
-    await button(page, "Show A").click();
-    assert.equal(await diagram(page, "A").count(), 0);
-  },
-
   "what is drawn is saved as SVG and PNG": async (world) => {
     const page = await world.open(`?lab=${LAB}&figure=diagram`);
     await share(page, "Picture");

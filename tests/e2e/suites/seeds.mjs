@@ -26,8 +26,9 @@ const type = (page, value) =>
 export const tests = {
   "two designs are compared on 30 seeds": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
-    await analyse(page, /^Pin this run/);
     await type(page, CONTROL.low);
+    await button(page, "Compare").click();
+    await page.locator(".c-design").nth(1).waitFor();
     await analyse(page, "Check 30 seeds");
     await ended(page);
     await card(page).getByText("30 seeds", { exact: true }).waitFor();

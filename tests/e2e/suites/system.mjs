@@ -158,7 +158,7 @@ export const tests = {
     await finding.getByText(/^Cause: .* is down/).waitFor();
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => finding.getByRole("button", { name: "Open this run" }).click());
-    await page.locator(".between").waitFor();
+    await page.locator(".c-design").nth(1).waitFor();
     await analyse(page, "Stress each part");
     await dialog(page).getByText("results of the last stress test").waitFor();
     await afterRun(page, () => finding.getByRole("button", { name: "Apply the fix" }).click());

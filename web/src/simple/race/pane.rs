@@ -6,7 +6,7 @@ use netsplit_session::internal::CurveQuery;
 use yew::prelude::*;
 
 use crate::controls::hint::missing_points;
-use crate::playback::diagram::Diagram;
+use crate::playback::diagram::{Diagram, evidence_processes_at};
 use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
 use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, Wanted, use_variant};
@@ -106,7 +106,8 @@ fn Pane(props: &PaneProps) -> Html {
                     on_pick.emit(target);
                 }
             };
-            html! { <Diagram topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
+            let evidence = evidence_processes_at(&run.summary, frame.at);
+            html! { <Diagram {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
         }
         (_, None, None) => Html::default(),
     };

@@ -153,8 +153,9 @@ impl Race {
         }
         if *runs[0].0 == *runs[1].0 {
             effects.push(ScreenMessage::Explore(Some(Section::Settings)).into());
-        } else if opening.choices.is_empty() {
-            effects.extend(effects![WorkspaceMessage::Toggle(false), ScreenMessage::Explore(None)]);
+        } else {
+            effects.push(WorkspaceMessage::Toggle(false).into());
+            effects.extend(fix.map(|_| ScreenMessage::Explore(None).into()));
         }
         let run = runs[usize::from(edited.0)].clone();
         effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push).into());
