@@ -1,4 +1,4 @@
-//! The figures, diagrams and charts of the simple view, each drawn at the size of its container.
+//! The figures, diagrams and charts of the stage, each drawn at the size of its container.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
@@ -10,7 +10,7 @@ use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::evidence::detail;
-use crate::playback::diagram::{Diagram, selection_at_target};
+use crate::playback::diagram::{Diagram, evidence_processes_at, selection_at_target};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::playback::figure::{draw_interactive_figure, lag_class};
 use crate::store::{Baseline, Selection, StateHandle, Tab};
@@ -82,6 +82,10 @@ struct BreakableProps {
 #[component]
 fn BreakableDiagram(props: &BreakableProps) -> Html {
     let (open_menu, menu) = use_fault_menu(props.run.clone());
+    let evidence = props
+        .run
+        .as_ref()
+        .map_or_else(Vec::new, |run| evidence_processes_at(&run.summary, props.frame.at));
     let topology = props.topology.clone();
     let on_pick = Callback::from(move |event: Event| {
         if let Some(target) = menu_target(&event, &topology) {
@@ -90,7 +94,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
     });
     html! {
         <>
-            <Diagram topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} selection={props.selection.clone()} class="c-diagram" {on_pick} />
+            <Diagram topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
             { menu }
         </>
     }
