@@ -4,6 +4,7 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
+use netsplit_replay::internal::{Highlight, set_highlight};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
@@ -28,6 +29,7 @@ pub struct Renderer<'a> {
     run: &'a Run,
     replay: Replay,
     diagram: OnceLock<Diagram>,
+    pub(crate) highlight: Highlight,
     sheet: Sheet,
     size: (f64, f64),
 }
@@ -53,6 +55,7 @@ impl<'a> Renderer<'a> {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
             diagram: OnceLock::new(),
+            highlight: Highlight::default(),
             sheet: if height.is_some() {
                 Sheet::fixed(size, &positions)
             } else {
@@ -77,9 +80,13 @@ impl<'a> Renderer<'a> {
                 diagram.tags = netsplit_replay::internal::drawing::Tag::all(sliders, topology);
                 diagram
             });
-            return Ok(diagram.draw(&self.sheet, &self.replay.frame(at), &Marks::default()).scene);
+            let frame = self.replay.frame(at);
+            return Ok(diagram
+                .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight)
+                .scene);
         }
         netsplit_analysis::internal::measure_causes(&self.replay, self.run);
+        set_highlight(&self.replay, &self.highlight);
         let snapshot = self.replay.figure(id, at).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found(

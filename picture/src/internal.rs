@@ -1,5 +1,9 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
+use netsplit_base::frame::Frame;
+use netsplit_replay::internal::Highlight;
+use netsplit_session::internal::Finding;
+
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::Tag;
 
@@ -28,4 +32,19 @@ pub fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
 /// Makes an SVG file respond to the same URL fragments as a [`Poster`].
 pub fn with_fragments(file: &str) -> String {
     crate::svg::with_fragments(file)
+}
+
+/// Draws a frame of the architecture diagram with the diagnosis of its run.
+pub fn draw_diagnosed(
+    diagram: &Diagram,
+    sheet: &Sheet,
+    (frame, highlight): (&Frame, &Highlight),
+    marks: &crate::diagram::Marks,
+) -> Drawn {
+    diagram.draw_highlighted(sheet, frame, marks, highlight)
+}
+
+/// Makes a renderer's pictures show the diagnosis in a finding of its run.
+pub fn show_diagnosis(renderer: &mut crate::export::Renderer<'_>, finding: &Finding) {
+    renderer.highlight = finding.highlight().clone();
 }

@@ -8,6 +8,7 @@ use netsplit_formats::block::Resolved;
 use netsplit_formats::internal::variant_document;
 use netsplit_model::link::Link;
 use netsplit_replay::figures;
+use netsplit_replay::internal::Highlight;
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{DIAGRAM, question, value_text};
 use netsplit_scenario::runner::{self, Run};
@@ -51,6 +52,7 @@ struct Panel {
     document: Document,
     run: Run,
     content: PanelContent,
+    highlight: Highlight,
 }
 
 enum PanelContent {
@@ -88,7 +90,11 @@ impl Poster {
             .filter(|_| runs.len() == 1)
             .and_then(|index| step_comparison(&link.document, index));
         let finding = Finder::default().find(worst_design, run, baseline.as_ref(), &brief)?;
-        let panels = runs.into_iter().map(|run| Panel::new(run, link, &finding)).collect();
+        let mut panels: Vec<_> =
+            runs.into_iter().map(|run| Panel::new(run, link, &finding)).collect();
+        if let [only] = &mut panels[..] {
+            only.highlight = finding.highlight().clone();
+        }
         let clip = &finding.clip;
         let (from, to) = finding.clip.range;
         let autoplays = link.shown("autoplay").map_or(link.at.is_none(), |value| value == "1");
@@ -210,6 +216,7 @@ impl Panel {
             document,
             run,
             content: subject,
+            highlight: Highlight::default(),
         }
     }
 
@@ -219,7 +226,8 @@ impl Panel {
         instants: &[f64],
         clip: &Clip,
     ) -> Result<Vec<Scene>, Issue> {
-        let renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
+        let mut renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
+        renderer.highlight = self.highlight.clone();
         let frame = |at: &f64| match &self.content {
             PanelContent::Figure(id) => {
                 renderer.figure(&clip.query(id, *at, instants.len() > 1), *at)

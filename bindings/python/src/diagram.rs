@@ -6,6 +6,7 @@ use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_picture::export::Renderer;
+use netsplit_picture::internal::show_diagnosis;
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -27,9 +28,11 @@ pub(crate) fn svg(
     let run = experiment::run_sampled(&document, seed, sample)?;
     let id = name.unwrap_or(DIAGRAM);
     let brief = FindingOptions { figure: Some(id.to_owned()), ..FindingOptions::default() };
-    let clip = Finding::of(&document, &run, &brief)?.clip;
+    let finding = Finding::of(&document, &run, &brief)?;
+    let clip = &finding.clip;
     let at = at.unwrap_or(clip.still);
-    let scene =
-        Renderer::new(&document, &run, None, None)?.figure(&clip.query(id, at, false), at)?;
+    let mut renderer = Renderer::new(&document, &run, None, None)?;
+    show_diagnosis(&mut renderer, &finding);
+    let scene = renderer.figure(&clip.query(id, at, false), at)?;
     Ok(svg::standalone(&scene, Theme::Light))
 }

@@ -14,6 +14,7 @@ use netsplit_core::session::SpeedProfile;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Span;
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
+use netsplit_picture::internal::show_diagnosis;
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -90,8 +91,9 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let scenario = link.document.scenario()?;
     let footer_height = if args.animate { FOOTER_HEIGHT } else { 0.0 };
     let height = args.height.map(|height| height - footer_height);
-    let renderer = Renderer::new(&link.document, run, args.width, height)?;
+    let mut renderer = Renderer::new(&link.document, run, args.width, height)?;
     let finding = compute_finding(args, link, run)?;
+    show_diagnosis(&mut renderer, &finding);
     let subject = choose_picture(args, link, run, &finding);
     let clip = &finding.clip;
     let still_time = times.cursor.unwrap_or(clip.still).clamp(times.range.0, times.range.1);

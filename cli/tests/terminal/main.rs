@@ -2,11 +2,13 @@
 
 mod assumptions;
 mod cases;
+mod cause_size;
 mod caveats;
 mod check;
 mod ci;
 mod claims;
 mod completions;
+mod diagnosed_pictures;
 mod diagnosis;
 #[path = "../../../tests/doc_pages.rs"]
 mod doc_pages;

@@ -6,12 +6,13 @@ pub use crate::diagnosis::answer::{
 };
 pub use crate::diagnosis::cause::callouts::measure_causes;
 pub use crate::diagnosis::cause::change::{
-    Attribution, CauseChain, Change, ChangeStudy, FocusedProfiler, MAX_SEEDS, MAX_STATEMENT_WORDS,
-    Profile, Profiler, Scope, first_that_fits, fits_statement,
+    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, MAX_STATEMENT_WORDS, Profile,
+    Profiler, Scope, first_that_fits, fits_statement,
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
 pub use crate::diagnosis::fix::words::Fix;
-pub use crate::diagnosis::trigger::{Triggers, find_triggers};
+pub use crate::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
+pub use crate::diagnosis::trigger::Triggers;
 pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;

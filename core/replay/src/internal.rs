@@ -1,5 +1,6 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+pub use crate::figures::architecture::highlight::{DiagnosedFault, Highlight};
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
 pub use crate::figures::causes::{CauseKey, RequestCause, was_killed};
@@ -27,6 +28,11 @@ pub fn occurrence(
 /// Gives a replay the causes that its figures may name, unless it has them already.
 pub fn set_causes(replay: &crate::replay::Replay, measure: &dyn Fn() -> Vec<RequestCause>) {
     replay.set_causes(measure);
+}
+
+/// Gives a replay the diagnosis that its figures show, unless it has one already. This must follow [`set_causes`].
+pub fn set_highlight(replay: &crate::replay::Replay, highlight: &Highlight) {
+    replay.set_highlight(highlight);
 }
 
 /// What a figure draws.

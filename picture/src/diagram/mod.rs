@@ -11,8 +11,8 @@ pub use key::key;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_replay::internal::Architecture;
 use netsplit_replay::internal::drawing::Tag;
+use netsplit_replay::internal::{Architecture, Highlight};
 
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};
@@ -79,6 +79,17 @@ impl Diagram {
 
     /// Draws a frame on a sheet.
     pub fn draw(&self, sheet: &Sheet, frame: &Frame, marks: &Marks) -> Drawn {
+        self.draw_highlighted(sheet, frame, marks, Highlight::NONE)
+    }
+
+    /// Like [`Self::draw`], and shows the diagnosis of the frame's run.
+    pub(crate) fn draw_highlighted(
+        &self,
+        sheet: &Sheet,
+        frame: &Frame,
+        marks: &Marks,
+        highlight: &Highlight,
+    ) -> Drawn {
         let topology = &self.topology;
         let selected_node = match &marks.selected {
             Some(Selected::Node(name)) => topology.nodes.iter().position(|node| node.name == *name),
@@ -87,7 +98,7 @@ impl Diagram {
             }
             _ => None,
         };
-        let mut drawing = self.architecture.drawing(topology, frame, selected_node);
+        let mut drawing = self.architecture.drawing(topology, frame, selected_node, highlight);
         drawing.latencies.clone_from(&self.latencies);
         drawing.tags.clone_from(&self.tags);
         let Painting { mut canvas, subject, nodes, .. } = paint_cards(&drawing, None, sheet);

@@ -320,6 +320,7 @@ impl<'a> CardLayout<'a> {
             return canvas.draw_rect(Paint::Class("f-absent"), self.rect, corner);
         }
         let class = match card.status.style {
+            Style::Idle if self.is_down() => "f-card is-harmless",
             _ if self.is_down() => "f-card is-down",
             Style::Bad => "f-card is-bad",
             Style::Waiting => "f-card is-busy",

@@ -1,5 +1,6 @@
 //! The text of a figure. A label is drawn only if it covers no other label and the figure is within its word limit.
 
+use netsplit_base::params::capitalize;
 use netsplit_replay::internal::drawing::{Drawing, Label, Style};
 
 use super::canvas::{Canvas, Layer, NARROW_WIDTH, Paint, Path, snap_to_half_pixel};
@@ -309,14 +310,21 @@ impl Canvas {
         Rect::new(6.0, 0.0, self.sheet.width - 12.0, callout_height(self.sheet.width, self.em))
     }
 
-    /// Writes the latencies between regions at the bottom, and returns their height.
+    /// Writes the latencies between regions at the bottom, and returns their height. A failed zone without a frame takes their place.
     pub(crate) fn draw_latencies(&mut self, drawing: &Drawing) -> f64 {
         let font = Font { size: self.em.min(14.0), is_bold: false };
         let lines = latency_lines(drawing, self.sheet.width, self.em);
         let height = self.em * 1.3 * lines.len() as f64;
         let rect =
             Rect::new(6.0, self.sheet.height - height - 2.0, self.sheet.width - 12.0, height);
-        if !lines.is_empty() {
+        if !drawing.failed_zones.is_empty() {
+            let verb = if drawing.failed_zones.len() > 1 { "are" } else { "is" };
+            let text = capitalize(&format!("{} {verb} down", drawing.failed_zones.join(", ")));
+            let height = height.max(self.em * 1.3);
+            let line = Rect { y: rect.bottom() - height, height, ..rect };
+            let font = Font { is_bold: true, ..font };
+            self.draw_text_lines(font, color_class(Style::Bad), (line, Anchor::Middle), &[text]);
+        } else if !lines.is_empty() {
             self.draw_text_lines(font, color_class(Style::Network), (rect, Anchor::Middle), &lines);
         }
         height

@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_replay::internal::Architecture;
+use netsplit_replay::internal::{Architecture, Highlight};
 
 use super::{
     Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, SCREEN_WIDTH, Sheet,
@@ -14,7 +14,8 @@ use crate::typography;
 
 impl Layout {
     pub(super) fn on_sheet(topology: &Topology, mut sheet: Sheet) -> Self {
-        let drawing = Architecture::of(topology).drawing(topology, &Frame::default(), None);
+        let drawing =
+            Architecture::of(topology).drawing(topology, &Frame::default(), None, Highlight::NONE);
         let placement = sheet.place(&drawing);
         let direction = sheet.direction.unwrap_or(Direction::Across);
         // `Self::sheet` must find the same geometry again from the layout's own fields.

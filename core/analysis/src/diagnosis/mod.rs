@@ -9,6 +9,7 @@ pub(crate) mod failure;
 pub(crate) mod fix;
 pub(crate) mod goal;
 pub(crate) mod reruns;
+pub(crate) mod sliced;
 pub(crate) mod trigger;
 
 use netsplit_base::summary::{CheckOutcome, Summary};

@@ -3,7 +3,6 @@
 mod suspects;
 
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_engine::plan::Plan;
 use netsplit_scenario::scenario::Document;
 
 use super::check::Check;
@@ -52,17 +51,6 @@ pub(super) struct TriggerSearch<'a> {
     pub(super) summary: &'a Summary,
     pub(super) seed: u32,
     pub(super) rerun: Rerun<'a>,
-}
-
-/// Finds the triggers of the SLO at index `slo` in the run that `summary` describes; `None` if a necessary rerun is unavailable.
-pub fn find_triggers(
-    document: &Document,
-    (plan, summary): (&Plan, &Summary),
-    seed: u32,
-    slo: usize,
-    rerun: Rerun<'_>,
-) -> Option<Triggers> {
-    TriggerSearch { check: &Check::of_slo(plan, slo), document, summary, seed, rerun }.run()
 }
 
 impl TriggerSearch<'_> {

@@ -24,6 +24,7 @@ use netsplit_scenario::scenario::{Document, POSITIONS};
 
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
+use crate::diagnosis::sliced::RunDiagnosis;
 use crate::guidance::simulator::Run as MeasuredRun;
 use crate::views::Viewer;
 
@@ -143,6 +144,8 @@ pub struct StoredRun {
     pub recorded: Option<RecordedRun>,
     /// See [`Detail::Profile`].
     pub profile: Option<Arc<Profile>>,
+    /// The run's diagnosis, once a caller has computed it.
+    pub diagnosis: Option<Arc<RunDiagnosis>>,
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
     /// The results that advice and the search for a fix compare.

@@ -20,6 +20,11 @@ use crate::experiment::{self, seeds::RunResults};
 /// Planning takes about as long as this many events, and one more for each byte of the scenario.
 const PLANNING_EVENTS: u64 = 1000;
 
+/// The price of planning a run, in events.
+pub(crate) fn planning_events(key: &RunKey) -> u64 {
+    PLANNING_EVENTS + key.scenario.len() as u64
+}
+
 /// The keys that teach with a design, and do not affect its runs.
 const LESSON_KEYS: [&str; 9] = [
     "id",
@@ -218,7 +223,7 @@ impl<'a> Simulator<'a> {
         if let Some(run) = self.store.borrow_mut().measured(&key) {
             return Ok(PlannedRun { key, plan: Arc::clone(&run.plan) });
         }
-        self.charge(PLANNING_EVENTS + key.scenario.len() as u64);
+        self.charge(planning_events(&key));
         Ok(PlannedRun { key, plan: Arc::new(experiment::plan(&design)?) })
     }
 

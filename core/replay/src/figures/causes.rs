@@ -5,6 +5,8 @@
 mod key;
 mod state;
 
+use std::sync::OnceLock;
+
 use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
@@ -15,6 +17,7 @@ use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_scenario::internal::cause::words::{self, Extent, callouts, locate, locate_extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
 
+use super::architecture::highlight::Highlight;
 use super::cursor::{Cursor, playback_second};
 use super::request::call_tree::Outage;
 pub use key::CauseKey;
@@ -55,6 +58,8 @@ pub(crate) struct CauseIndex {
     by_request: Vec<RequestCause>,
     /// The leaderless periods of each store, if a cause depends on them.
     vacancies: Vec<(u32, Vec<VacantPeriod>)>,
+    /// The diagnosis of a custom design.
+    pub(crate) highlight: OnceLock<Highlight>,
 }
 
 impl CauseIndex {
@@ -75,6 +80,7 @@ impl CauseIndex {
         Self {
             by_time: causes,
             by_request,
+            highlight: OnceLock::new(),
             vacancies: if has_vacancy {
                 vacancies(&EvaluationContext::new(plan, recording))
             } else {
@@ -116,6 +122,18 @@ pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: I
 }
 
 impl Cursor<'_> {
+    pub(super) fn highlight(&self) -> &Highlight {
+        self.causes.and_then(|index| index.highlight.get()).unwrap_or(Highlight::NONE)
+    }
+
+    /// The root cause of the diagnosis and its harm, while that cause acts.
+    pub(super) fn diagnosed_root(&self) -> Option<(Cause, Option<Harm>)> {
+        let highlight = self.highlight();
+        highlight.root.filter(|(cause, _)| {
+            highlight.is_active(self.at.as_secs()) && state::holds(self, *cause) != Some(false)
+        })
+    }
+
     /// The causes of the harms to a request. A frequent harm is traced for only a sample of its requests.
     pub(super) fn causes_of(&self, request: u32) -> &[RequestCause] {
         let all = self.causes.map_or(&[][..], |index| &index.by_request);
@@ -184,11 +202,20 @@ impl Cursor<'_> {
         });
         let (.., cause, is_exact) = ranked.max()?;
         let shape = &self.plan.shape;
-        let phrase = callouts::callout(harm, cause.mechanism)?;
+        let mut phrase = callouts::callout(harm, cause.mechanism)?;
         let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
         let replicas = node.member_processes().filter(|process| {
             !matches!(self.status(*process), Status::Absent | Status::Terminating)
         });
+        let queued = |process: u32| self.state.processes[process as usize].queued;
+        if let Place::Process(own) = cause.place
+            && is_exact
+            && cause.mechanism.is_queueing()
+            && replicas.clone().count() > 1
+            && replicas.clone().all(|other| other == own || 4 * queued(other) < queued(own))
+        {
+            phrase = words::of_replicas(&phrase, 1);
+        }
         let is_out =
             |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);
         let extent =

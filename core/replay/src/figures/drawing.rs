@@ -92,6 +92,8 @@ pub struct Drawing {
     pub zones: Vec<Label>,
     /// The latencies between the regions or zones.
     pub latencies: Vec<String>,
+    /// The regions and zones that are down and have no frame, such as `zone eu/b`.
+    pub failed_zones: Vec<String>,
     /// True for a system with many nodes, which has small cards.
     pub is_dense: bool,
     /// True if the cards are a cluster, which stands in a circle: first its servers, then its clients, which have no rows.
@@ -193,7 +195,7 @@ pub struct Card {
     pub region: String,
     /// The card's side of a network partition, from 1; 0 if it is on neither side.
     pub side: u8,
-    /// True for a cluster's member on a smaller side of a partition, unless a leader on that side can commit.
+    /// True on the side of a partition that is cut off. In a cluster, that is a smaller side on which no leader can commit.
     pub is_cut_off: bool,
     /// The card's shard index in the ring figure.
     pub shard: Option<u16>,

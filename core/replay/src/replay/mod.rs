@@ -22,6 +22,7 @@ use netsplit_engine::observer::{FlightState, NodeTable, RunSnapshot, State, Time
 use netsplit_engine::plan::{Capacity, Plan};
 use netsplit_engine::recording::Recording;
 
+use crate::figures::architecture::highlight::Highlight;
 use crate::figures::causes::{CauseIndex, RequestCause};
 use crate::figures::cursor::{Focus, Query};
 use crate::figures::episode::Episode;
@@ -145,6 +146,12 @@ impl Replay {
     pub(crate) fn set_causes(&self, measure: &dyn Fn() -> Vec<RequestCause>) {
         self.request_causes
             .get_or_init(|| Arc::new(CauseIndex::new(&self.plan, &self.recording, measure())));
+    }
+
+    pub(crate) fn set_highlight(&self, highlight: &Highlight) {
+        if let Some(causes) = self.request_causes.get() {
+            causes.highlight.get_or_init(|| highlight.clone());
+        }
     }
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {

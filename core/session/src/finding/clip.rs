@@ -207,6 +207,16 @@ impl<'a> ClipTiming<'a> {
         timing
     }
 
+    /// True if the author or the reader has chosen the time.
+    pub(super) fn is_given(&self) -> bool {
+        self.is_stated || self.start.is_some()
+    }
+
+    /// Aims at another moment, unless the time is given.
+    pub(super) fn preferring(self, moment: Option<f64>) -> Self {
+        Self { moment: moment.filter(|_| !self.is_given()).unwrap_or(self.moment), ..self }
+    }
+
     /// The simulated time that plays in one second at the default speed.
     fn playback_second(&self) -> f64 {
         SpeedProfile::default_speed(self.design.outline.duration)

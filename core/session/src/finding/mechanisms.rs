@@ -4,7 +4,7 @@ use netsplit_analysis::internal::mechanism_settings;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::FigureName;
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::internal::cause::{Cause, Delay, Family, Harm, Mechanism, Place};
 use netsplit_scenario::scenario::{Document, parameters};
 
 use crate::session::simple_view::is_slider;
@@ -18,6 +18,7 @@ pub(super) struct CauseLocation<'a> {
     node: &'a str,
     /// The call at which the cause arises, or else a call to its node.
     call: &'a str,
+    caller: &'a str,
 }
 
 impl<'a> CauseLocation<'a> {
@@ -37,6 +38,7 @@ impl<'a> CauseLocation<'a> {
             mechanism: cause.mechanism,
             node: &topology.nodes[node as usize].name,
             call: route.map_or("", |route| &route.name),
+            caller: route.map_or("", |route| &topology.nodes[route.from as usize].name),
         }
     }
 
@@ -61,6 +63,8 @@ fn families_of_harm(harm: Harm) -> Option<&'static [&'static str]> {
     Some(match harm {
         H::Backlog | H::LostEvents => &["log"],
         H::Compensations
+        | H::TornSagas
+        | H::AbandonedSagas
         | H::CommitAborts
         | H::InDoubt
         | H::SagaDuration
@@ -122,15 +126,19 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
 pub(super) fn figure_for_subject(
     names: &[FigureName],
     (subject, is_verdict): (&str, bool),
+    diagnosed_harm: Option<Harm>,
     location: Option<&CauseLocation<'_>>,
 ) -> Option<String> {
     let families = Harm::of(subject)
         .or_else(|| Harm::behind(subject).first().copied())
         .and_then(families_of_harm)
         .or_else(|| families_of_mechanism(location?.mechanism))
-        .or(is_verdict.then_some(PROTOCOL_FIGURES))?;
+        .or_else(|| families_of_harm(diagnosed_harm?))
+        .or((is_verdict && Family::of(subject) != Family::Resilience).then_some(PROTOCOL_FIGURES))?;
+    // The figure of a saga belongs to the caller of its faulty step.
+    let nodes = location.into_iter().flat_map(|location| [location.node, location.caller]);
     let node_figures =
-        families.iter().filter_map(|family| Some(format!("{family}:{}", location?.node)));
+        nodes.flat_map(|node| families.iter().map(move |family| format!("{family}:{node}")));
     let mut ids = node_figures.chain(families.iter().map(|family| (*family).to_owned()));
     ids.find_map(|id| Some(names.iter().find(|name| name.matches(&id))?.id.clone()))
 }

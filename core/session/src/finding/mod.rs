@@ -31,9 +31,10 @@ use std::sync::Arc;
 use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore, Scope};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::internal::{ACTED, IN_STEP, read_acted};
 use netsplit_model::link::Link;
-use netsplit_replay::internal::{Example, Focus};
+use netsplit_replay::internal::{Example, Focus, Highlight, set_highlight};
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{Lesson, is_lab};
 use netsplit_scenario::runner::Run;
@@ -43,6 +44,7 @@ use serde::{Deserialize, Serialize};
 use crate::session::Design;
 use crate::session::simple_view::default_metrics;
 use clip::Clip;
+use opening::{DiagnosedRun, Diagnosing, ShownDiagnosis};
 use search::FindingSearch;
 use statement::StatementTopic;
 
@@ -113,7 +115,9 @@ pub struct Finding {
     pub setting: Option<String>,
     /// Notices about default settings that the document omits and on which the run's causes depend.
     pub defaults: Vec<Caveat>,
-    /// True if a design without a lesson fails an SLO or has another symptom, so that its diagnosis takes the place of `says`.
+    /// The diagnosis of a custom design that fails an SLO or, unless it is compared, has another symptom. It takes the place of `says`.
+    pub diagnosis: Option<ShownDiagnosis>,
+    /// True if there is a diagnosis.
     pub has_symptoms: bool,
     /// True if the statement speaks of a harm that the loop does not show, although the figure could.
     pub hides_harm: bool,
@@ -122,6 +126,11 @@ pub struct Finding {
 }
 
 impl Finding {
+    /// What the pictures of the run take from its diagnosis.
+    pub fn highlight(&self) -> &Highlight {
+        self.diagnosis.as_ref().map_or(Highlight::NONE, |diagnosis| &diagnosis.highlight)
+    }
+
     /// The finding of a finished run of `document`, on its own.
     ///
     /// # Errors
@@ -153,6 +162,7 @@ impl Default for Finder {
 pub(crate) struct FindingJob {
     inputs: FindingInputs,
     study: ChangeStudy,
+    diagnosing: Diagnosing,
 }
 
 /// The inputs of a finding.
@@ -163,6 +173,13 @@ pub(crate) struct FindingInputs {
     is_comparison: bool,
     /// The design and the seed before the last change.
     before: Option<(Document, u32)>,
+}
+
+impl FindingInputs {
+    /// True for a custom design, unless it passes its SLOs and the screen explains a change.
+    fn needs_diagnosis(&self, summary: &Summary) -> bool {
+        !is_lab(&self.document) && (!self.is_comparison || summary.outcome() == CheckOutcome::No)
+    }
 }
 
 impl Finder {
@@ -215,16 +232,22 @@ impl FindingJob {
         let before = before.map(|(document, seed)| (document.clone(), seed));
         let inputs =
             FindingInputs { document: document.clone(), design, brief, is_comparison, before };
-        Ok(Self { inputs, study })
+        Ok(Self { inputs, study, diagnosing: Diagnosing::NotStarted })
     }
 
     /// Simulates up to `events` events, and returns the finding once it is complete.
     pub(crate) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Finding> {
-        let Self { inputs, study } = self;
+        let Self { inputs, study, diagnosing } = self;
         let shown_side = usize::from(inputs.is_comparison);
         let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
         let recording = &shown.recorded.as_ref()?.recording;
         let is_complete = recording.truncated.is_none() && recording.sampled == 0;
+        let run = (&inputs.document, study.shown_run(1).key.seed);
+        if inputs.needs_diagnosis(&shown.summary.as_ref()?.0)
+            && !diagnosing.advance(run, shown, events)
+        {
+            return None;
+        }
         if is_complete && !study.trace(shown_side, events, store) {
             return None;
         }
@@ -254,7 +277,12 @@ impl FindingJob {
         if let Some(profile) = profiles[1].filter(|_| is_complete) {
             profile.annotate(replay);
         }
-        let search = FindingSearch::new(inputs, replay, profiles, study.focus.first());
+        let diagnosed = DiagnosedRun::of(shown);
+        if let Some(run) = diagnosed {
+            set_highlight(replay, &run.shown().highlight);
+        }
+        let search = FindingSearch::new(inputs, replay, profiles, study.focus.first())
+            .with_diagnosis(diagnosed);
         let finding = search.build_finding(&change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
         if inputs.brief.is_answered

@@ -1,35 +1,222 @@
-//! The part of the diagnosis that a custom design opens with. It leaves out the fix, whose search would enlarge the page's binary.
+//! The diagnosis of a custom design, which gives its picture the moment, the dark path and the headline.
 
-use std::cell::RefCell;
+use std::sync::Arc;
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::{
-    Detail, Diagnosis, EXPERIMENT_EVENT_BUDGET, RunStore, find_triggers,
-};
-use netsplit_base::params::Issues;
-use netsplit_base::summary::CheckOutcome;
+use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun};
+use netsplit_base::sort;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+use netsplit_replay::internal::drawing::{Label, Style};
+use netsplit_replay::internal::{DiagnosedFault, Highlight};
+use netsplit_scenario::internal::cause::{Delay, Place, Witness};
+use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use serde::{Deserialize, Serialize};
 
-/// The labelled trigger and cause of the first failed SLO, or else the cause of the worst symptom. Unknown parts are left out.
+/// Occurrences of a cause that are closer than this fraction of the run belong to one period. The moment is as far into the first period.
+const PERIOD_GAP: f64 = 0.1;
+
+/// A period lasts for this fraction of the run after its last occurrence.
+const PERIOD_TAIL: f64 = 0.025;
+
+/// A shorter trigger, such as the loss of a message, leaves no state to draw. In seconds.
+const MIN_VISIBLE_TRIGGER: f64 = 1e-3;
+
+/// The diagnosis as a screen shows it.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct ShownDiagnosis {
+    /// The labelled trigger and cause. Unknown parts are left out.
+    pub parts: Vec<(String, String)>,
+    /// What the pictures take from it.
+    pub highlight: Highlight,
+}
+
+/// The progress of a run's diagnosis.
+pub(super) enum Diagnosing {
+    NotStarted,
+    Running(Box<DiagnosisJob>),
+    Done,
+}
+
+impl Diagnosing {
+    /// Simulates up to `events` events. Returns true once `stored` has its diagnosis, or needs none.
+    pub(super) fn advance(
+        &mut self,
+        (document, seed): (&Document, u32),
+        stored: &mut StoredRun,
+        events: u32,
+    ) -> bool {
+        match self {
+            _ if stored.diagnosis.is_some() => *self = Self::Done,
+            Self::NotStarted => {
+                let job = run_of(stored).and_then(|run| DiagnosisJob::new(run, seed));
+                *self = job.map_or(Self::Done, |job| Self::Running(Box::new(job)));
+            }
+            Self::Running(job) => stored.diagnosis = job.advance(document, events).map(Arc::new),
+            Self::Done => {}
+        }
+        matches!(self, Self::Done)
+    }
+}
+
+fn run_of(stored: &StoredRun) -> Option<Run> {
+    let recorded = stored.recorded.as_ref()?;
+    Some(Run {
+        plan: Arc::clone(&recorded.plan),
+        recording: Arc::clone(&recorded.recording),
+        summary: stored.summary.as_ref()?.0.clone(),
+    })
+}
+
+/// A diagnosis with its run.
+#[derive(Clone, Copy)]
+pub(super) struct DiagnosedRun<'a> {
+    pub diagnosis: &'a RunDiagnosis,
+    plan: &'a Plan,
+    recording: &'a Recording,
+}
+
+impl<'a> DiagnosedRun<'a> {
+    pub(super) fn of(stored: &'a StoredRun) -> Option<Self> {
+        let recorded = stored.recorded.as_ref()?;
+        Some(Self {
+            diagnosis: stored.diagnosis.as_ref()?,
+            plan: &recorded.plan,
+            recording: &recorded.recording,
+        })
+    }
+
+    pub(super) fn shown(self) -> ShownDiagnosis {
+        let RunDiagnosis { triggers, cause, .. } = self.diagnosis;
+        let texts = [
+            ("Trigger", triggers.text.as_ref()),
+            ("Cause", cause.as_ref().map(|chain| &chain.text)),
+        ];
+        let parts =
+            texts.into_iter().filter_map(|(label, text)| Some((label.to_owned(), text?.clone())));
+        let of_cause = cause.as_ref().map(|chain| self.highlight_of(chain)).unwrap_or_default();
+        ShownDiagnosis {
+            parts: parts.collect(),
+            highlight: Highlight { faults: self.faults(), ..of_cause },
+        }
+    }
+
+    /// The time ranges of the triggers that a picture can show.
+    fn trigger_periods(self) -> impl Iterator<Item = (f64, f64)> {
+        let periods = self.diagnosis.triggers.periods.iter().copied();
+        periods.filter(|(from, to)| to - from >= MIN_VISIBLE_TRIGGER)
+    }
+
+    /// The number of triggers that are active at an instant.
+    pub(super) fn trigger_count(self, at: f64) -> usize {
+        self.trigger_periods().filter(|(from, to)| (*from..*to).contains(&at)).count()
+    }
+
+    /// The time of an occurrence, and the end of its request.
+    fn time_range(self, witness: &Witness) -> (f64, f64) {
+        let request = witness.request.and_then(|id| self.recording.operations.get(id as usize));
+        let end = request.map_or(witness.at, |request| request.completed.max(witness.at));
+        (witness.at.as_secs(), end.min(self.recording.end).as_secs())
+    }
+
+    /// The time ranges of the cause's occurrences, by their start.
+    fn occurrences(self) -> Vec<(f64, f64)> {
+        let witnesses = self.diagnosis.cause.iter().flat_map(|chain| &chain.main.witnesses);
+        let mut ranges: Vec<_> = witnesses.map(|witness| self.time_range(witness)).collect();
+        sort::by(&mut ranges, |left, right| left.0.total_cmp(&right.0));
+        ranges
+    }
+
+    /// The instant that shows the failure best: one within its triggers, at which the harm has set in.
+    pub(super) fn moment(self) -> Option<f64> {
+        let gap = PERIOD_GAP * self.recording.end.as_secs();
+        let mut times: Vec<_> = self.occurrences().iter().map(|(_, end)| *end).collect();
+        let most_triggers = times.iter().map(|at| self.trigger_count(*at)).max().unwrap_or(0);
+        times.retain(|at| self.trigger_count(*at) == most_triggers);
+        let first_half = &times[..times.len().div_ceil(2)];
+        let harmed_at = first_half.iter().copied().rfind(|at| *at <= times[0] + gap);
+        // The harm shows only outside the triggers, so the nearest one stands for it.
+        let distance = |at: &f64| (at - harmed_at.unwrap_or(0.0)).abs();
+        let within = self.trigger_periods().map(|(from, to)| from.midpoint(to).min(from + gap));
+        let nearest = within.min_by(|left, right| distance(left).total_cmp(&distance(right)));
+        nearest.filter(|_| most_triggers == 0).or(harmed_at)
+    }
+
+    /// The time ranges in which the cause does its harm.
+    fn periods(self) -> Vec<(f64, f64)> {
+        let duration = self.recording.end.as_secs();
+        let mut periods: Vec<(f64, f64)> = Vec::new();
+        for (from, end) in self.occurrences() {
+            let to = end + PERIOD_TAIL * duration;
+            match periods.last_mut().filter(|last| from < last.1 + PERIOD_GAP * duration) {
+                Some(last) => last.1 = last.1.max(to),
+                None => periods.push((from, to)),
+            }
+        }
+        periods
+    }
+
+    fn highlight_of(self, chain: &CauseChain) -> Highlight {
+        let node_of = |place: Place| u32::from(place.node(&self.plan.shape));
+        let places = || chain.causes.iter().chain(&chain.equals).map(|cause| cause.place);
+        let routes = places().filter_map(|place| match place {
+            Place::Call(route) => Some(u32::from(route)),
+            Place::Process(_) => None,
+        });
+        let root = chain.causes[0];
+        let is_in_network = matches!(
+            root.mechanism.delay(),
+            Some(Delay::Network | Delay::Retransmission | Delay::Partition | Delay::LostMessage)
+        );
+        let style = if chain.harm.is_some() { Style::Bad } else { Style::Waiting };
+        Highlight {
+            headline: Label { style, text: chain.headline.clone() },
+            root: (!chain.headline.is_empty()).then_some((root, chain.harm)),
+            periods: self.periods(),
+            root_node: (!is_in_network).then(|| node_of(root.place)),
+            nodes: places().map(node_of).collect(),
+            routes: routes.collect(),
+            faults: Vec::new(),
+        }
+    }
+
+    /// The faults of the run, unless none is harmless.
+    fn faults(self) -> Vec<DiagnosedFault> {
+        let harmless = &self.diagnosis.harmless_faults;
+        let faults = (0..)
+            .zip(&self.plan.faults)
+            .filter(|(_, fault)| fault.from < fault.to && !harmless.is_empty());
+        let diagnosed = faults.map(|(index, fault)| {
+            let mut processes = fault.processes.clone();
+            let mut links = fault.links.clone();
+            for target in
+                self.recording.resolved_targets.iter().filter(|target| target.fault == index)
+            {
+                processes.extend(&target.processes);
+                links.extend(&target.links);
+            }
+            sort::ascending(&mut links);
+            let period = (fault.from.as_secs(), fault.to.as_secs());
+            DiagnosedFault {
+                period,
+                processes,
+                links,
+                is_harmless: harmless.contains(&fault.origin),
+            }
+        });
+        diagnosed.collect()
+    }
+}
+
+/// The labelled trigger and cause of a design.
 ///
 /// # Errors
 /// If the document is invalid.
-pub fn trigger_and_cause(document: &Document, seed: u32) -> Result<Vec<(String, String)>, Issues> {
-    let run = experiment::run(document, seed)?;
-    let mut answer = Diagnosis::of(&run, seed).answers.into_iter().next().unwrap_or_default();
-    let max_reruns = (EXPERIMENT_EVENT_BUDGET / 3.0 / run.summary.events.max(1) as f64) as u32;
-    let store = RefCell::new(RunStore::for_studies());
-    let rerun = |document: &Document, seed| {
-        let mut store = store.borrow_mut();
-        let planned = store.plan(document, seed).ok()?;
-        if store.simulation_count() < max_reruns {
-            store.complete(&planned, Detail::Summary);
-        }
-        Some(store.peek(&planned.key, Detail::Summary)?.summary.as_ref()?.0.clone())
-    };
-    if let Some(slo) = run.summary.objectives.iter().position(|slo| slo.holds == CheckOutcome::No) {
-        let triggers = find_triggers(document, (&run.plan, &run.summary), seed, slo, &rerun);
-        answer.triggers = triggers.unwrap_or_default();
-    }
-    Ok(answer.parts().into_iter().map(|(label, text)| (label.into(), text.into())).collect())
+pub fn trigger_and_cause(
+    document: &Document,
+    seed: u32,
+) -> Result<Vec<(String, String)>, netsplit_base::params::Issues> {
+    let run = netsplit_analysis::experiment::run(document, seed)?;
+    let finding = super::Finding::of(document, &run, &super::FindingOptions::default())?;
+    Ok(finding.diagnosis.map(|shown| shown.parts).unwrap_or_default())
 }

@@ -4,16 +4,16 @@ use netsplit_analysis::internal::{Attribution, Change, Profile, RunStore, unset_
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::EvaluationContext;
-use netsplit_replay::internal::Focus;
 use netsplit_replay::internal::drawing::Style;
+use netsplit_replay::internal::{Focus, SYSTEM};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
-use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab, symptom_ids};
+use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab};
 
 use super::action::Action;
 use super::clip::{Clip, ClipTiming};
 use super::mechanisms::{self, CauseLocation};
+use super::opening::DiagnosedRun;
 use super::statement::Statement;
 use super::witness::{WitnessPicker, focus_of};
 use super::{Finding, FindingInputs, FindingOptions, subjects};
@@ -29,6 +29,7 @@ pub(super) struct FindingSearch<'a> {
     shown_profile: Option<&'a Profile>,
     /// The ids of the metrics and verdicts that the screen is about, the most important first.
     subject_ids: Vec<String>,
+    diagnosed: Option<DiagnosedRun<'a>>,
 }
 
 impl<'a> FindingSearch<'a> {
@@ -71,7 +72,19 @@ impl<'a> FindingSearch<'a> {
             baseline_profile: before,
             shown_profile: shown,
             subject_ids: subjects,
+            diagnosed: None,
         }
+    }
+
+    /// Makes the screen show a diagnosis, unless it is about a change, a step or another check.
+    pub(super) fn with_diagnosis(mut self, diagnosed: Option<DiagnosedRun<'a>>) -> Self {
+        let FindingInputs { brief, is_comparison, .. } = self.inputs;
+        if let Some(run) =
+            diagnosed.filter(|_| !is_comparison && brief.step.is_none() && brief.check.is_none())
+        {
+            self.subject_ids = vec![run.diagnosis.subject.clone()];
+        }
+        Self { diagnosed, ..self }
     }
 
     fn summary(&self) -> Option<&'a Summary> {
@@ -91,7 +104,8 @@ impl<'a> FindingSearch<'a> {
             .and_then(|profile| Action::of(document, brief, self.replay, profile));
         let fault = action.as_ref().map(Action::position).or(brief.fault);
         let timing =
-            ClipTiming::of(&self.inputs.design, &FindingOptions { fault, ..brief.clone() });
+            ClipTiming::of(&self.inputs.design, &FindingOptions { fault, ..brief.clone() })
+                .preferring(self.shown_diagnosis().and_then(DiagnosedRun::moment));
         let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
@@ -123,7 +137,8 @@ impl<'a> FindingSearch<'a> {
             defaults: self
                 .shown_profile
                 .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
-            has_symptoms: self.has_symptoms(),
+            has_symptoms: self.diagnosed.is_some(),
+            diagnosis: self.diagnosed.map(DiagnosedRun::shown),
             is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
@@ -150,12 +165,28 @@ impl<'a> FindingSearch<'a> {
         }
     }
 
-    fn has_symptoms(&self) -> bool {
-        let profile = self.shown_profile.filter(|_| self.is_unscripted());
-        profile.is_some_and(|profile| {
-            let facts = EvaluationContext::new(profile.plan(), self.replay.recording());
-            !symptom_ids(&facts, profile.summary()).is_empty()
+    /// The diagnosis, if the screen is about its subject.
+    fn shown_diagnosis(&self) -> Option<DiagnosedRun<'a>> {
+        self.diagnosed.filter(|run| {
+            !self.inputs.is_comparison && self.subject_ids.first() == Some(&run.diagnosis.subject)
         })
+    }
+
+    /// Moves a new loop of the architecture to the moment of the diagnosis, unless its witness shows the triggers as well.
+    fn within_triggers(&self, picker: &WitnessPicker<'_>, clip: Clip) -> Clip {
+        let timing = picker.timing;
+        let is_free = !timing.is_given() && clip.example().is_none();
+        let Some(run) = self.shown_diagnosis().filter(|run| is_free && run.moment().is_some())
+        else {
+            return clip;
+        };
+        let is_system = picker.figure.split(':').next() == Some(SYSTEM);
+        if picker.figure == DIAGRAM
+            || is_system && run.trigger_count(clip.still) < run.trigger_count(timing.moment)
+        {
+            return timing.clip_without_witness();
+        }
+        clip
     }
 
     /// The cause of the screen, and its loop.
@@ -197,6 +228,7 @@ impl<'a> FindingSearch<'a> {
             .or(chosen)
             .or_else(|| self.violation_clip(picker))
             .unwrap_or_else(|| picker.default_clip());
+        let clip = self.within_triggers(picker, clip);
         let is_kept = clip.example().is_some() && !brief.is_answered && !brief.wants_harm;
         let hides_harm = harm.is_some_and(|cause| {
             is_kept && !picker.shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
@@ -232,7 +264,10 @@ impl<'a> FindingSearch<'a> {
     fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, String)> {
         let is_direct = Harm::behind(id).is_empty();
         let (mut cause, reason) =
-            profile.attribution(id).filter(|_| is_direct || self.is_unscripted())?;
+            match self.shown_diagnosis().filter(|run| run.diagnosis.subject == id) {
+                Some(run) => run.diagnosis.cause.clone().map(|chain| (chain.main, chain.text))?,
+                None => profile.attribution(id).filter(|_| is_direct || self.is_unscripted())?,
+            };
         // Not every occurrence of a verdict's cause violates it: a rejected order stays consistent if its event is lost.
         let mut violators = Vec::new();
         for harm in Harm::violating(id) {
@@ -270,6 +305,7 @@ impl<'a> FindingSearch<'a> {
             mechanisms::figure_for_subject(
                 &names,
                 (subject, self.summary()?.verdict(subject).is_some()),
+                self.shown_diagnosis().and_then(|run| run.diagnosis.cause.as_ref()?.harm),
                 location,
             )
         };

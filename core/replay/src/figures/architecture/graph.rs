@@ -5,7 +5,7 @@ use netsplit_base::topology::{RouteShape, Topology};
 
 use super::arrangement::Arrangement;
 use super::bands::Part;
-use super::replicas::zone_style;
+use super::replicas::{Health, failed_zones, zone_style};
 use crate::figures::drawing::{Card, Cell, Drawing, Emphasis, Style, Wire};
 
 /// With more nodes than this, only those on the path to a problem show their queues and threads.
@@ -264,16 +264,20 @@ impl Graph {
         }
     }
 
-    /// A drawing that has these cells. `is_down` tells whether a process is down.
+    /// A drawing that has these cells. `health` is `None` for a process that does not exist at the moment.
     pub(in crate::figures) fn blank_drawing(
         &self,
         topology: &Topology,
-        is_down: &dyn Fn(u32) -> bool,
+        health: &dyn Fn(u32) -> Option<Health>,
     ) -> Drawing {
-        let zone = |name: &String| zone_style(topology, name, is_down).label(name);
+        let is_down = |process| health(process).is_none_or(Health::has_failed);
+        let zone = |name: &String| zone_style(topology, name, &is_down).label(name);
+        let mut failed = if self.has_zones { failed_zones(topology, health) } else { Vec::new() };
+        failed.retain(|(_, name)| self.zones.iter().all(|frame| frame != name));
         Drawing {
             cells: self.cells.clone(),
             zones: self.zones.iter().map(zone).collect(),
+            failed_zones: failed.iter().map(|(kind, name)| format!("{kind} {name}")).collect(),
             is_dense: self.is_dense,
             ..Drawing::default()
         }

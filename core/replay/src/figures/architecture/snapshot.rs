@@ -5,9 +5,12 @@ use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 use netsplit_base::unit::Unit;
-use netsplit_engine::vocabulary::Status;
+use netsplit_engine::vocabulary::{MessageKind, Status};
+use netsplit_scenario::internal::Badge;
 
 use super::graph::{Edge, Graph, Selection, Vertex};
+use super::highlight::Highlight;
+use super::partition::Partition;
 use super::replicas::Health;
 use crate::figures::drawing::{Card, Content, Drawing, Gate, Label, Row, Stop, Style, Token, Wire};
 
@@ -38,38 +41,39 @@ impl Architecture {
     }
 
     /// The drawing of a frame. The node with the index `selected` is open.
-    pub fn drawing(&self, topology: &Topology, frame: &Frame, selected: Option<usize>) -> Drawing {
+    pub fn drawing(
+        &self,
+        topology: &Topology,
+        frame: &Frame,
+        selected: Option<usize>,
+        highlight: &Highlight,
+    ) -> Drawing {
         let graph = &self.0;
-        let mut drawing = graph.blank_drawing(topology, &|process| {
-            health(frame.processes.get(process as usize)).is_none_or(|health| health.is_down)
-        });
+        let state = FrameState::new(topology, frame, highlight);
+        let mut drawing = graph.blank_drawing(topology, &|process| state.health(process));
         let mut notable = Vec::new();
         for (index, vertex) in (0..).zip(&graph.vertices) {
             let is_selected = selected == Some(vertex.node);
-            let card = self.card(topology, frame, vertex, is_selected);
-            notable.extend((is_selected || card.name.style != Style::Plain).then_some(index));
+            let card = self.card(topology, &state, vertex, is_selected);
+            let has_problem = card.name.style != Style::Plain
+                || card.notes.iter().any(|note| note.style == Style::Bad);
+            notable.extend((is_selected || has_problem).then_some(index));
             drawing.cards.push(card);
         }
         for edges in graph.edges.chunk_by(|edge, next| edge.route == next.route) {
-            let state = frame.routes.get(edges[0].route).cloned().unwrap_or_default();
-            for (index, edge) in edges.iter().enumerate() {
-                // A client's card has its rate.
-                let is_client = drawing.cards[edge.caller_card() as usize].kind == "client";
-                let mut wire = call_wire(edge, frame, &state, !graph.is_dense && !is_client);
-                if index != edges.len() / 2 || topology.routes[edge.route].is_between_peers() {
-                    wire.label = Label::default();
-                    wire.gate = None;
-                }
-                notable.extend((wire.label.style == Style::Bad).then_some(edge.callee_card()));
-                drawing.wires.push(wire);
-            }
+            drawing.wires.extend(self.route_wires(topology, &state, edges, &drawing.cards));
         }
+        let failing = drawing.wires.iter().filter(|wire| wire.label.style == Style::Bad);
+        notable.extend(failing.map(|wire| wire.ends[1]));
+        let chain = graph.mark_causes(&mut drawing, highlight, frame.at);
+        notable.extend(&chain);
         let is_selected = |card: &u32| selected == Some(graph.vertices[*card as usize].node);
         let has_fault = |card: &u32| drawing.cards[*card as usize].status.style != Style::Plain;
-        let subject =
-            notable.iter().copied().min_by_key(|card| (!is_selected(card), !has_fault(card)));
+        let rank = |card: &u32| (!is_selected(card), chain.first() != Some(card), !has_fault(card));
+        let subject = notable.iter().copied().min_by_key(rank);
         drawing.subject = subject.or((!drawing.cards.is_empty()).then_some(0));
         graph.close_other_cards(&mut drawing, notable);
+        graph.darken_path(&mut drawing, highlight, &chain);
         let mut flights: Vec<_> = frame.messages.iter().collect();
         // The sample keeps the messages of a request together, whatever their outcome.
         sort::by_key(&mut flights, |flight| flight.request.wrapping_mul(0x9e37_79b9));
@@ -78,29 +82,95 @@ impl Architecture {
         drawing
     }
 
-    fn card(&self, topology: &Topology, frame: &Frame, vertex: &Vertex, is_selected: bool) -> Card {
+    /// The wires of one route. The middle one has its label.
+    fn route_wires(
+        &self,
+        topology: &Topology,
+        state: &FrameState<'_>,
+        edges: &[Edge],
+        cards: &[Card],
+    ) -> Vec<Wire> {
+        let frame = state.frame;
+        let mut route = frame.routes.get(edges[0].route).cloned().unwrap_or_default();
+        let is_call = !topology.routes[edges[0].route].is_between_peers();
+        // A frame has only the ratio of a call's links that are cut. It matches those that cross to the side that is cut off, or else all others.
+        let crosses = |edge: &Edge| {
+            cards[edge.caller_card() as usize].is_cut_off
+                != cards[edge.callee_card() as usize].is_cut_off
+        };
+        let link_count = |is_crossing| {
+            edges
+                .iter()
+                .filter(|edge| crosses(edge) == is_crossing)
+                .map(|edge| edge.links.len() as f64)
+                .sum::<f64>()
+        };
+        let cut_side = [true, false].into_iter().find(|side| {
+            let ratio = link_count(*side) / (link_count(true) + link_count(false));
+            is_call && route.cut > 0.0 && route.cut < 1.0 && (ratio - route.cut).abs() < 1e-9
+        });
+        if cut_side.is_some() {
+            route.cut = 0.0;
+        }
+        let wire = |(index, edge): (usize, &Edge)| {
+            // A client's card has its rate.
+            let is_client = cards[edge.caller_card() as usize].kind == "client";
+            let mut wire = call_wire(edge, frame, &route, !self.0.is_dense && !is_client);
+            wire.is_cut |= cut_side == Some(crosses(edge));
+            let is_of_cause =
+                state.highlight.nodes.contains(&cards[edge.callee_card() as usize].node);
+            let mut callees = self.0.vertices[edge.callee_card() as usize].processes.iter();
+            if state.highlight.mutes_links(&edge.links, frame.at)
+                && (wire.is_cut || route.failed == 0.0)
+                || !is_of_cause
+                    && callees.all(|callee| {
+                        state
+                            .health(*callee)
+                            .is_some_and(|health| health.is_down && !health.has_failed())
+                    })
+            {
+                wire.mute();
+            }
+            if index != edges.len() / 2 || !is_call {
+                wire.label = Label::default();
+                wire.gate = None;
+            }
+            wire
+        };
+        edges.iter().enumerate().map(wire).collect()
+    }
+
+    fn card(
+        &self,
+        topology: &Topology,
+        state: &FrameState<'_>,
+        vertex: &Vertex,
+        is_selected: bool,
+    ) -> Card {
+        let frame = state.frame;
         let node = &topology.nodes[vertex.node];
         let mut card = Graph::blank_card(topology, vertex);
         let states =
             || vertex.processes.iter().filter_map(|process| frame.processes.get(*process as usize));
-        card.status = states().find_map(fault_label).unwrap_or_default();
+        let faults = vertex.processes.iter().filter_map(|process| state.fault(*process));
+        card.status = faults.min_by_key(|fault| fault.style == Style::Idle).unwrap_or_default();
         if node.kind == "client" {
             let routes = topology.routes.iter().zip(&frame.routes);
             let rates = routes.filter(|(route, _)| route.from as usize == vertex.node);
             card.tag = rate_label(rates.map(|(_, state)| state.rate).sum());
             return card;
         }
-        self.0.show_replicas(topology, (vertex, &mut card), &|process| {
-            health(frame.processes.get(process as usize))
-        });
-        let running = states().filter(|state| state.status == Status::Up.word());
+        self.0.show_replicas(topology, (vertex, &mut card), &|process| state.health(process));
+        let running = states().filter(|state| status_of(state) == Status::Up);
         let count = running.clone().count() as u32;
         let utilisation =
             running.map(|state| state.utilisation).sum::<f64>() / f64::from(count.max(1));
         let [busy, queued] = states().fold([0_u32; 2], |sums, state| {
             [sums[0].saturating_add(state.busy), sums[1].saturating_add(state.queued)]
         });
-        card.name.style = card.status.style;
+        if card.status.style != Style::Idle {
+            card.name.style = card.status.style;
+        }
         if queued > SHORT_QUEUE {
             card.notes.push(Style::Waiting.label(format!("{queued} queued")));
             card.name.style = card.name.style.or(Style::Waiting);
@@ -124,19 +194,11 @@ impl Architecture {
                 card.rows.push(thread_row(threads.saturating_mul(count), busy, queued));
             }
         }
-        let mut peer_routes =
-            topology.routes.iter().zip(&frame.routes).filter(|(route, _)| route.is_between_peers());
-        if vertex.processes.len() > 1
-            && peer_routes
-                .any(|(route, state)| route.from as usize == vertex.node && state.cut > 0.0)
-        {
-            card.notes.insert(0, Style::Bad.label("partitioned"));
-            (card.name.style, card.status.style) = (Style::Bad, Style::Bad);
-        }
+        card.notes.extend(state.partition.inner_cut_note(&vertex.processes));
         let marks = states().filter_map(|state| state.mark.as_ref());
         card.notes.extend(
             marks
-                .filter(|mark| mark.letter == "N")
+                .filter(|mark| Badge::NewVersion.is_in(mark))
                 .take(1)
                 .map(|mark| Style::Network.label(&mark.says)),
         );
@@ -148,9 +210,11 @@ impl Architecture {
         let opposite = || self.0.edge_of.get(flight.link as usize ^ 1)?.as_ref();
         let (edge, _) = self.0.edge_of.get(flight.link as usize)?.as_ref().or_else(opposite)?;
         let is_forward = self.0.vertex_of(link.from)? == self.0.edges[*edge as usize].caller_card();
-        let style = match flight.kind.as_str() {
-            "success" | "acted" | "compensated" => Style::Good,
-            "failure" | "refused" => Style::Bad,
+        let style = match kind_of(flight) {
+            Some(MessageKind::Success | MessageKind::Acted | MessageKind::Compensated) => {
+                Style::Good
+            }
+            Some(MessageKind::Failure | MessageKind::Refused) => Style::Bad,
             _ if flight.request == u32::MAX => Style::Network,
             _ if flight.attempt > 1 => Style::Repeat,
             _ => Style::Active,
@@ -170,29 +234,62 @@ impl Architecture {
     }
 }
 
-/// The health of a process; `None` if it does not exist at the moment.
-fn health(state: Option<&ProcessFrame>) -> Option<Health> {
-    let Some(state) = state else {
-        return Some(Health { style: Style::Good, is_down: false, leads: false });
-    };
-    let is_down =
-        [Status::Crashed, Status::HostDown].iter().any(|status| state.status == status.word());
-    let style = fault_label(state).map_or(Style::Good, |label| label.style);
-    let leads = state.mark.as_ref().is_some_and(|mark| mark.letter.contains('L'));
-    (state.status != Status::Absent.word()).then_some(Health { style, is_down, leads })
+/// A frame, with what follows from its partitions and from the diagnosis of its run.
+struct FrameState<'a> {
+    frame: &'a Frame,
+    highlight: &'a Highlight,
+    partition: Partition,
 }
 
-/// The fault of a process.
-fn fault_label(state: &ProcessFrame) -> Option<Label> {
-    let is_any =
-        |statuses: [Status; 2]| statuses.iter().any(|status| state.status == status.word());
-    if is_any([Status::Crashed, Status::HostDown]) {
-        Some(Style::Bad.label(&state.status))
-    } else if is_any([Status::Paused, Status::Starting]) {
-        Some(Style::Waiting.label(&state.status))
-    } else {
-        impairment_label(&state.impairments)
+impl<'a> FrameState<'a> {
+    fn new(topology: &Topology, frame: &'a Frame, highlight: &'a Highlight) -> Self {
+        let is_cut = |link: u32| {
+            let route = frame.routes.get(topology.links[link as usize].route as usize);
+            (route.is_some_and(|route| route.cut >= 1.0) || frame.cut.contains(&link))
+                && !highlight.mutes_links(&[link], frame.at)
+        };
+        Self { frame, highlight, partition: Partition::of(topology, &is_cut) }
     }
+
+    /// The health of a process; `None` if it does not exist at the moment.
+    fn health(&self, process: u32) -> Option<Health> {
+        let state = self.frame.processes.get(process as usize);
+        let status = state.map_or(Status::Up, status_of);
+        (status != Status::Absent).then(|| Health {
+            style: self.fault(process).map_or(Style::Good, |label| label.style),
+            is_down: matches!(status, Status::Crashed | Status::HostDown),
+            is_cut_off: self.partition.cuts_off(process),
+            leads: state
+                .and_then(|state| state.mark.as_ref())
+                .is_some_and(|mark| Badge::Leader.is_in(mark)),
+        })
+    }
+
+    /// The fault of a process.
+    fn fault(&self, process: u32) -> Option<Label> {
+        let state = self.frame.processes.get(process as usize)?;
+        let mut label = match status_of(state) {
+            Status::Crashed | Status::HostDown => Style::Bad.label(&state.status),
+            Status::Paused | Status::Starting => Style::Waiting.label(&state.status),
+            Status::Up | Status::Terminating | Status::Absent => {
+                impairment_label(&state.impairments)?
+            }
+        };
+        if self.highlight.mutes_process(process, self.frame.at) {
+            label.style = Style::Idle;
+        }
+        Some(label)
+    }
+}
+
+// The released `Frame` holds a status and a message kind as words. Only these two functions read them.
+
+fn status_of(process: &ProcessFrame) -> Status {
+    Status::ALL.into_iter().find(|status| status.word() == process.status).unwrap_or(Status::Up)
+}
+
+fn kind_of(message: &InFlightMessage) -> Option<MessageKind> {
+    MessageKind::ALL.into_iter().find(|kind| kind.word() == message.kind)
 }
 
 fn impairment_label(impairments: &[Impairment]) -> Option<Label> {
@@ -226,11 +323,16 @@ fn thread_row(threads: u32, busy: u32, queued: u32) -> Row {
 
 /// A wire with the most notable state of its call.
 fn call_wire(edge: &Edge, frame: &Frame, state: &RouteFrame, shows_rate: bool) -> Wire {
-    let tripped_breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
-    let hides_failures = |mark: &Mark| mark.letter == "R" && mark.tone == Tone::Busy;
+    let tripped_breaker = state
+        .mark
+        .as_ref()
+        .filter(|mark| Badge::BreakerOpen.is_in(mark) || Badge::BreakerHalfOpen.is_in(mark));
+    let hides_failures = |mark: &Mark| Badge::Retrying.is_in(mark) && mark.tone == Tone::Busy;
     let failed = Unit::Share.print(state.failed);
     let label = match tripped_breaker {
-        Some(mark) if mark.letter == "H" => Style::Waiting.label("breaker half-open"),
+        Some(mark) if Badge::BreakerHalfOpen.is_in(mark) => {
+            Style::Waiting.label("breaker half-open")
+        }
         Some(_) => Style::Bad.label("breaker open"),
         None if state.cut >= 1.0 => Style::Bad.label(""),
         None if state.cut > 0.0 => Style::Bad.label("partly partitioned"),

@@ -1,9 +1,9 @@
-//! The callout: the measured cause while requests are harmed, and otherwise the most notable state in the picture.
+//! The callout: the diagnosis or the measured cause while requests are harmed, and otherwise the most notable state in the picture.
 
 use std::cmp::Reverse;
 
 use netsplit_scenario::internal::cause::words::{Extent, locate_extent};
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
 
 use super::SystemSource;
 use super::clients::retry_percent;
@@ -21,7 +21,6 @@ pub(in crate::figures) enum Symptom {
     Errors,
     NotReady,
     Paused,
-    CacheMisses,
     LongQueue,
     /// Most threads wait for one callee, and requests queue behind them.
     Stuck,
@@ -50,7 +49,6 @@ impl Symptom {
             Self::Errors => (Style::Bad, "# returns errors"),
             Self::NotReady => (Style::Waiting, "* is not ready"),
             Self::Paused => (Style::Waiting, "* is paused"),
-            Self::CacheMisses => (Style::Bad, "# misses on every read"),
             Self::LongQueue => (Style::Waiting, "Requests queue up at #"),
             Self::Stuck => (Style::Waiting, "Threads are stuck waiting for @"),
             Self::Down => (Style::Bad, "* is down"),
@@ -83,6 +81,9 @@ impl SystemSource {
             tally.add(&self.recent_tally(cursor, vertex.node));
             is_storm |= retry_percent(cursor, vertex.node) > 50;
         }
+        if self.state_diagnosis(cursor, drawing, &tally) {
+            return;
+        }
         if let Some(trouble) = tally.dominant_harm() {
             return self.explain_harm(cursor, drawing, &trouble, is_storm);
         }
@@ -94,12 +95,16 @@ impl SystemSource {
         drawing.callout = if let Some(&(symptom, place, card)) = symptoms.iter().max_by_key(rank) {
             let Label { style, text } =
                 self.describe_symptom(cursor, (symptom, place, card), symptoms);
-            drawing.subject = Some(card);
+            let cut_off = drawing
+                .cards
+                .iter()
+                .position(|card| card.is_cut_off && symptom == Symptom::Partition);
+            drawing.subject = Some(cut_off.map_or(card, |index| index as u32));
             // Overdue requests may yet exhaust their retries.
             let retries_succeed =
                 tally.count(ClientOutcome::Retried) > 0 && tally.notable_overdue_count().is_none();
-            // A queue or a cache miss fails no attempt by itself, so the retries may have another cause.
-            let is_indirect = (Symptom::CacheMisses..=Symptom::Stuck).contains(&symptom);
+            // A queue fails no attempt by itself, so the retries may have another cause.
+            let is_indirect = matches!(symptom, Symptom::LongQueue | Symptom::Stuck);
             if symptom > Symptom::PacketLoss && !is_indirect && retries_succeed {
                 Style::Repeat.label(format!("{text}, but retries succeed"))
             } else {
@@ -115,6 +120,28 @@ impl SystemSource {
                 .filter(|label| drawing.focus.is_some() || label.style == Style::Bad)
                 .unwrap_or_else(|| Style::Good.label("All requests succeed"))
         };
+    }
+
+    /// Gives the drawing the headline of its design's diagnosis. Returns false if that does not hold at the cursor.
+    fn state_diagnosis(
+        &self,
+        cursor: &Cursor<'_>,
+        drawing: &mut Drawing,
+        tally: &OutcomeTally,
+    ) -> bool {
+        let Some((root, harm)) = cursor.diagnosed_root() else {
+            return false;
+        };
+        let cards = self.graph.cards_of(root.place.node(&cursor.plan.shape).into());
+        let is_seen = tally.dominant_harm().is_some_and(|seen| Some(seen.harm) == harm);
+        if cards.is_empty() || matches!(harm, Some(Harm::Failures | Harm::Fallbacks)) && !is_seen {
+            return false;
+        }
+        drawing.callout = cursor.highlight().headline.clone();
+        if let ([card], Some(_)) = (cards, cursor.highlight().root_node) {
+            drawing.subject = Some(*card);
+        }
+        true
     }
 
     /// Names the one replica that has a symptom, or the node if all have it. Several replicas in one state are counted.

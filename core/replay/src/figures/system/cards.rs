@@ -10,6 +10,7 @@ use super::SystemSource;
 use super::callout::{LocatedSymptom, Symptom};
 use super::gates::has_tokens_to_spare;
 use crate::figures::architecture::graph::{Graph, Vertex};
+use crate::figures::architecture::partition::Partition;
 use crate::figures::architecture::replicas::Health;
 use crate::figures::causes::was_killed;
 use crate::figures::cursor::{Cursor, playback_second};
@@ -29,6 +30,7 @@ const MAX_SUMMED_REPLICAS: usize = 12;
 pub(super) struct CardBuilder<'a> {
     pub system: &'a SystemSource,
     pub moment: &'a Cursor<'a>,
+    partition: &'a Partition,
     pub vertex: &'a Vertex,
     pub card: Card,
     pub row: Row,
@@ -38,14 +40,22 @@ pub(super) struct CardBuilder<'a> {
 pub(super) fn build_card(
     system: &SystemSource,
     moment: &Cursor<'_>,
+    partition: &Partition,
     index: u32,
     symptoms: &mut Vec<LocatedSymptom>,
 ) -> Card {
     let vertex = &system.graph.vertices[index as usize];
     let topology = &moment.plan.shape.topology;
     let card = Graph::blank_card(topology, vertex);
-    let mut builder =
-        CardBuilder { system, moment, vertex, card, row: Row::default(), symptoms: Vec::new() };
+    let mut builder = CardBuilder {
+        system,
+        moment,
+        partition,
+        vertex,
+        card,
+        row: Row::default(),
+        symptoms: Vec::new(),
+    };
     if moment.plan.shape.traits[vertex.node].sends {
         builder.show_client();
     } else if vertex.processes.len() > 1 {
@@ -56,7 +66,8 @@ pub(super) fn build_card(
     builder.note_fan_in();
     builder.finish_rows();
     for (symptom, place) in builder.symptoms {
-        if builder.card.name.style != Style::Bad {
+        // Only the side that is cut off is to blame for a partition, and it is marked already.
+        if builder.card.name.style != Style::Bad && symptom != Symptom::Partition {
             builder.card.name.style = symptom.label().style;
         }
         symptoms.push((symptom, place, index));
@@ -95,6 +106,34 @@ pub(in crate::figures) fn fault_status(
         Status::Up => return (Label::default(), None),
     };
     (symptom.label().style.label(text), Some(symptom))
+}
+
+/// Like [`fault_status`], but a harmless fault is quiet, and no symptom.
+fn diagnosed_status(cursor: &Cursor<'_>, process: u32) -> (Label, Option<Symptom>) {
+    match fault_status(cursor, process) {
+        (label, Some(_)) if cursor.highlight().mutes_process(process, cursor.at.as_secs()) => {
+            (Style::Idle.label(label.text), None)
+        }
+        status => status,
+    }
+}
+
+impl SystemSource {
+    /// The health of a process; `None` if it does not exist at the moment.
+    pub(super) fn health(
+        &self,
+        cursor: &Cursor<'_>,
+        partition: &Partition,
+        process: u32,
+    ) -> Option<Health> {
+        (shown_status(cursor, process) != Status::Absent).then(|| Health {
+            style: diagnosed_status(cursor, process).0.style.or(Style::Good),
+            is_down: is_down(cursor, process),
+            is_cut_off: partition.cuts_off(process),
+            leads: cursor.condition(process).is_running()
+                && self.history.process_state_at(process, cursor.at).leads,
+        })
+    }
 }
 
 impl CardBuilder<'_> {
@@ -158,7 +197,7 @@ impl CardBuilder<'_> {
         let mut running = Vec::new();
         let mut unready = 0;
         for &process in processes {
-            let (fault, symptom) = fault_status(moment, process);
+            let (fault, symptom) = diagnosed_status(moment, process);
             let is_unready = symptom == Some(Symptom::NotReady);
             unready += u32::from(is_unready);
             // The idle threads of a replica that gets no requests would look like spare capacity.
@@ -171,15 +210,10 @@ impl CardBuilder<'_> {
                 self.card.status = fault;
             }
         }
-        let shape = &moment.plan.shape;
-        let is_cut = |route: u16| {
-            let mut links = shape.topology.links.iter().zip(&moment.conditions.links);
-            links.any(|(link, condition)| {
-                condition.cut && link.route == u32::from(route) && processes.contains(&link.from)
-            })
-        };
-        if shape.peer_routes[self.vertex.node].is_some_and(is_cut) {
-            self.add_note(Style::Bad, "partitioned".to_owned());
+        self.card.notes.extend(self.partition.inner_cut_note(processes));
+        if self.partition.divides(processes)
+            || processes.iter().any(|process| self.partition.cuts_off(*process))
+        {
             self.record_symptom(Symptom::Partition);
         }
         if unready > 0 {
@@ -213,15 +247,7 @@ impl CardBuilder<'_> {
         if self.card.rows.is_empty() && !(has_chips && is_bare) {
             self.card.rows.push(std::mem::take(&mut self.row));
         }
-        let health = |process| {
-            let (fault, _) = fault_status(moment, process);
-            let is_running = moment.condition(process).is_running();
-            (shown_status(moment, process) != Status::Absent).then(|| Health {
-                style: fault.style.or(Style::Good),
-                is_down: is_down(moment, process),
-                leads: is_running && system.history.process_state_at(process, moment.at).leads,
-            })
-        };
+        let health = |process| system.health(moment, self.partition, process);
         if has_chips {
             system.graph.show_replicas(
                 &moment.plan.shape.topology,
@@ -234,10 +260,13 @@ impl CardBuilder<'_> {
     fn show_process(&mut self, process: u32) {
         let moment = self.moment;
         let node = self.vertex.node;
-        let (fault, symptom) = fault_status(moment, process);
+        let (fault, symptom) = diagnosed_status(moment, process);
         self.card.is_down = is_down(moment, process);
         self.symptoms.extend(symptom.zip(Some(Place::Process(process))));
         self.card.status = fault;
+        if self.partition.cuts_off(process) && !is_gone(moment, process) {
+            self.card.mark_cut_off();
+        }
         let state = self.system.history.process_state_at(process, moment.at);
         self.set_tag(process, state);
         let settings = settings_at(moment.plan, moment.at);
@@ -338,8 +367,9 @@ impl CardBuilder<'_> {
                     if *left > 0.0 {
                         self.add_note(Style::Plain, state.clone());
                     } else {
-                        self.add_note(Style::Bad, format!("entry {state}"));
-                        self.record_symptom(Symptom::CacheMisses);
+                        let mostly_hits = hit_ratio.is_some_and(|ratio| ratio >= 0.5);
+                        let style = if mostly_hits { Style::Plain } else { Style::Waiting };
+                        self.add_note(style, format!("entry {state}"));
                     }
                 }
                 let chip = |(key, left, _): &(u32, f64, String)| {

@@ -27,6 +27,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{ConnectionChange, Observed};
 
 use super::architecture::graph::Graph;
+use super::architecture::partition::Partition;
 use super::cursor::playback_second;
 use super::drawing::Drawing;
 use super::history::History;
@@ -169,17 +170,24 @@ impl SystemSource {
 
     pub(super) fn drawing(&self, moment: &Cursor<'_>) -> Drawing {
         let topology = &moment.plan.shape.topology;
+        let highlight = moment.highlight();
+        let at = moment.at.as_secs();
+        let is_cut = |link: u32| {
+            moment.conditions.links[link as usize].cut && !highlight.mutes_links(&[link], at)
+        };
+        let partition = Partition::of(topology, &is_cut);
         let mut drawing =
-            self.graph.blank_drawing(topology, &|process| cards::is_gone(moment, process));
+            self.graph.blank_drawing(topology, &|process| self.health(moment, &partition, process));
         let mut symptoms = Vec::new();
-        let sides = partition::process_sides(moment.plan, moment.conditions);
+        let sides = partition::process_sides(moment.plan, &is_cut);
         for (index, vertex) in (0..).zip(&self.graph.vertices) {
-            let card = cards::build_card(self, moment, index, &mut symptoms);
+            let card = cards::build_card(self, moment, &partition, index, &mut symptoms);
             let side = partition::common_side(&sides, &vertex.processes);
             drawing.cards.push(super::drawing::Card { side, ..card });
         }
         self.add_wires(moment, &mut drawing, &mut symptoms);
         self.add_requests(moment, &mut drawing, &symptoms);
+        let chain = self.graph.mark_causes(&mut drawing, highlight, at);
         self.set_callout(moment, &mut drawing, &symptoms);
         let problems = symptoms
             .iter()
@@ -188,9 +196,11 @@ impl SystemSource {
         let notable = problems
             .map(|&(.., card)| card)
             .chain(drawing.subject)
+            .chain(chain.iter().copied())
             .chain(subject_cards.iter().copied())
             .collect();
         self.graph.close_other_cards(&mut drawing, notable);
+        self.graph.darken_path(&mut drawing, highlight, &chain);
         if let Some(bulkheads) = &self.bulkheads {
             bulkheads.color_names(&mut drawing);
         }

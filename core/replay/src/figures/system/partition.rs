@@ -1,13 +1,12 @@
 //! The sides of a network partition.
 
-use netsplit_engine::kernel::Conditions;
 use netsplit_engine::plan::Plan;
 
 /// By process: its side of a network partition, 1 or 2; 0 if it is on neither.
-pub(super) fn process_sides(plan: &Plan, conditions: &Conditions) -> Vec<u8> {
-    let links = plan.shape.topology.links.iter().zip(&conditions.links);
+pub(super) fn process_sides(plan: &Plan, is_cut: &dyn Fn(u32) -> bool) -> Vec<u8> {
+    let links = plan.shape.topology.links.iter().zip(0..);
     let partitioned_links: Vec<_> =
-        links.filter(|(_, condition)| condition.cut).map(|(link, _)| link).collect();
+        links.filter(|(_, index)| is_cut(*index)).map(|(link, _)| link).collect();
     let mut sides = vec![0; plan.shape.processes.len()];
     if let Some(first) = partitioned_links.first() {
         sides[first.from.min(first.to) as usize] = 1;

@@ -50,6 +50,9 @@ impl SystemSource {
                 symptoms.push((symptom, Place::Call(edge.route as u16), edge.caller_card()));
             };
             match condition {
+                _ if moment.highlight().mutes_links(&edge.links, moment.at.as_secs()) => {
+                    wire.mute()
+                }
                 WireCondition::Partitioned => add_symptom(Symptom::Partition),
                 WireCondition::Lossy(_) => add_symptom(Symptom::PacketLoss),
                 WireCondition::Slow(millis @ 30.., _) => add_symptom(Symptom::LongHop(millis)),

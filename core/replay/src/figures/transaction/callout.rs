@@ -9,7 +9,7 @@ use super::caption::{self, Stage};
 use super::contention::LockWaiter;
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
-use super::{Lane, Protocol};
+use super::{Lane, Protocol, torn};
 use crate::figures::causes::effect_with_cause;
 use crate::figures::consensus::{Caption, outage_label};
 use crate::figures::drawing::{Label, Style};
@@ -78,13 +78,18 @@ pub(super) fn build(
         .unwrap_or_else(|| stage_label(stage, caption, is_stuck_order(index, record, at)))
 }
 
-/// The callout for a participant that holds a duplicate reservation, or whose missing vote has aborted the transaction.
+/// The callout for a participant that tears its saga or holds a duplicate reservation, or whose missing vote has aborted the transaction.
 fn participant_label(
     moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     stage: Stage,
     at: Instant,
 ) -> Option<Label> {
+    if let Some((process, defect)) = record.torn.filter(|_| stage == Stage::Torn) {
+        return Some(
+            Style::Bad.label(format!("Saga torn: {}", torn::clause(defect, moment.name(process)))),
+        );
+    }
     let mut ledgers = record.participants.iter();
     if let Some(ledger) =
         ledgers.find(|ledger| record.state_at(**ledger, at) == Some(State::Duplicated))

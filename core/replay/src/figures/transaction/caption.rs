@@ -3,10 +3,11 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase::CommitProtocol;
+use netsplit_scenario::internal::StepDefect;
 
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
-use super::{Lane, Protocol};
+use super::{Lane, Protocol, torn};
 use crate::figures::consensus::{Caption, join_names};
 
 /// A transaction at an instant.
@@ -37,6 +38,7 @@ pub(super) enum Stage {
     Completed,
     Compensated,
     Abandoned,
+    Torn,
 }
 
 impl Stage {
@@ -59,6 +61,7 @@ impl Stage {
             Self::Completed => "Saga completed",
             Self::Compensated => "Saga compensated",
             Self::Abandoned => "Saga abandoned",
+            Self::Torn => "Saga torn",
         }
     }
 }
@@ -186,11 +189,20 @@ impl TransactionView<'_> {
     }
 
     fn saga_caption(&self, protocol: Protocol) -> CaptionParts {
-        let done = self.names_in_states(&[Some(State::Done), Some(State::Duplicated)]);
+        if let Some((process, defect)) = self.record.torn.filter(|_| self.outcome == Tone::Bad) {
+            let clause =
+                torn::clause(defect, &self.lanes[self.record.lane_index(process) as usize].name);
+            return (Tone::Bad, Stage::Torn, format!("The saga has ended, but {clause}."));
+        }
+        let done = self.names_in_states(&[
+            Some(State::Done),
+            Some(State::Duplicated),
+            Some(State::Torn(StepDefect::Repeated)),
+        ]);
         let pending = self.names_in_states(&[None]);
         let refused = self.names_in_states(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {
-            "A step timed out".to_owned()
+            "A step failed or timed out".to_owned()
         } else {
             format!("{refused} rejected its step")
         };

@@ -131,7 +131,12 @@ fn add_states(
             };
             lane.bars.push(mark.marker_at(from));
         } else {
-            lane.bars.push(change_label(index.protocol, change).bar_over(from, to));
+            let label = match (change.state, record.torn) {
+                (State::Completed, Some(_)) => Style::Idle.label("reports success"),
+                (State::RolledBack, Some(_)) => Style::Idle.label("reports rollback"),
+                _ => change_label(index.protocol, change),
+            };
+            lane.bars.push(label.bar_over(from, to));
         }
     }
     if let Some((_, decided)) = record.missing_vote().filter(|(silent, _)| *silent == process) {

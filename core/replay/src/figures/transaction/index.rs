@@ -18,7 +18,7 @@ use crate::figures::axis::Axis;
 use crate::figures::cursor::Focus;
 use crate::figures::history::ProcessState;
 use crate::figures::traffic::Transit;
-use netsplit_scenario::internal::CoordinatorSettings;
+use netsplit_scenario::internal::{CoordinatorSettings, StepDefect};
 
 /// The maximum time for which an open transaction is shown in preference to newer transactions.
 const MAX_FEATURED_AGE: Span = Span(10 * SECOND);
@@ -61,6 +61,8 @@ pub(super) struct TransactionRecord {
     pub(super) participants: Vec<u32>,
     pub(super) changes: Vec<StateChange>,
     pub(super) messages: Vec<Message>,
+    /// The participant whose step breaks the saga's atomicity.
+    pub(super) torn: Option<(u32, StepDefect)>,
     /// The incarnation of the coordinator that started the transaction.
     coordinator_incarnation: u16,
     /// The steps that hold a lock, as a bit mask.
@@ -122,6 +124,8 @@ impl TransactionIndex {
         }
         if protocol == Protocol::Choreography {
             index.records.retain(|record| !record.changes.is_empty());
+        } else if protocol == Protocol::Orchestration {
+            super::torn::mark((plan, recording), &mut index.records, &positions_by_id);
         }
         index.select_featured();
         index.read_trace(plan, recording);
@@ -383,6 +387,11 @@ impl TransactionIndex {
             Protocol::Commit(_) if is_locked => Tone::Busy,
             Protocol::Commit(_) if has(State::Committed) => Tone::Good,
             Protocol::Commit(_) if has(State::Aborted) || has(State::DecidedAbort) => Tone::Plain,
+            Protocol::Orchestration
+                if record.torn.is_some() && (has(State::Completed) || has(State::RolledBack)) =>
+            {
+                Tone::Bad
+            }
             Protocol::Orchestration if has(State::Completed) => Tone::Good,
             Protocol::Orchestration if has(State::RolledBack) => Tone::Plain,
             Protocol::Orchestration if has(State::GivenUp) => Tone::Bad,

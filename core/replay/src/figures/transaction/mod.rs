@@ -9,6 +9,7 @@ mod contention;
 mod drawing;
 mod index;
 mod state;
+mod torn;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;

@@ -5,6 +5,7 @@ use netsplit_engine::vocabulary::{CommitmentChange, MessageKind, Observed, SagaC
 use netsplit_machines::events::Change;
 use netsplit_machines::transactions::saga::{Effect, Phase, SagaOutcome};
 use netsplit_machines::transactions::two_phase::{BranchState, Decision};
+use netsplit_scenario::internal::StepDefect;
 
 use super::Protocol;
 
@@ -34,6 +35,10 @@ pub(super) enum State {
     Duplicated,
     Refused,
     Compensated,
+    /// The step contradicts the outcome of its saga.
+    Torn(StepDefect),
+    /// A step that was applied twice has had its one compensation.
+    UndoneOnce,
 }
 
 impl State {
@@ -108,6 +113,12 @@ impl State {
             Self::GivenUp => ("abandoned", Tone::Bad),
             Self::Done => ("step committed", Tone::Good),
             Self::Duplicated => ("reserved twice", Tone::Bad),
+            Self::Torn(StepDefect::Missing) => ("write missing", Tone::Bad),
+            Self::Torn(StepDefect::Repeated) => ("applied twice", Tone::Bad),
+            Self::Torn(StepDefect::NotUndone) => ("write stays", Tone::Bad),
+            Self::Torn(StepDefect::Late) => ("late write stays", Tone::Bad),
+            Self::Torn(StepDefect::Overcompensated) => ("extra undo", Tone::Bad),
+            Self::UndoneOnce => ("undone once", Tone::Bad),
             Self::Refused => ("rejected", Tone::Bad),
         }
     }

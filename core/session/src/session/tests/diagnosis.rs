@@ -7,7 +7,7 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
 
-use crate::internal::{Finding, FindingOptions, apply_fix, trigger_and_cause};
+use crate::internal::{Finding, FindingOptions, apply_fix};
 
 /// A design in which one of two servers crashes, with the entries of `changes` replaced.
 fn design(changes: &[(&str, Value)]) -> Document {
@@ -53,13 +53,13 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
         (design(&[no_faults]), &[]),
     ];
     for (seed, (document, labels)) in (4..).zip(cases) {
-        let parts = trigger_and_cause(&document, seed).unwrap();
+        let run = experiment::run(&document, seed).unwrap();
+        let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
+        assert_eq!(finding.diagnosis.is_some(), !labels.is_empty());
+        let parts = finding.diagnosis.map(|diagnosis| diagnosis.parts).unwrap_or_default();
         let parts: Vec<_> = parts.iter().map(|(label, text)| (&**label, &**text)).collect();
         assert_eq!(parts.iter().map(|(label, _)| *label).collect::<Vec<_>>(), labels);
         assert_eq!(parts, Answer { fix: None, ..full_answer(&document, seed) }.parts());
-        let run = experiment::run(&document, seed).unwrap();
-        let finding = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
-        assert_eq!(finding.has_symptoms, !labels.is_empty());
     }
 }
 

@@ -36,7 +36,7 @@ use netsplit_scenario::internal::cause::{Cause, Witness};
 
 pub use chain::CauseChain;
 pub use evidence::MAX_SEEDS;
-pub use profile::focus::FocusedProfiler;
+pub(crate) use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
 pub use statement::{MAX_STATEMENT_WORDS, first_that_fits, fits_statement};
 pub use study::{ChangeStudy, Scope};

@@ -50,7 +50,7 @@ impl Profile {
 }
 
 /// The traced rerun for some results of a run. Its profile does not depend on the slices in which it advances.
-pub struct FocusedProfiler {
+pub(crate) struct FocusedProfiler {
     profiler: Profiler,
     /// The fraction of the run to repeat.
     fraction: f64,
@@ -58,7 +58,7 @@ pub struct FocusedProfiler {
 
 impl FocusedProfiler {
     /// Prepares the rerun for the metrics and verdicts `ids`; `None` if it has more than about `max_events` events.
-    pub fn new(run: &Run, seed: u32, ids: &[String], max_events: f64) -> Option<Self> {
+    pub(crate) fn new(run: &Run, seed: u32, ids: &[String], max_events: f64) -> Option<Self> {
         let mut profiler = Profiler::untraced(run, seed, ids);
         let (followed, end) = profiler.select_requests(run, ids);
         let fraction = end.as_secs() / run.recording.end.as_secs();
@@ -70,7 +70,7 @@ impl FocusedProfiler {
     }
 
     /// Simulates about `events` events.
-    pub fn advance(&mut self, events: u32) -> Progress {
+    pub(crate) fn advance(&mut self, events: u32) -> Progress {
         let is_running = (0..events.div_ceil(EVENTS_PER_SLICE)).all(|_| {
             self.profiler.simulation.progress() < self.fraction
                 && self.profiler.advance(EVENTS_PER_SLICE) == Progress::Running
@@ -79,7 +79,7 @@ impl FocusedProfiler {
     }
 
     /// The profile, once the rerun has ended.
-    pub fn finish(mut self) -> Profile {
+    pub(crate) fn finish(mut self) -> Profile {
         self.profiler.simulation.cut_short();
         self.profiler.finish()
     }

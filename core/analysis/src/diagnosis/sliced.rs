@@ -1,0 +1,126 @@
+//! The trigger and the cause of a run's first answer, computed in slices so that a drag can preempt them.
+//!
+//! It leaves out the fix, whose search would enlarge the page's binary.
+
+use std::cell::OnceCell;
+
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::simulation::Progress;
+use netsplit_scenario::internal::symptom_ids;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+
+use super::TRIGGER_BUDGET_RATIO;
+use super::cause::change::{CauseChain, FocusedProfiler};
+use super::check::Check;
+use super::trigger::{TriggerSearch, Triggers};
+use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
+use crate::guidance::simulator::planning_events;
+use crate::internal::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
+
+/// Why a run fails its first failed SLO, or else has its worst symptom.
+#[derive(Clone, Debug)]
+pub struct RunDiagnosis {
+    /// The id of the metric or verdict.
+    pub subject: String,
+    /// The triggers of that SLO.
+    pub triggers: Triggers,
+    /// The cause, if it is known.
+    pub cause: Option<CauseChain>,
+    /// The indices of the scenario's faults that the reruns have cleared for every failed SLO.
+    pub harmless_faults: Vec<u32>,
+}
+
+/// A [`RunDiagnosis`] in progress.
+pub struct DiagnosisJob {
+    run: Run,
+    seed: u32,
+    symptoms: Vec<String>,
+    profiler: Option<FocusedProfiler>,
+    is_traced: bool,
+    /// Simulates the reruns, which thus displace none of the caller's runs.
+    store: RunStore,
+    reruns: Vec<(RunKey, Summary)>,
+    pending: Option<PlannedRun>,
+}
+
+impl DiagnosisJob {
+    /// Starts the diagnosis; `None` if the run has no symptom.
+    pub fn new(run: Run, seed: u32) -> Option<Self> {
+        let symptoms =
+            symptom_ids(&EvaluationContext::new(&run.plan, &run.recording), &run.summary);
+        (!symptoms.is_empty()).then(|| Self {
+            profiler: FocusedProfiler::new(&run, seed, &symptoms, MAX_EVENTS_TO_TRACE),
+            is_traced: false,
+            run,
+            seed,
+            symptoms,
+            store: RunStore::for_studies(),
+            reruns: Vec::new(),
+            pending: None,
+        })
+    }
+
+    /// Simulates up to `events` events, and returns the diagnosis once it is complete. `document` must be the design of the run.
+    pub fn advance(&mut self, document: &Document, events: u32) -> Option<RunDiagnosis> {
+        if let Some(profiler) = self.profiler.as_mut().filter(|_| !self.is_traced) {
+            self.is_traced = profiler.advance(events) == Progress::Ended;
+            return None;
+        }
+        if let Some(run) = &self.pending {
+            let (summary, _) = self.store.advance(run, Detail::Summary, events)?.summary.take()?;
+            self.reruns.push((run.key.clone(), summary));
+        }
+        let missing = OnceCell::new();
+        let failures = self.search_triggers(document, &missing);
+        self.pending = missing.into_inner();
+        self.pending.is_none().then(|| self.finish(&failures))
+    }
+
+    /// Each failed SLO with its triggers. They are valid only if no rerun is reported as `missing`.
+    fn search_triggers(
+        &self,
+        document: &Document,
+        missing: &OnceCell<PlannedRun>,
+    ) -> Vec<(Check, Triggers)> {
+        let Run { plan, summary, .. } = &self.run;
+        let spent: u64 =
+            self.reruns.iter().map(|(key, rerun)| planning_events(key) + rerun.events).sum();
+        let is_affordable =
+            ((spent + summary.events) as f64) <= TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
+        let rerun = |document: &Document, seed| {
+            let key = RunKey::of(document, seed);
+            let known = self.reruns.iter().find(|(other, _)| *other == key);
+            if known.is_none() && is_affordable && missing.get().is_none() {
+                missing.set(self.store.plan(document, seed).ok()?).ok()?;
+            }
+            known.map(|(_, summary)| summary.clone())
+        };
+        let failed =
+            summary.objectives.iter().enumerate().filter(|(_, slo)| slo.holds == CheckOutcome::No);
+        let with_triggers = failed.map(|(index, _)| {
+            let check = Check::of_slo(plan, index);
+            let search =
+                TriggerSearch { check: &check, document, summary, seed: self.seed, rerun: &rerun };
+            let triggers = search.run().unwrap_or_default();
+            (check, triggers)
+        });
+        with_triggers.collect()
+    }
+
+    fn finish(&mut self, failures: &[(Check, Triggers)]) -> RunDiagnosis {
+        let profile = self.profiler.take().map(FocusedProfiler::finish);
+        let (subjects, triggers) = match failures.first() {
+            Some((check, triggers)) => (vec![check.id().to_owned()], triggers.clone()),
+            None => (self.symptoms.clone(), Triggers::default()),
+        };
+        let cause =
+            subjects.iter().find_map(|id| profile.as_ref()?.explain_without(id, &triggers.cleared));
+        let mut harmless_faults = triggers.cleared.clone();
+        harmless_faults
+            .retain(|fault| failures.iter().all(|(_, other)| other.cleared.contains(fault)));
+        let subject = cause.as_ref().map_or(&subjects[0], |chain| &chain.subject).clone();
+        RunDiagnosis { subject, triggers, cause, harmless_faults }
+    }
+}
