@@ -113,7 +113,7 @@ fn a_lost_message_is_no_partition() {
     let mut design = design(&json!([loss]));
     design["network"] = json!({ "links": { "users->app": { "latency": "10ms" } } });
     design["workload"]["users"] =
-        json!({ "loop": "closed", "to": "app", "users": 1, "think": "0s" });
+        json!({ "loop": "closed", "to": "app", "users": 1, "think_time": "0s" });
     design["calls"]["users->app"]["timeout"] = json!("100ms");
     let answer = assert_cause(&design, "A message between users and app is lost");
     assert!(

@@ -124,7 +124,7 @@ pub(super) fn with_cause(pair: RunPair<'_>, growth: &CauseGrowth, effect: &str) 
         return describe_improvement(pair, growth, effect);
     }
     let state = words::state(growth.cause.mechanism)?;
-    Some(format!("{} {effect}.", growth.sentence(&state, &pair.bad.plan.shape)))
+    Some(format!("{}. {effect}.", growth.locate_in(&capitalize(&state), pair.bad)))
 }
 
 /// The phrase for a delay. It names the replica if only its queue is long.
@@ -140,7 +140,7 @@ pub(super) fn located_activity(pair: RunPair<'_>, growth: &CauseGrowth, delay: D
 /// The sentences for a time that has changed. A missing leader is explained as well.
 pub(super) fn describe_time(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
     let mechanism = growth.cause.mechanism;
-    let sentence = |phrase: &str| growth.sentence(phrase, &pair.bad.plan.shape);
+    let sentence = |phrase: &str| growth.locate_in(&capitalize(phrase), pair.bad) + ".";
     let effect = sentence(phrase);
     let during = |occasion: &str| sentence(&format!("{phrase} {occasion}"));
     let explained = match mechanism.vacancy().zip(words::state(mechanism)) {

@@ -7,6 +7,7 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Part};
 
 use super::super::critical_path::Segment;
 use super::super::{Place, words};
+use super::profile::Profile;
 
 /// A process is named if it accounts for at least this fraction of its node's amount.
 const DOMINANT_SHARE: f64 = 0.95;
@@ -42,6 +43,11 @@ impl CauseGrowth {
                 && cause.place.of_node(shape) == place.of_node(shape)
         });
         self
+    }
+
+    /// Inserts the place into a phrase about the cause's state, with the replicas that are in that state in `run`.
+    pub(super) fn locate_in(&self, phrase: &str, run: &Profile) -> String {
+        run.locate(phrase, (self.cause, self.is_exact), &[])
     }
 
     pub(super) fn fill_in_place(&self, phrase: &str, shape: &Shape) -> String {
