@@ -131,7 +131,7 @@ fn report(
     let means = metric_table(&distinct(metrics), &runs);
     sections
         .push(format!("Means over {seed_count}, with 95 % confidence intervals{hint}\n{means}"));
-    let statement = trade_off.text(&["A", "B"].map(str::to_owned));
+    let statement = trade_off.text(&names);
     let reason = ChangeStudy::explain(documents, Scope::Means(runs), key_metrics)?.says;
     sections.push(format!("Trade-off: {statement}\nWhy: {reason}\n"));
     Ok(sections.join("\n"))

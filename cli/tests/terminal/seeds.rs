@@ -13,7 +13,7 @@ fn compare_prints_what_matters_and_the_rest_on_request() {
     let arguments = ["compare", "-", "--with", "global.errors=30%", "--seeds", "4", "--verbose"];
     let short = run_on_scenario(&arguments[..6]).stdout;
     assert!(short.lines().count() <= 18 && !short.contains("goodput"), "{short}");
-    assert!(short.contains("\nTrade-off: A wins on availability") && short.contains("\nWhy: "));
+    assert!(short.contains(" = 0% wins on availability") && short.contains("\nWhy: "));
     assert!(run_on_scenario(&arguments).stdout.contains("goodput"));
 }
 

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, analyse, button, dialog, fromHeader, settled, shared, slider, startEditing, tree, violations } from "../page.mjs";
+import { afterRun, alert, button, dialog, fromHeader, settled, shared, slider, startEditing, tree, violations } from "../page.mjs";
 import { SHOP, append, text, write } from "../workspace.mjs";
 
 /** Frozen: later releases must open these versions. */

@@ -3,10 +3,9 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { firefoxCannot } from "../harness.mjs";
-import { CONTROL, LAB, afterRun, analyse, button, settled, share, slider, violations } from "../page.mjs";
+import { LAB, button, share, violations } from "../page.mjs";
 import { shareAs } from "../share.mjs";
 
-const WIDE = { viewport: { width: 1900, height: 1000 } };
 
 const diagram = (page, name) => page.getByRole("figure", { name: `Diagram of ${name}` }).locator("[data-diagram]");
 const dialog = (page) => page.getByRole("dialog");

@@ -171,3 +171,20 @@ fn only_a_block_without_an_engine_falls_back_to_a_revision() {
     assert!(resolve("lab: bulkhead\ne: 5\nset: { slow: 2 }").is_err());
     assert!(resolve("lab: bulkhead\nset: { slwo: 2 }").is_err());
 }
+
+#[test]
+fn a_compared_design_may_have_its_own_scenario_and_seed() {
+    let lab = Link::follow("?lab=start").unwrap();
+    let mut own = lab.document.clone();
+    own.set("nodes.archive", serde_json::json!({ "kind": "store" })).unwrap();
+    let text = write::block_text(&lab.compared_with(&own, 9));
+    let side = &resolve(&text).variants[0];
+    let dragged = Link::follow("?lab=start&rate=50/s").unwrap().document;
+    let document = race::variant_document(side, &dragged).unwrap();
+    assert_eq!(side.seed, Some(9));
+    assert_eq!(document.get("nodes"), own.get("nodes"));
+    assert_eq!(document.get("workload"), dragged.get("workload"));
+    let invalid = Block::parse(&text.replace("seed: 9", "seed: -1")).unwrap();
+    let errors = invalid.resolve(netsplit_model::presets::first().text).unwrap_err();
+    assert!(errors[0].message.contains("expected an integer from 0"), "{errors:?}");
+}
