@@ -7,7 +7,7 @@ pub use crate::editor::placement::NEAR;
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
-pub use crate::finding::opening::{ShownDiagnosis, trigger_and_cause};
+pub use crate::finding::opening::ShownDiagnosis;
 pub use crate::finding::outcome::OperationResult;
 pub use crate::finding::statement::StatementTopic;
 pub use crate::finding::subjects::{opening_metrics, worst_run};

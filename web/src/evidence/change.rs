@@ -10,7 +10,6 @@ use yew::prelude::*;
 use crate::browser::host;
 use crate::store::{Action, Dialog, DispatchExt, FaultList, State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
-use crate::workers::reader::{self, queries::TriggerAndCause};
 use crate::workers::session::SessionClient;
 
 /// The debounce delay, in milliseconds, before a run is explained while a slider is being dragged.
@@ -34,28 +33,12 @@ pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
         }
         Some(Timeout::new(DEBOUNCE_MS, move || client.find(&request)))
     });
-    // The diagnosis has a worker of its own, which any change ends, so that it never delays a drag.
-    let run = state.runs.shown_id();
-    let is_wanted = finding::shows_diagnosis(state) && state.findings.diagnosis_of(run).is_none();
-    use_memo(is_wanted.then_some(run), |wanted_run| {
-        let dispatch = state.dispatcher();
-        let deliver = move |parts| dispatch.dispatch(Action::Diagnosed(run, parts));
-        wanted_run.map(|_| {
-            reader::ask_separately(
-                TriggerAndCause(state.design().text().to_owned(), state.seed()),
-                deliver,
-            )
-        })
-    });
 }
 
 /// Renders the trigger and the cause; `None` if they do not apply or both are unknown.
 fn diagnosis(state: &State) -> Option<Html> {
-    let parts = finding::shows_diagnosis(state)
-        .then(|| state.findings.diagnosis_of(state.runs.shown_id()))?;
-    let Some(parts) = parts else {
-        return Some(html! { <i>{ "Diagnosing\u{2026}" }</i> });
-    };
+    let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
+    let parts = &diagnosis.filter(|_| finding::shows_diagnosis(state))?.parts;
     let lines = parts.iter().map(|(label, text)| html! { <span class="why-part"><b>{ label }{ ":" }</b>{ " " }{ text }{ " " }</span> });
     (!parts.is_empty()).then(|| lines.collect())
 }

@@ -6,7 +6,8 @@ use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_picture::diagram::{Marks, Selected};
-use netsplit_picture::internal::{Diagram as Arranged, Sheet, with_tags};
+use netsplit_picture::internal::{Diagram as Arranged, Sheet, draw_diagnosed, with_tags};
+use netsplit_replay::internal::Highlight;
 use netsplit_session::internal::region_latencies;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -25,6 +26,9 @@ pub(crate) struct DiagramProps {
     pub design: Shared<Design>,
     /// The state of the system at the playback cursor.
     pub frame: Shared<Frame>,
+    /// The diagnosis of the run.
+    #[prop_or_default]
+    pub highlight: Highlight,
     /// The processes to mark as evidence of a verdict.
     #[prop_or_default]
     pub evidence: Vec<u32>,
@@ -49,7 +53,8 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         interactive: props.on_pick.is_some(),
     };
     let sheet = Sheet::fixed((width, height), props.design.positions());
-    let drawn = (width > 0.0).then(|| diagram.draw(&sheet, &props.frame, &marks));
+    let drawn = (width > 0.0)
+        .then(|| draw_diagnosed(&diagram, &sheet, (&props.frame, &props.highlight), &marks));
     let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn.as_ref(), true);
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);

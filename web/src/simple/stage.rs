@@ -5,6 +5,7 @@ use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
+use netsplit_replay::internal::Highlight;
 use netsplit_session::internal::has_values;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -51,7 +52,9 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
     match state.stage().drawn_figure().filter(|_| state.view.options().allows_figure()) {
         Some(figure) => draw_interactive_figure(state, figure),
         None => {
-            html! { <BreakableDiagram design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
+            let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
+            let highlight = diagnosis.map(|shown| shown.highlight.clone()).unwrap_or_default();
+            html! { <BreakableDiagram {highlight} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
         }
     }
 }
@@ -73,6 +76,7 @@ struct BreakableProps {
     topology: Topology,
     design: Shared<Design>,
     frame: Shared<Frame>,
+    highlight: Highlight,
     selection: Option<Selection>,
     /// The run that a click acts on.
     run: Option<DisplayedRun>,
@@ -94,7 +98,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
     });
     html! {
         <>
-            <Diagram topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
+            <Diagram topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
             { menu }
         </>
     }

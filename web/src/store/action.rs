@@ -106,8 +106,6 @@ pub enum Action {
     Received(Box<Response>),
     /// Delivers a point of a curve, or an explanation.
     Updated(Update),
-    /// Delivers the labelled trigger and cause of the run with this number.
-    Diagnosed(u32, Vec<(String, String)>),
     /// Delivers the curves of the lab with this id.
     Curves(String, DefaultCurves),
     /// Delivers the controls of parameters, with their values in this design.

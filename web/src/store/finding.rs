@@ -5,7 +5,7 @@ use netsplit_base::internal::Caveat;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_replay::internal::Example;
 use netsplit_session::internal::{
-    Finding, FindingKey, FindingOptions, FindingRequest, opening_metrics, worst_run,
+    Finding, FindingKey, FindingOptions, FindingRequest, ShownDiagnosis, opening_metrics, worst_run,
 };
 
 use super::message::{Effects, PlaybackMessage, effects};
@@ -24,13 +24,10 @@ pub(crate) struct Findings {
     displayed: Option<KeyedFinding>,
     /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
     first_of_step: Option<KeyedFinding>,
-    /// The number of the last diagnosed run, with its labelled trigger and cause.
-    diagnosis: Shared<(u32, Vec<(String, String)>)>,
 }
 
 pub(super) enum FindingsMessage {
     Received(KeyedFinding),
-    Diagnosed(u32, Vec<(String, String)>),
     /// Puts the latest finding on screen.
     Adopt {
         moves_cursor: bool,
@@ -43,7 +40,6 @@ impl Findings {
     pub(super) fn update(&mut self, message: FindingsMessage, settings: &Settings) -> Effects {
         match message {
             FindingsMessage::Received(answer) => self.latest = Some(answer),
-            FindingsMessage::Diagnosed(run, parts) => self.diagnosis = Shared::new((run, parts)),
             FindingsMessage::Forget => (self.displayed, self.first_of_step) = (None, None),
             FindingsMessage::Adopt { moves_cursor } => {
                 self.displayed.clone_from(&self.latest);
@@ -91,12 +87,13 @@ impl Findings {
         let settings = &state.settings;
         settings.lab().is_none()
             && !is_narrated(state)
-            && self.first_of_step(settings).is_some_and(|answer| answer.1.has_symptoms)
+            && self.first_of_step(settings).is_some_and(|answer| answer.1.diagnosis.is_some())
     }
 
-    /// The labelled trigger and cause of this run, once they have arrived.
-    pub(crate) fn diagnosis_of(&self, run: u32) -> Option<&[(String, String)]> {
-        (self.diagnosis.0 == run).then_some(&self.diagnosis.1)
+    /// The diagnosis of this run, once its finding has arrived.
+    pub(crate) fn diagnosis_of(&self, run: u32) -> Option<&ShownDiagnosis> {
+        let (key, finding) = self.latest.as_deref()?;
+        finding.diagnosis.as_ref().filter(|_| key.run == run && key.variant.is_none())
     }
 
     /// True once a finding for this run has arrived.
@@ -163,7 +160,7 @@ pub(crate) fn shows_diagnosis(state: &State) -> bool {
         key.run == runs.shown_id()
             && key.variant.is_none()
             && key.brief.check.is_none()
-            && finding.has_symptoms
+            && finding.diagnosis.is_some()
     });
     let is_drawing =
         state.workspace.is_open() && misses_own_slo(state) && state.sliders.last_moved().is_none();

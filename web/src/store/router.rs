@@ -161,7 +161,6 @@ impl State {
             Action::Redo => enqueue(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
-            Action::Diagnosed(run, parts) => effects![FindingsMessage::Diagnosed(run, parts)],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],

@@ -117,8 +117,6 @@ pub struct Finding {
     pub defaults: Vec<Caveat>,
     /// The diagnosis of a custom design that fails an SLO or, unless it is compared, has another symptom. It takes the place of `says`.
     pub diagnosis: Option<ShownDiagnosis>,
-    /// True if there is a diagnosis.
-    pub has_symptoms: bool,
     /// True if the statement speaks of a harm that the loop does not show, although the figure could.
     pub hides_harm: bool,
     /// The playback loop.

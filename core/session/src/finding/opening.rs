@@ -207,16 +207,3 @@ impl<'a> DiagnosedRun<'a> {
         diagnosed.collect()
     }
 }
-
-/// The labelled trigger and cause of a design.
-///
-/// # Errors
-/// If the document is invalid.
-pub fn trigger_and_cause(
-    document: &Document,
-    seed: u32,
-) -> Result<Vec<(String, String)>, netsplit_base::params::Issues> {
-    let run = netsplit_analysis::experiment::run(document, seed)?;
-    let finding = super::Finding::of(document, &run, &super::FindingOptions::default())?;
-    Ok(finding.diagnosis.map(|shown| shown.parts).unwrap_or_default())
-}

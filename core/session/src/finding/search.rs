@@ -137,7 +137,6 @@ impl<'a> FindingSearch<'a> {
             defaults: self
                 .shown_profile
                 .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
-            has_symptoms: self.diagnosed.is_some(),
             diagnosis: self.diagnosed.map(DiagnosedRun::shown),
             is_better,
             cause: selected

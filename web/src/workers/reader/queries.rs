@@ -8,7 +8,7 @@ use netsplit_scenario::internal::{PartSetting, PartSlider, inactive_parameters, 
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     Lineup, LineupRequest, OperationChoice, Pair, SplitRequest, TradeOff, TradeOffRequest,
-    fault_domains, operation_choices, trigger_and_cause,
+    fault_domains, operation_choices,
 };
 use netsplit_session::session::{Documents, LinkRequest};
 use serde::de::DeserializeOwned;
@@ -58,7 +58,6 @@ macro_rules! queries {
 queries!(
     Parameters,
     PathControls,
-    TriggerAndCause,
     FaultOptions,
     Policies,
     NodeZones,
@@ -90,18 +89,6 @@ impl Query for PathControls {
         let current = documents.read(&self.scenario)?;
         let original = documents.read(&self.original)?;
         Ok(self.paths.iter().filter_map(|path| path_control(&current, &original, path)).collect())
-    }
-}
-
-/// Requests the diagnosis of a scenario on a seed. It simulates, so it must go to a worker of its own.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct TriggerAndCause(pub String, pub u32);
-
-impl Query for TriggerAndCause {
-    type Answer = Vec<(String, String)>;
-
-    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        trigger_and_cause(&*documents.read(&self.0)?, self.1)
     }
 }
 
