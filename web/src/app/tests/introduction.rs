@@ -1,6 +1,7 @@
 //! Tests that an introduction page is shown only with the run and the playback time that it describes.
 
 use super::*;
+use crate::store::Environment;
 use crate::store::target::Target;
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
