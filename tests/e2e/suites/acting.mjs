@@ -247,11 +247,19 @@ export const tests = {
     await shows(page.locator(".answer"), /vote/);
   },
 
-  "a slider moves a paused figure to its witness": async (world) => {
-    const page = await world.open("?lab=quorum", { reducedMotion: "no-preference" });
-    await button(page, /^Pause/).click();
-    await afterRun(page, () => slider(page, "r").press("Home"));
-    await shows(page.locator(".figure"), /Stale read/);
+  "a slider keeps the operation, and Show me selects another": async (world) => {
+    const page = await world.open("?lab=quorum", { reducedMotion: "reduce" });
+    const figure = page.locator(".figure");
+    await button(page, /^Skip/).click();
+    await shows(figure, /Stale read/);
+    const [write] = (await figure.textContent()).match(/write v\d+/);
+    for (const position of ["0", "3"]) {
+      await afterRun(page, () => slider(page, "latency").fill(position));
+      await shows(figure, /The read sees the write/);
+      await shows(figure, new RegExp(write));
+    }
+    await button(page, "Show me").click();
+    await shows(figure, /Stale read/);
     await button(page, /^Play/).waitFor();
   },
 };

@@ -104,7 +104,6 @@ fn the_read_of_quorum_turns_from_fresh_to_stale_exactly_once() {
         let value = kind.print(scale.value(position));
         let moved = opening.drag("latency", &value);
         assert_eq!(moved.drawing().example, opening.still.drawing().example, "{value}");
-        println!("{value}: {}", moved.drawing().callout.text);
         outcomes.push(moved.is_harmed());
     }
     outcomes.dedup();
@@ -113,7 +112,7 @@ fn the_read_of_quorum_turns_from_fresh_to_stale_exactly_once() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_figure_of_an_operation_draws_the_same_request_longer() {
+fn every_figure_of_an_operation_draws_the_same_request_on_the_same_axis() {
     let labs = [
         "quorum",
         "multi-leader",
@@ -129,12 +128,10 @@ fn every_figure_of_an_operation_draws_the_same_request_longer() {
         let moved = opening.drag("global.latency", "1ms");
         assert_eq!(moved.drawing().focus, before.drawing().focus, "{lab}");
         assert!(moved.drawing().now >= 1.0 || before.drawing().now < 1.0, "{lab} is unfinished");
-        assert!(
-            moved.duration() > before.duration(),
-            "{lab}: {} after {}",
-            moved.duration(),
-            before.duration()
-        );
+        let growth = moved.duration() - before.duration();
+        // These two wait for a timer, so that a later start can shorten them.
+        let may_shrink = ["saga-choreography", "two-phase-commit"].contains(lab);
+        assert!(growth > 0.0 || may_shrink && growth < 0.0, "{lab}: {growth}");
         let map = before.drawing().time_map.as_ref().unwrap();
         let [held, released] = [true, false].map(|is_active| opening.steady(&moved, is_active));
         let held = drawing::of(&held);
@@ -293,7 +290,8 @@ fn unsteady_drags(lab: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_drag_keeps_the_example_and_the_places_of_the_nodes() {
-    let sample = ["start", "own-architecture", "saga-orchestration", "raft-election", "outbox"];
+    let sample =
+        ["start", "own-architecture", "saga-orchestration", "raft-election", "retry-rules"];
     let problems: Vec<_> = crate::claims::selected_labs()
         .par_iter()
         .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))

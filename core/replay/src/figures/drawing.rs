@@ -367,6 +367,9 @@ pub struct Lane {
     pub region: String,
     /// A box with room for N lanes shows those with a rank below N.
     pub rank: u32,
+    /// True if the reader's change has added the lane, which then stands between the others without moving them.
+    #[serde(skip)]
+    pub is_inserted: bool,
     /// Later bars are drawn over earlier bars. A zero-length bar marks an event.
     pub bars: Vec<Bar>,
     /// Parallel calls that share the lane, each a thin line.
