@@ -2,12 +2,14 @@
 
 use std::cmp::Reverse;
 
+use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::words::{Extent, locate_extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
 
 use super::SystemSource;
 use super::clients::retry_percent;
 use super::requests::{ClientOutcome, DominantHarm, OutcomeTally};
+use crate::figures::causes::CauseKey;
 use crate::figures::cursor::Cursor;
 use crate::figures::drawing::{Drawing, Label, Style};
 
@@ -38,6 +40,21 @@ pub(in crate::figures) enum Symptom {
 pub(super) type LocatedSymptom = (Symptom, Place, u32);
 
 impl Symptom {
+    /// The mechanism that a statement would name for this symptom.
+    fn mechanism(self) -> Option<Mechanism> {
+        Some(match self {
+            Self::PacketLoss => Mechanism::Spent(Delay::Retransmission),
+            Self::Errors => Mechanism::Failed(Outcome::Error),
+            Self::Paused => Mechanism::Spent(Delay::Pause),
+            Self::LongQueue => Mechanism::Spent(Delay::Queue),
+            Self::Down => Mechanism::Down,
+            Self::Killed => Mechanism::Killed,
+            Self::PoolExhausted => Mechanism::Failed(Outcome::NoConnection),
+            Self::Partition => Mechanism::Spent(Delay::Partition),
+            _ => return None,
+        })
+    }
+
     /// The symptom's style and its phrase for [`locate_extent`].
     pub(super) fn label(self) -> Label {
         let (style, phrase) = match self {
@@ -100,6 +117,9 @@ impl SystemSource {
                 .iter()
                 .position(|card| card.is_cut_off && symptom == Symptom::Partition);
             drawing.subject = Some(cut_off.map_or(card, |index| index as u32));
+            drawing.callout_cause = symptom
+                .mechanism()
+                .map(|mechanism| CauseKey::of(Cause { mechanism, place }, shape));
             // Overdue requests may yet exhaust their retries.
             let retries_succeed =
                 tally.count(ClientOutcome::Retried) > 0 && tally.notable_overdue_count().is_none();
@@ -138,6 +158,7 @@ impl SystemSource {
             return false;
         }
         drawing.callout = cursor.highlight().headline.clone();
+        drawing.callout_cause = Some(CauseKey::of(root, &cursor.plan.shape));
         if let ([card], Some(_)) = (cards, cursor.highlight().root_node) {
             drawing.subject = Some(*card);
         }
@@ -182,6 +203,7 @@ impl SystemSource {
             drawing.callout = label.style.label(format!("{percent} % of requests {}", label.text));
             return;
         };
+        drawing.callout_cause = Some(CauseKey::of(cause, &cursor.plan.shape));
         drawing.callout = if is_storm && cause.mechanism == Mechanism::TimedOut(Delay::Queue) {
             Style::Repeat.label(format!("{text}: a retry storm"))
         } else {
