@@ -36,7 +36,7 @@ pub(crate) struct ControlProps {
     /// The value that the lesson step asks the user to set.
     #[prop_or_default]
     pub target: Option<String>,
-    /// In the simple view, the slider's scale and the result curve drawn along it.
+    /// On the stage, the slider's scale and the result curve drawn along it.
     #[prop_or_default]
     pub curve: Option<(Scale, Html)>,
     pub dispatch: Dispatch,
@@ -344,7 +344,7 @@ fn steps_for_key(key: &str) -> Option<i64> {
     }
 }
 
-/// Whether to show a button that unsets the value. The simple view shows it only if the scenario or lesson step uses an unset value. Network links
+/// Whether to show a button that unsets the value. The stage shows it only if the scenario or lesson step uses an unset value. Network links
 /// need none, because an unset link inherits a number that the slider can also select.
 fn has_none_button(props: &ControlProps) -> bool {
     let control = &props.control;

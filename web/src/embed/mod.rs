@@ -1,4 +1,4 @@
-//! The embedded view: the simple view with a small header, connected to the parent page.
+//! The embedded view: the stage with a small header, connected to the parent page.
 
 mod element;
 mod height;

@@ -1,4 +1,4 @@
-//! The controls of the simple view, and a lab's precomputed slider curves.
+//! The controls of the stage, and a lab's precomputed slider curves.
 
 use js_sys::futures::spawn_local;
 use netsplit_base::params::Kind;

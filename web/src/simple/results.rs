@@ -1,4 +1,4 @@
-//! The results in the simple view: the metrics, one statement, and a one-line summary of all checks.
+//! The results on the stage: the metrics, one statement, and a one-line summary of all checks.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::sort;

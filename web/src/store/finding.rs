@@ -259,6 +259,6 @@ pub(super) fn follow_up_message(state: &State) -> Option<FindingsMessage> {
     let is_new = findings.latest != findings.displayed || state.playback.is_loop_provisional();
     let (key, _) =
         &**findings.latest.as_ref().filter(|_| is_new && !state.settings.is_dragging())?;
-    let moves_cursor = state.view.is_embed() || !state.needs_panel();
+    let moves_cursor = state.view.is_embed() || !state.is_inspecting();
     (wanted_key(state)? == *key).then_some(FindingsMessage::Adopt { moves_cursor })
 }

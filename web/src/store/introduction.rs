@@ -16,7 +16,7 @@ impl State {
         let applies = settings.lab().is_some()
             && settings.lesson_position().step == Step::Introduction(0)
             && view.section().is_none()
-            && !self.needs_panel()
+            && !self.is_inspecting()
             && !view.is_embed()
             && !self.race.is_active()
             && self.figures.chosen_id().is_none()

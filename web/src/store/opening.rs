@@ -116,12 +116,12 @@ impl State {
     /// Returns the start-up effects. A challenge opens with its settings.
     fn start_features(&mut self, link: &OpenedLink, entry: EntryContext) -> Effects {
         self.deliver_with_effects(RaceMessage::Sync.into());
-        let needs_panel = self.needs_panel();
+        let is_inspecting = self.is_inspecting();
         if self.settings.is_challenge() && self.view.section().is_none() {
             self.deliver_with_effects(ScreenMessage::OfferSettings.into());
         }
         let mut effects =
-            effects![PlaybackMessage::Begin { needs_panel }, LessonMessage::Begin(entry)];
+            effects![PlaybackMessage::Begin { is_inspecting }, LessonMessage::Begin(entry)];
         effects.extend(super::introduction::opening_message(self, link).map(Into::into));
         effects
     }

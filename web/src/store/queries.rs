@@ -101,7 +101,7 @@ impl State {
     }
 
     /// True while the reader inspects or edits something. Playback then neither starts nor moves the cursor by itself.
-    pub(super) fn needs_panel(&self) -> bool {
+    pub(super) fn is_inspecting(&self) -> bool {
         self.panel.is_in_use()
             || self.inspector.selection().is_some()
             || self.studies.current().is_some()

@@ -44,7 +44,7 @@ impl yew::Reducible for State {
             state.deliver_with_effects(RaceMessage::Proceed.into());
         }
         // A view of single events is unreadable in motion.
-        if state.needs_panel() && !self.needs_panel() && !state.view.is_embed() {
+        if state.is_inspecting() && !self.is_inspecting() && !state.view.is_embed() {
             state.deliver_with_effects(PlaybackMessage::Stop.into());
         }
         if let Some(message) = super::introduction::page_turn_message(&state) {

@@ -96,7 +96,7 @@ pub(crate) struct Preferences {
 pub(crate) struct Screen {
     /// The open tab of Explore; `None` while the panel is closed.
     section: Option<Section>,
-    /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the simple view prefetches no runs.
+    /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the stage prefetches no runs.
     has_acted: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,

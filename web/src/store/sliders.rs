@@ -1,4 +1,4 @@
-//! The slider in use, and the curves behind the sliders of the simple view.
+//! The slider in use, and the curves behind the sliders of the stage.
 
 use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};

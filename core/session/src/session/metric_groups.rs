@@ -45,7 +45,9 @@ const RANGES: &[(&str, &str)] = &[
 
 /// The title of a metric's group.
 pub fn metric_group(id: &str) -> &'static str {
-    let (id, _) = split_metric_id(id);
+    if split_metric_id(id).1.is_some() {
+        return "By request type";
+    }
     let mut ranges = RANGES.iter().peekable();
     let mut group = "";
     for declaration in Declaration::all() {

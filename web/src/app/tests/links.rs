@@ -9,7 +9,7 @@ pub(super) fn finish_runs(state: Rc<State>) -> Rc<State> {
     if state.runs.is_current() { state } else { finish_runs(state.after(run_result(run, 0.0))) }
 }
 
-/// Opens an address as a first-time visitor, who gets the simple view.
+/// Opens an address as a first-time visitor, who gets the stage.
 pub(super) fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let environment = Environment::default();

@@ -1,4 +1,4 @@
-//! Tests of the simple view's sliders: the slider in use, and the latency and failure rate that every lab offers.
+//! Tests of the stage's sliders: the slider in use, and the latency and failure rate that every lab offers.
 
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;

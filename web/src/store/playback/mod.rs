@@ -1,4 +1,4 @@
-//! The playback state: the cursor, the speed and the simple view's loop.
+//! The playback state: the cursor, the speed and the stage's loop.
 
 mod example;
 mod faults;
@@ -40,7 +40,7 @@ pub struct Playback {
     is_playing: bool,
     /// The user's playback speed, in simulated seconds per second.
     chosen_speed: Option<f64>,
-    /// The time range that the simple view plays in a loop.
+    /// The time range that the stage plays in a loop.
     clip: Shared<Clip>,
     /// The lesson step that the loop belongs to.
     step: Step,
@@ -74,7 +74,7 @@ enum LoopState {
 pub(super) enum PlaybackMessage {
     /// Starts playback of a scenario that has just opened, if the view autoplays.
     Begin {
-        needs_panel: bool,
+        is_inspecting: bool,
     },
     /// Shows a step: in a loop if the view autoplays, and otherwise as a still frame.
     Present(Step),
@@ -166,7 +166,9 @@ impl Playback {
         view: &Screen,
     ) -> Effects {
         match message {
-            PlaybackMessage::Begin { needs_panel } => return self.begin(needs_panel, design, view),
+            PlaybackMessage::Begin { is_inspecting } => {
+                return self.begin(is_inspecting, design, view);
+            }
             // Keep the fault from a link when the link's step opens, because `present_step` would clear it.
             PlaybackMessage::Present(step)
                 if self.injected_fault.is_some() && runs.summary().is_none() =>
@@ -239,15 +241,15 @@ impl Playback {
         (self.is_playing, self.is_held) = (false, true);
     }
 
-    fn begin(&mut self, needs_panel: bool, design: &Design, view: &Screen) -> Effects {
+    fn begin(&mut self, is_inspecting: bool, design: &Design, view: &Screen) -> Effects {
         let (from, to) = self.bounds();
         self.cursor = self.cursor.min(to).max(from).min(design.outline.duration);
         if self.is_held {
             // A link with a time opens paused, unless it sets autoplay.
             self.is_playing = view.options().autoplay == Some(true) && view.autoplays();
         } else if self.injected_fault.is_some() {
-            self.is_playing = view.autoplays() && !needs_panel;
-        } else if view.autoplays() && !needs_panel {
+            self.is_playing = view.autoplays() && !is_inspecting;
+        } else if view.autoplays() && !is_inspecting {
             return self.present_step(self.step, design, view);
         }
         Effects::new()
@@ -395,7 +397,7 @@ impl Playback {
         self.cursor
     }
 
-    /// The time on the simple view's timeline, which follows every third frame of playback. Without a GPU, a browser redraws the bounding box of
+    /// The time on the stage's timeline, which follows every third frame of playback. Without a GPU, a browser redraws the bounding box of
     /// all changes, so a frame that changes both the figure and the timeline costs much more.
     pub(crate) fn timeline_time(&self, design: &Design) -> f64 {
         const MAX_LAG_SECONDS: f64 = 0.1;
