@@ -193,6 +193,11 @@ impl View {
         self.step.filter(|step| step.is_applied).map(|step| step.index)
     }
 
+    /// True if the view is a screen within a step, which then adds nothing to it.
+    pub fn describes_step(&self) -> bool {
+        self.step.is_some_and(|step| !step.is_applied)
+    }
+
     /// True if the view has the run before the last change.
     pub fn shows_change(&self) -> bool {
         self.earlier.is_some()

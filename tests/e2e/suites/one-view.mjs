@@ -58,7 +58,9 @@ class Reader {
   /** @param {string} tab */
   async pin(tab) {
     await explore(this.page, tab);
-    await (await this.pick(panel(this.page).locator(".pin[aria-pressed=false]:visible"))).click();
+    const row = await this.pick(panel(this.page).locator(":is(.metric, .setting):has(> .pin[aria-pressed=false])"));
+    await row.hover();
+    await row.locator(".pin").click();
     await button(this.page, /^Explore/).click();
   }
 

@@ -98,7 +98,7 @@ fn a_lab_with_five_changes_has_a_short_link_and_a_short_block() {
             let summary = experiment::summarise(&link.document, 1).unwrap();
             summary.metrics.iter().map(|metric| metric.value).collect::<Vec<_>>()
         };
-        assert_eq!(metrics(&embedded), metrics(&link), "{url}");
+        assert_eq!(metrics(&embedded), metrics(&opened), "{url}");
         for copy in [opened, embedded] {
             let reference = with_sorted_sliders(&reference_run(&copy).unwrap().0);
             assert!(reference.scenario() == with_sorted_sliders(&earlier).scenario(), "{url}");

@@ -63,24 +63,8 @@ fn pending_point(state: &State) -> Option<&Point> {
     state.sliders.point(control, text)
 }
 
-/// True if the screen is about the step's answer alone: while it shows the answer, and while it waits for the change that leads to it.
-fn is_about_answer(state: &State) -> bool {
-    state.unfolded_answer().is_some()
-        && (state.is_step_run() || state.settings.awaits_target_change())
-}
-
-/// The shown metrics. Beside an answer, only those that it speaks of, unless the step names none or the link lists others.
-fn tile_metrics(state: &State) -> Vec<&Metric> {
-    let mut metrics = state.shown_metrics();
-    let is_named = |metric: &&Metric| state.step_shows(&metric.id);
-    if is_about_answer(state) && !state.has_chosen_numbers() && metrics.iter().any(is_named) {
-        metrics.retain(is_named);
-    }
-    metrics
-}
-
 fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
-    let metrics = tile_metrics(state);
+    let metrics = state.drawn_metrics();
     let checks = checks(summary, state.runs.caveats());
     let curve_point = pending_point(state)
         .filter(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()));
@@ -237,7 +221,7 @@ pub(super) fn check_summary(
         current_checks.iter().filter(|check| !state.is_decided_later(summary, check)).collect();
     // The failure that the answer speaks of is named first.
     let is_off_topic = |check: &Check<'_>| {
-        is_about_answer(state)
+        state.is_about_answer()
             && !state.lesson.highlighted().is_empty()
             && !is_step_topic(state, check)
     };

@@ -1,6 +1,6 @@
 //! A step's written answer. It quotes the results of one run, so it is shown only with that run.
 
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_session::internal::{Check, checks};
 
 use super::State;
@@ -29,6 +29,22 @@ impl State {
         (!answer.is_empty() && shows_question && !is_folded).then_some(answer)
     }
 
+    /// True if the screen is about the step's answer alone: while it shows the answer, and while it waits for the change that leads to it.
+    pub(crate) fn is_about_answer(&self) -> bool {
+        self.unfolded_answer().is_some()
+            && (self.is_step_run() || self.settings.awaits_target_change())
+    }
+
+    /// The shown metrics. Beside an answer, only those that it speaks of, unless the step names none or the link lists others.
+    pub(crate) fn drawn_metrics(&self) -> Vec<&Metric> {
+        let mut metrics = self.shown_metrics();
+        let is_named = |metric: &&Metric| self.step_shows(&metric.id);
+        if self.is_about_answer() && !self.has_chosen_numbers() && metrics.iter().any(is_named) {
+            metrics.retain(is_named);
+        }
+        metrics
+    }
+
     /// True if the step is about this metric or verdict.
     pub(crate) fn step_shows(&self, id: &str) -> bool {
         self.lesson.highlighted().iter().any(|shown| shown == id)
@@ -50,7 +66,10 @@ impl State {
     }
 
     fn embedded_step_time(&self) -> Option<f64> {
-        self.settings.current_step()?.at.filter(|_| self.view.is_embed())
+        self.settings
+            .current_step()?
+            .at
+            .filter(|_| self.view.is_embed() && !self.view.options().describes_step())
     }
 }
 

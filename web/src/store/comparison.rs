@@ -4,11 +4,11 @@ use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
+use netsplit_model::internal::View;
 use netsplit_session::session::{Design, EditCommand, OpenedLink};
 
 use super::change::PendingChange;
 use super::message::{EditsMessage, Effects, RunsMessage, effects};
-use super::opening::view_param;
 use super::race::Race;
 use super::runs::Runs;
 use super::settings::Settings;
@@ -78,7 +78,7 @@ pub(super) enum ComparisonMessage {
 
 impl Comparison {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
-        let has_earlier_run = link.second.is_some() && view_param(link, "baseline").is_none();
+        let has_earlier_run = link.second.is_some() && View::read(&link.view).baseline.is_none();
         Self {
             pending_reference: has_earlier_run.then(|| PendingReference {
                 design: link.first.0.clone().into(),

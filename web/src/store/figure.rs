@@ -2,12 +2,12 @@
 
 use netsplit_base::params::{join_names, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
+use netsplit_model::internal::View;
 use netsplit_session::internal::simple_figure;
 use netsplit_session::session::OpenedLink;
 
 use super::finding::Findings;
 use super::message::{Effects, ErrorsMessage, effects};
-use super::opening::view_param;
 use super::runs::Runs;
 use super::settings::Settings;
 use super::workspace::Workspace;
@@ -65,9 +65,9 @@ pub(super) enum FiguresMessage {
 
 impl Figures {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
-        let implied_figure = view_param(link, "select").and(Some(DIAGRAM));
+        let view = View::read(&link.view);
         Self {
-            chosen_id: view_param(link, "figure").or(implied_figure).map(str::to_owned),
+            chosen_id: view.figure.or(view.select.map(|_| DIAGRAM.to_owned())),
             is_linked: true,
             ..Self::default()
         }

@@ -1,11 +1,11 @@
 //! The selected part of the system, and its state tables.
 
 use netsplit_base::panel::StateTable;
+use netsplit_model::internal::View;
 use netsplit_session::internal::NEAR;
 use netsplit_session::session::OpenedLink;
 
 use super::change::NodeRename;
-use super::opening::view_param;
 use super::runs::Runs;
 use crate::ui::shared::Shared;
 
@@ -80,7 +80,7 @@ pub(super) enum InspectorMessage {
 impl Inspector {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         Self {
-            selection: view_param(link, "select").map(Selection::named),
+            selection: View::read(&link.view).select.as_deref().map(Selection::named),
             is_automatic: false,
             state_tables: None,
         }

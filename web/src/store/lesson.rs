@@ -1,6 +1,6 @@
 //! The story: its steps change the settings, move the cursor and open views.
 
-use netsplit_model::internal::IN_STEP;
+use netsplit_model::internal::View;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::replay::narration;
 use netsplit_model::scenario::StepTarget;
@@ -12,7 +12,7 @@ use super::message::{
     ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, PanelMessage,
     PlaybackMessage, ScreenMessage, SettingsMessage, effects,
 };
-use super::opening::{linked_run, view_param};
+use super::opening::linked_run;
 use super::position::LessonPosition;
 use super::runs::Runs;
 use super::screen::Screen;
@@ -70,9 +70,7 @@ impl Lesson {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
             highlighted: Shared::default(),
-            linked_step: view_param(link, "step")
-                .or(view_param(link, IN_STEP))
-                .and_then(Step::parse_number),
+            linked_step: View::read(&link.view).step.map(|step| Step::Try(step.index)),
             story_seed: if link.lab.is_some() { DEFAULT_SEED } else { linked_run(link).1 },
             embeds_steps: false,
         }
@@ -205,7 +203,9 @@ impl Lesson {
         if !is_linked {
             effects.extend(self.close_views(view));
         }
-        let views = step.map_or_else(Effects::new, |step| open_views(step, view));
+        // A shared screen names its own figure and views.
+        let opens_all = view.is_embed() && !(is_linked && view.options().describes_step());
+        let views = step.map_or_else(Effects::new, |step| open_views(step, opens_all));
         if !(is_linked && playback.is_held()) {
             effects.push(PlaybackMessage::Present(entered_step).into());
         }
@@ -304,8 +304,8 @@ fn is_story_run(settings: &Settings) -> bool {
 }
 
 /// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.
-fn open_views(step: LabStep, view: &Screen) -> Effects {
-    let (figure_message, other_views): (fn(_) -> _, _) = if view.is_embed() {
+fn open_views(step: LabStep, opens_all: bool) -> Effects {
+    let (figure_message, other_views): (fn(_) -> _, _) = if opens_all {
         (FiguresMessage::Choose, step.shows)
     } else {
         (FiguresMessage::Suggest, Vec::new())

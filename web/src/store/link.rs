@@ -2,7 +2,7 @@
 
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{View, ViewStep};
-use netsplit_session::internal::opening_metrics;
+use netsplit_session::internal::{opening_metrics, raised_part_sliders};
 use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
 use super::finding::{comparison_run, wanted_key};
@@ -17,6 +17,9 @@ pub(crate) struct Side {
     pub design: Shared<Design>,
     pub seed: u32,
 }
+
+/// With the address of a site, a longer query may exceed 400 characters.
+const LONG_QUERY: usize = 320;
 
 /// The runs that a link encodes, each as a design and a seed.
 #[derive(Clone, PartialEq, Debug)]
@@ -70,6 +73,12 @@ impl State {
             title: self.pins.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
         };
+        // The page shows every raised slider of a part, so a long link need not list it again.
+        if !is_embed && view.controls.is_some() && view.address().len() > LONG_QUERY {
+            let raised = raised_part_sliders(self.design());
+            let names = view.controls.get_or_insert_default();
+            names.retain(|name| raised.iter().all(|slider| slider.name != *name));
+        }
         let section = self.view.section();
         let has_panel = !is_embed && !self.view.is_embed() && !self.workspace.is_open();
         if has_panel && section != Section::of(&view, None) {
@@ -173,7 +182,7 @@ impl State {
             let opening = opening_metrics(self.outline(), self.settings.step_index(), summary);
             wanted_key(self).is_none_or(|key| key.brief.metrics == opening)
         };
-        let ids = || self.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
+        let ids = || self.drawn_metrics().iter().map(|metric| metric.id.clone()).collect();
         (self.has_chosen_numbers() || !is_default).then(ids)
     }
 

@@ -39,12 +39,6 @@ pub(crate) struct Environment {
     pub missing: Option<LoadError>,
 }
 
-/// The value of a link's view parameter.
-pub(super) fn view_param<'a>(link: &'a OpenedLink, name: &str) -> Option<&'a str> {
-    let pair = link.view.iter().find(|(key, _)| key == name);
-    pair.map(|(_, value)| value.as_str())
-}
-
 /// The design and seed of the link's main run, not of its baseline.
 pub(super) fn linked_run(link: &OpenedLink) -> &(Arc<Design>, u32) {
     link.second.as_ref().unwrap_or(&link.first)

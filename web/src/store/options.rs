@@ -52,7 +52,10 @@ impl State {
             row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
         }
         self.add_named(&mut row, &others, self.pins.added_sliders());
-        if options.controls.is_none() {
+        if options.controls.is_none() || !options.is_embed {
+            if !options.is_embed {
+                add_unique(&mut row, raised_part_sliders(self.design()), usize::MAX);
+            }
             sort_part_sliders(&mut row);
         }
         // Undo can raise a slider that the reader has removed.

@@ -4,13 +4,13 @@ use netsplit_analysis::views::{Explanation, Operations, RequestQuery, SpaceTime}
 use netsplit_base::panel::{LogFilter, LogLine};
 use netsplit_base::params::shorten;
 use netsplit_base::summary::Summary;
+use netsplit_model::internal::View;
 use netsplit_session::internal::{chart_of, checks};
 use netsplit_session::session::OpenedLink;
 
 use super::message::{
     Effects, ErrorsMessage, InspectorMessage, Message, PlaybackMessage, ScreenMessage, effects,
 };
-use super::opening::view_param;
 use super::runs::Runs;
 use super::{
     EvidenceAction, EvidenceView, OpenVerdict, Playback, SLO_KEY_PREFIX, Section, Selection, Tab,
@@ -84,17 +84,18 @@ pub(super) enum PanelMessage {
 impl Panel {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         let window = link.stretch.map(|(from, to)| Window::Between(from, to));
+        let view = View::read(&link.view);
         Self {
-            tab: view_param(link, "tab").and_then(Tab::named).unwrap_or(Tab::Charts),
+            tab: view.tab.unwrap_or(Tab::Charts),
             chosen_metric: None,
-            linked_chart: view_param(link, "chart").map(str::to_owned),
+            linked_chart: view.chart,
             log: Shared::default(),
             log_filter: LogFilter::default(),
             evidence: EvidenceView {
                 window: window.unwrap_or_default(),
                 ..EvidenceView::default()
             },
-            pending_verdict: view_param(link, "proof").map(str::to_owned),
+            pending_verdict: view.proof,
             breakdown: None,
             traced_requests: RequestQuery::default(),
         }

@@ -34,6 +34,11 @@ impl State {
 
     /// Adds the number that the statement speaks of. It takes the place of the second default number, but never of a chosen number.
     pub(super) fn add_stated_metric<'a>(&'a self, metrics: &mut Vec<&'a Metric>) {
+        // A link opens with exactly the numbers that it lists.
+        let listed = self.view.options().tiles.as_ref();
+        if listed.is_some_and(|ids| ids.is_empty() || !self.settings.can_undo()) {
+            return;
+        }
         let stated = self.statement_topic().and_then(|topic| topic.metric.as_ref());
         let is_wanted = |id: &&String| {
             metrics.iter().all(|shown| shown.id != **id)

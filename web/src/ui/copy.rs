@@ -41,9 +41,6 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
 pub(crate) struct SnippetProps {
     pub(crate) name: AttrValue,
     pub(crate) text: String,
-    /// Whether to show the text in a multi-line box.
-    #[prop_or_default]
-    pub(crate) is_code: bool,
 }
 
 /// A read-only text field with a Copy button.
@@ -58,14 +55,10 @@ pub(crate) fn Snippet(props: &SnippetProps) -> Html {
         }
     });
     html! {
-        <div class={classes!("snippet", props.is_code.then_some("is-code"))}>
+        <div class="snippet">
             <label>
                 <span>{ &props.name }</span>
-                if props.is_code {
-                    <textarea readonly=true wrap="off" aria-label={props.name.clone()} rows={props.text.lines().count().min(12).to_string()} value={props.text.clone()} />
-                } else {
-                    <input type="text" readonly=true value={props.text.clone()} onfocus={select} />
-                }
+                <input type="text" readonly=true value={props.text.clone()} onfocus={select} />
             </label>
             <Copy label="Copy" name={format!("Copy {}", props.name)} text={Callback::from(move |()| text.clone())} />
         </div>

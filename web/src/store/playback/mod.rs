@@ -5,14 +5,14 @@ mod faults;
 mod marks;
 
 use netsplit_base::frame::Frame;
-use netsplit_model::internal::{ACTED, FOLLOW, read_acted, read_follow};
+use netsplit_model::internal::View;
 use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::internal::{Clip, FindingOptions, introduction};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
 use super::comparison::PendingReference;
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
-use super::opening::{linked_run, view_param};
+use super::opening::linked_run;
 use super::runs::Runs;
 use super::screen::Screen;
 use super::{MAX_SPEED, MIN_SPEED, Section, Step};
@@ -123,9 +123,10 @@ pub(super) enum PlaybackMessage {
 
 impl Playback {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
-        let fault = view_param(link, ACTED).and_then(read_acted);
+        let view = View::read(&link.view);
+        let fault = view.acted;
         let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
-        let example = view_param(link, "example").and_then(Example::parse);
+        let example = view.example.as_deref().and_then(Example::parse);
         let brief =
             FindingOptions { window: link.window, fault, example, ..FindingOptions::default() };
         Self {
@@ -144,9 +145,7 @@ impl Playback {
             injected_fault: fault,
             earlier_faults: Shared::default(),
             earlier_screens: Shared::default(),
-            followed_request: view_param(link, FOLLOW)
-                .and_then(read_follow)
-                .or(drawn_request.flatten()),
+            followed_request: view.follow.or(drawn_request.flatten()),
             shown_check: None,
             seeks_at_rest: 0,
             is_held: link.at.is_some(),
