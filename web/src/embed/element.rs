@@ -69,9 +69,15 @@ fn result_event_detail(state: &State, summary: &Summary) -> Value {
     let mut first_result = None;
     let mut designs = serde_json::Map::new();
     for variant in state.race.variants() {
-        let variant_result =
-            variant.run().map(|run| result_json(state, &run.design, &run.summary, &run.caveats));
-        first_result.get_or_insert_with(|| variant_result.clone());
+        let variant_result = variant.run().map(|run| {
+            let mut result = result_json(state, &run.design, &run.summary, &run.caveats);
+            result["seed"] = run.seed.into();
+            result
+        });
+        // A link's `baseline` comes first, but the link's own run is its result.
+        if state.race.edited().is_none() {
+            first_result.get_or_insert_with(|| variant_result.clone());
+        }
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
     let mut detail = first_result

@@ -1,10 +1,11 @@
 //! Runs the design and the baseline on the same seeds, and tests their differences for significance.
 
 use netsplit_analysis::experiment::seeds::{self, Domain, Estimate, PairedComparison, RunResults};
-use netsplit_analysis::internal::LowerBounds;
+use netsplit_analysis::internal::{LowerBounds, distinct};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_scenario::internal::bound_prefix;
+use netsplit_session::internal::DOES_NOT_APPLY;
 use yew::prelude::*;
 
 use super::samples::Samples;
@@ -86,7 +87,7 @@ fn results_table(answers: &[Vec<RunResults>], names: &[String; 2]) -> Html {
                 </thead>
                 <tbody>
                     { heading("Runs passed", has_baseline) }
-                    { for seeds::check_names(b).into_iter().map(|name| pass_count_row(name, answers)) }
+                    { for distinct([b, a].map(|runs| seeds::check_names(runs)).concat()).into_iter().map(|name| pass_count_row(name, answers)) }
                 </tbody>
                 <tbody>
                     { heading("Means", has_baseline) }
@@ -162,7 +163,7 @@ fn pass_count_row(name: &str, answers: &[Vec<RunResults>]) -> Html {
         let failures = count(CheckOutcome::No);
         let runs = answers.len();
         let text = match count(CheckOutcome::Undecided) {
-            0 if passes + failures == 0 => "not checked".to_owned(),
+            0 if passes + failures == 0 => DOES_NOT_APPLY.to_owned(),
             0 => format!("{passes} of {runs}"),
             _ if passes + failures == 0 => "inconclusive".to_owned(),
             undecided => format!("{passes} of {runs} ({undecided} inconclusive)"),

@@ -311,9 +311,11 @@ impl Race {
         &self.differences.settings
     }
 
-    /// True if all sides have this control or parameter, and agree on it.
+    /// True if all sides have this control or parameter, and agree on it. A shared slider stays one while a side cannot take its value.
     pub(super) fn shares(&self, name: &str) -> bool {
-        self.differences.is_shared(name) && self.setup.fixed.iter().all(|fixed| fixed != name)
+        self.setup.shared.iter().any(|moved| moved == name)
+            || self.differences.is_shared(name)
+                && self.setup.fixed.iter().all(|fixed| fixed != name)
     }
 
     pub(super) fn metrics(&self) -> &[String] {
