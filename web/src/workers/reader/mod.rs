@@ -10,6 +10,7 @@ pub mod queries;
 mod tests;
 pub mod variables;
 
+use std::any::Any;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 
@@ -66,6 +67,20 @@ pub fn ask<Q: Query>(query: Q, resolve: impl FnOnce(Q::Answer) + 'static) {
     let resolve = Box::new(|result: Packed| resolve(result.unpack().unwrap_or_default()));
     let query = query.into();
     READER.with_borrow_mut(|reader| reader.send(PendingQuery { query, resolve }));
+}
+
+/// Sends a slow query to a new worker, which ends when the returned value is dropped. If the worker fails, `resolve` receives the default result.
+pub(crate) fn ask_separately<Q: Query>(
+    query: Q,
+    resolve: impl Fn(Q::Answer) + 'static,
+) -> Box<dyn Any> {
+    let client = Client::<QueryWorker>::start(None, move |event| match event {
+        Event::Response(result) => resolve(result.unpack().unwrap_or_default()),
+        Event::Failed(_) => resolve(Q::Answer::default()),
+        Event::Ready | Event::Progress(_) | Event::Unneeded => {}
+    });
+    client.request(&query.into());
+    Box::new(client)
 }
 
 impl QueryWorker {
