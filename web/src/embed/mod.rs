@@ -50,10 +50,10 @@ fn header(state: &StateHandle) -> Html {
     let undo = state.dispatcher().callback(|_| Action::Undo);
     html! {
         <header class="c-head">
-            { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) }
             if !site.is_empty() {
                 <a href={site + &link} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
             }
+            { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) }
             <h1>{ state.pins.title().map_or_else(|| state.heading(), str::to_owned) }</h1>
         </header>
     }
