@@ -35,6 +35,12 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
     Some(control)
 }
 
+/// The error for the name of a part's slider whose part does not exist or does not have that slider.
+pub fn part_slider_problem(document: &Document, name: &str) -> Option<String> {
+    PartSlider::parse(name)?;
+    Some(apply(&mut document.clone(), name, "0").err()?.problem)
+}
+
 /// Bisects for the largest count that the scenario allows, such as the number of replicas for a quorum.
 fn largest_valid(document: &Document, path: &str, mut valid: f64, limit: f64) -> f64 {
     let mut count = limit;

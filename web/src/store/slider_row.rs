@@ -45,17 +45,16 @@ impl State {
         Some(controls.iter().map(|control| (control.name.clone(), control.label.clone())).collect())
     }
 
-    /// The sliders of parts that the link lists or the reader has moved, unless their nodes are gone.
+    /// The sliders of parts that the link lists or the reader has moved, unless their parts are gone.
     pub(super) fn named_part_controls(&self) -> Vec<ControlState> {
         let design = self.design();
         let unknown = Topology::default();
         let summaries = self.shown_summaries();
         let topology = summaries.last().map_or(&unknown, |summary| &summary.topology);
-        let has_node =
-            |end: &str| design.nodes.iter().any(|(name, _)| end.split('/').next() == Some(name));
+        let exists = |end: &str| summaries.is_empty() || topology.has(end.trim_end_matches("/1"));
         let names = self.view.options().controls.iter().flatten().chain(self.pins.added_sliders());
         names
-            .filter_map(|name| PartSlider::parse(name).filter(|slider| slider.ends().all(has_node)))
+            .filter_map(|name| PartSlider::parse(name).filter(|slider| slider.ends().all(exists)))
             .map(|slider| part_control(&slider, design, topology))
             .collect()
     }

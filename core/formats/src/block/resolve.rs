@@ -251,7 +251,9 @@ fn check_options(
         if !control_names.contains(&name.as_str())
             && path_control(document, document, name).is_none()
         {
-            issues.add(&root.child(key), unknown("control", name, control_names.iter().copied()));
+            let problem = netsplit_model::internal::part_slider_problem(document, name)
+                .unwrap_or_else(|| unknown("control", name, control_names.iter().copied()));
+            issues.add(&root.child(key), problem);
         }
         check_not_overridden(variants, name, &root.child(key), issues);
     }

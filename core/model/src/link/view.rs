@@ -11,7 +11,7 @@ use super::baseline::CHANGED_FROM;
 use super::focus::{ACTED, FOLLOW, read_acted, read_follow};
 use super::step::IN_STEP;
 use super::{Link, is_reserved};
-use crate::path_control::path_control;
+use crate::path_control::{part_slider_problem, path_control};
 use crate::story::figure_list_if_unknown;
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
@@ -128,6 +128,11 @@ impl Link {
 
     fn validate_controls(&self, names: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
+        if let Some(problem) =
+            names.split(',').find_map(|name| part_slider_problem(&self.document, name))
+        {
+            return Some(format!("sliders of the scenario's parts ({problem})"));
+        }
         let known_names = control_names(&scenario.controls);
         let mut requested_names = names.split(',').filter(|name| !name.is_empty());
         let is_path = |name| path_control(&self.document, &self.document, name).is_some();
@@ -198,6 +203,7 @@ mod tests {
             ("select=app/9", "one of its instances"),
             ("select=app->moon", "or a call"),
             ("controls=rate,colour", "a list of rate"),
+            ("controls=latency@app/9", "an instance of app"),
             ("from=soon", "a time such as"),
             ("to=-1s", "a time such as"),
             ("from=5s&to=5s", "a time after `from` (5s)"),
