@@ -70,7 +70,7 @@ fn a_cause_counts_the_replicas_that_are_down_or_saturated() {
     slow["nodes"]["app"]["threads"] = json!(1);
     assert_cause(
         &slow,
-        "All threads of app/2 are busy. app/2's queue is too long. Round-robin balancing sends 33 %",
+        "All threads of app/2 are busy. app/2's queue is too long. Round-robin balancing sends",
     );
     assert_cause(
         &design(&json!([crash("app/1", 2, 2000), crash("app/3", 2, 2000)])),

@@ -26,8 +26,7 @@ fn the_picture_shows_the_root_during_its_trigger_and_mutes_a_bystander() {
     let pause = json!({ "fault": "pause", "target": "bank", "at": "4s", "duration": "2s" });
     let mut design = design(&json!([crash("mail", 1, 7000), pause]));
     design["nodes"]["app"]["threads"] = json!(1);
-    design["nodes"]["app"]["handlers"]["any"] =
-        json!([{ "call": "bank" }, { "async": [{ "call": "mail" }] }]);
+    design["nodes"]["app"]["handlers"]["any"] = json!([{ "call": "bank" }, { "async": ["mail"] }]);
     design["nodes"]["bank"] = json!({ "kind": "store" });
     design["nodes"]["mail"] = json!({ "kind": "store" });
     let [system, diagram] = [&[][..], &["--figure", "diagram"]].map(|flags| render(&design, flags));
