@@ -137,21 +137,31 @@ impl Drawing {
         self.layout = Some(Box::new(layout.clone()));
     }
 
-    /// Keeps the lanes of a waterfall that a faster request no longer needs.
+    /// Keeps the lanes of a waterfall or timeline, which depend on the run. A lane that is no longer needed stays empty.
     fn keep_lanes(&mut self, layout: &Self) {
-        if self.time_map.is_none() || !self.arrows.is_empty() || !layout.arrows.is_empty() {
+        let is_known = |lane: &Lane| layout.lanes.iter().any(|earlier| earlier.id == lane.id);
+        let has_arrows = !self.arrows.is_empty() || !layout.arrows.is_empty();
+        if has_arrows || !self.lanes.first().is_some_and(is_known) {
             return;
         }
-        let mut unplaced = self.lanes.clone();
-        let mut lanes = Vec::new();
-        for earlier in &layout.lanes {
-            lanes.push(match unplaced.iter().position(|lane| lane.id == earlier.id) {
-                Some(index) => unplaced.remove(index),
-                None => Lane::new(&earlier.id, &earlier.name.text),
-            });
+        let empty = |lane: &Lane| Lane { rank: lane.rank, ..Lane::new(&lane.id, &lane.name.text) };
+        let mut places: Vec<_> = layout.lanes.iter().map(empty).collect();
+        let mut next = 0;
+        let mut lanes = std::mem::take(&mut self.lanes).into_iter();
+        while let Some(lane) = lanes.next() {
+            // The order stays, so a lane may skip only places that no later lane needs.
+            let is_needed =
+                |id: &str| id == lane.id || lanes.as_slice().iter().any(|later| later.id == id);
+            let place = (next..places.len()).find(|index| is_needed(&places[*index].id));
+            if let Some(index) = place.filter(|index| places[*index].id == lane.id) {
+                places[index] = lane;
+                next = index;
+            } else {
+                let id = if is_known(&lane) { String::new() } else { lane.id.clone() };
+                places.insert(next, Lane { id, is_inserted: true, ..lane });
+            }
+            next += 1;
         }
-        if unplaced.is_empty() {
-            self.lanes = lanes;
-        }
+        self.lanes = places;
     }
 }

@@ -3,6 +3,7 @@
 mod histogram;
 mod labels;
 mod quorums;
+mod rows;
 
 use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
 
@@ -10,6 +11,10 @@ use super::canvas::{Canvas, Layer, Paint, Path};
 use super::symbols;
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
+use rows::Rows;
+
+/// The smallest distance between two lanes.
+const MIN_PITCH_EMS: f64 = 1.15;
 
 /// If there are more marks than this, failure marks become small crosses that share one path.
 const MAX_MARKS: usize = 40;
@@ -158,26 +163,26 @@ fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<
                 || drawing.arrows.iter().any(|arrow| arrow.lanes.contains(index))
         });
     }
-    while visible_lanes.len() > 1 && visible_lanes.len() as f64 * em * 1.15 > rect.height {
+    while visible_lanes.len() > 1 && visible_lanes.len() as f64 * em * MIN_PITCH_EMS > rect.height {
         let least_important =
             (0..visible_lanes.len()).max_by_key(|index| visible_lanes[*index].1.rank);
         visible_lanes.remove(least_important.unwrap_or(0));
     }
-    let pitch = rect.height / visible_lanes.len() as f64;
+    let Rows { centers, pitch, gap } = Rows::of(&visible_lanes, rect.height, em * MIN_PITCH_EMS);
     let is_wordy = drawing
         .lanes
         .iter()
         .flat_map(|lane| &lane.bars)
         .any(|bar| bar.to > bar.from && bar.label.text.len() > 11);
     let max_pitch = if is_wordy && visible_lanes.len() <= 3 { 4.4 } else { 2.6 };
-    let thickness = (pitch * 0.46).clamp(em * 1.3, em * max_pitch).min(pitch * 0.84);
+    let thickness = (pitch * 0.46).clamp(em * 1.3, em * max_pitch).min(gap * 0.84);
     let lanes = visible_lanes
         .iter()
-        .zip(0..)
-        .map(|(&(index, lane), row)| (index, lane, rect.y + (f64::from(row) + 0.5) * pitch));
+        .zip(centers)
+        .map(|(&(index, lane), center)| (index, lane, rect.y + center));
     Plot {
         lanes: lanes.collect(),
-        mark_radius: (canvas.token_radius() * 0.85).min(pitch * 0.44),
+        mark_radius: (canvas.token_radius() * 0.85).min(gap * 0.44),
         rect,
         lane_spacing: pitch,
         bar_height: thickness,
