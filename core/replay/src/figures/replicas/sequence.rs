@@ -22,6 +22,9 @@ const MAX_EXAMINED: usize = 64;
 /// If the key changes more often than this, only the changes made by the drawn write appear on the time axis.
 const MAX_EVENTS: usize = 16;
 
+/// The maximum number of versions in the margin after a read.
+const MAX_LATE_VERSIONS: usize = 3;
+
 /// A write, and perhaps a read that should see it.
 pub(super) struct QuorumDiagram<'a> {
     index: &'a QuorumSource,
@@ -131,11 +134,13 @@ impl<'a> QuorumDiagram<'a> {
         self.write.succeeded && self.write.call.completed < self.main_operation().call.invoked
     }
 
-    /// When a replica stores the write, if that is its first change after a read has ended.
-    fn late_arrival(&self, replica: u32) -> Option<Instant> {
+    /// The versions that a replica stores after a read has ended, up to the write; empty unless the write is among the next few.
+    fn late_versions(&self, replica: u32) -> &[StoredVersion] {
         let history = self.index.history(self.write.call.key, replica);
-        let next = history.get(history.partition_point(|stored| stored.at <= self.end()))?;
-        (self.read.is_some() && next.value == self.write.call.value).then_some(next.at)
+        let later = &history[history.partition_point(|stored| stored.at <= self.end())..];
+        let mut next = later.iter().take(MAX_LATE_VERSIONS);
+        let own = next.position(|stored| stored.value == self.write.call.value);
+        &later[..own.filter(|_| self.read.is_some()).map_or(0, |index| index + 1)]
     }
 
     /// The versions that a replica stores during the sequence.
@@ -295,11 +300,14 @@ impl<'a> QuorumDiagram<'a> {
                 break;
             }
         }
-        if let Some((at, last)) = self.late_arrival(replica).zip(lane.bars.last_mut()) {
-            let from = axis.late_x_at(at);
-            last.to = from;
-            lane.bars
-                .push(Style::Good.label(self.version_label(write.call.value)).bar_over(from, 1.0));
+        for stored in self.late_versions(replica) {
+            let from = axis.late_x_at(stored.at);
+            if let Some(last) = lane.bars.last_mut() {
+                last.to = from;
+            }
+            let is_older = number(stored.value) < number(write.call.value);
+            let style = if is_older { Style::Idle } else { Style::Good };
+            lane.bars.push(style.label(self.version_label(stored.value)).bar_over(from, 1.0));
         }
     }
 
@@ -338,7 +346,7 @@ impl<'a> QuorumDiagram<'a> {
                 let is_late = !transit.is_lost && self.end() < transit.arrives;
                 let label = style.label(if is_late { "in flight" } else { "" });
                 let mut arrow = transit.arrow(axis, label, [lane, replica]);
-                if is_late && self.late_arrival(exchange.replica).is_some() {
+                if is_late && !self.late_versions(exchange.replica).is_empty() {
                     arrow.bar.to = axis.late_x_at(transit.arrives);
                 }
                 drawing.arrows.push(arrow.carrying(transit.message(plan, &request, owner)));
