@@ -124,7 +124,7 @@ fn drag(document: &Document, name: &str, value: &str) -> [Finding; 2] {
 
 fn store_with_stale_reads(label: &str) -> Document {
     super::document(&json!({
-        "v": 1, "duration": "5s",
+        "v": 1, "duration": "5s", "slos": ["stale_reads <= 1%"],
         "nodes": {
             "users": { "kind": "client" },
             "db": { "kind": "store", "label": label, "replication": { "mode": "quorum", "replicas": 3, "read": 1, "write": 1 } },
@@ -143,6 +143,18 @@ fn a_cause_is_reported_as_gone_only_if_it_is() {
     assert!(slower.says.contains("arrive later"), "{}", slower.says);
     let [overlapping, _] = drag(&design, "nodes.db.replication.read", "3");
     assert!(overlapping.says.contains("quorums of Store now overlap"), "{}", overlapping.says);
+}
+
+#[test]
+fn a_fault_of_both_runs_is_stated_by_its_change() {
+    let mut design = super::document(&super::design(
+        &json!([{ "call": "target" }]),
+        &super::service(&json!([{ "work": "1ms" }])),
+    ));
+    design.intervene(json!({ "fault": "crash", "target": "target", "at": "2s", "duration": "1s" }));
+    let [longer, shorter] = drag(&design, "faults.0.duration", "3s");
+    assert_eq!(longer.says, "target is down for longer. More requests fail.");
+    assert_eq!(shorter.says, "target is down for less time. Fewer requests fail.");
 }
 
 #[test]

@@ -48,7 +48,15 @@ pub(super) fn representative_runs<'a>(
     for (slot, seed) in pool[1..].iter_mut().zip(others) {
         *slot = Some(runs(seed)?);
     }
-    Ok(RunPair { good, bad, pool, wording: Wording::Full, is_worse, is_single: study.is_single })
+    Ok(RunPair {
+        good,
+        bad,
+        pool,
+        wording: Wording::Full,
+        is_full: study.is_full,
+        is_worse,
+        is_single: study.is_single,
+    })
 }
 
 /// The clause for a verdict, from the harm that violates it.

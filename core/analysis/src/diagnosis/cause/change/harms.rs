@@ -6,6 +6,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Vacancy};
 
 use super::super::words;
+use super::intensity::changed_intensity;
 use super::persistence::describe_improvement;
 use super::profile::Profile;
 use super::saturation::with_reason;
@@ -58,7 +59,7 @@ pub(super) fn qualifier(
     low: &CauseTotals,
     high: &CauseTotals,
 ) -> &'static str {
-    if amount < DOMINANT_RATIO * (high.total() - low.total()) {
+    if pair.is_full && amount < DOMINANT_RATIO * (high.total() - low.total()) {
         pair.pick_by_direction(" There are other causes too.", " There are other gains too.")
     } else {
         ""
@@ -120,6 +121,9 @@ pub(super) fn change_clause(
 
 /// Puts a cause before its effect, which is a clause. A cause that has receded follows it instead.
 pub(super) fn with_cause(pair: RunPair<'_>, growth: &CauseGrowth, effect: &str) -> Option<String> {
+    if let Some(phrase) = changed_intensity(pair, growth) {
+        return Some(format!("{} {effect}.", growth.sentence(phrase, &pair.bad.plan.shape)));
+    }
     if !pair.is_worse {
         return describe_improvement(pair, growth, effect);
     }

@@ -7,8 +7,8 @@
 //! | `settings` | lists the settings that differ, and finds those that matter |
 //! | `profile`, `tally` | reduce a run to the measured parts of its harms and latencies |
 //! | `harms`, `latency`, `saturation` | find the part that differs most, so a problem of both runs is left out |
-//! | `policies`, `peer_links` | find the policy or the link whose change acts on that part |
-//! | `persistence` | tells a cause that is gone from one that still stands |
+//! | `policies`, `network` | find the policy or the link whose change acts on that part |
+//! | `intensity`, `persistence` | tell whether a cause has grown, shrunk, gone or stayed |
 //! | `chain` | explains one result of a single run |
 //! | `clauses` | words one effect, with or without its cause |
 //! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit, for the terminal |
@@ -19,9 +19,10 @@ mod clauses;
 mod draft;
 mod evidence;
 mod harms;
+mod intensity;
 mod latency;
 mod mix;
-mod peer_links;
+mod network;
 mod persistence;
 mod policies;
 mod profile;
@@ -111,6 +112,8 @@ struct RunPair<'a> {
     /// The good and the bad run of each traced seed, including the two above.
     pool: [Option<[&'a Profile; 2]>; MAX_TRACED_SEEDS],
     wording: Wording,
+    /// True for a full explanation, which also says that a cause is one of several.
+    is_full: bool,
     /// True if the change leads from the good run to the bad one.
     is_worse: bool,
     /// True if only one setting differs.

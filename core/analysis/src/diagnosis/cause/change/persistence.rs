@@ -1,5 +1,6 @@
 //! Whether the cause of a reduced harm is still there. Only a cause that is known to be gone is put in the past.
 
+use netsplit_base::time::Instant;
 use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::PlannedFault;
@@ -50,6 +51,7 @@ fn persists(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<bool> {
     use Mechanism as M;
     let good = pair.good;
     let mechanism = growth.cause.mechanism;
+    let has_outage = |kind| Some(outage_seconds(good, pair.bad, growth, kind)? > 0.0);
     match (mechanism, mechanism.delay()) {
         (M::DisjointQuorums, _) => {
             let node = good.plan.shape.node(&growth.place_name)?;
@@ -57,13 +59,13 @@ fn persists(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<bool> {
             (quorums.regions == Regions::default())
                 .then_some(quorums.read + quorums.write <= quorums.replicas)
         }
-        (M::Down | M::Crashed, _) => has_outage(pair, growth, Delay::Downtime),
-        (_, Some(delay @ (Delay::Downtime | Delay::Pause))) => has_outage(pair, growth, delay),
+        (M::Down | M::Crashed, _) => has_outage(Delay::Downtime),
+        (_, Some(delay @ (Delay::Downtime | Delay::Pause))) => has_outage(delay),
         (M::Minority | M::IsolatedReplica | M::PartitionedWrite, _)
         | (_, Some(Delay::Partition)) => {
-            let remaining = partitions(good);
-            let is_unchanged = remaining == partitions(pair.bad);
-            (remaining.is_empty() || is_unchanged).then_some(!remaining.is_empty())
+            let links = |run| partitions(run).map(|fault| &fault.links);
+            let remains = partitions(good).next().is_some();
+            (!remains || links(good).eq(links(pair.bad))).then_some(remains)
         }
         (M::Failed(outcome), _) => {
             let has_failures = |run| failed_attempts(run, &growth.place_name, outcome) > 0;
@@ -90,25 +92,31 @@ fn persists(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<bool> {
     }
 }
 
-/// The links of each network partition.
-fn partitions(run: &Profile) -> Vec<&[u32]> {
-    let is_partition = |fault: &&PlannedFault| {
+/// The network partitions of a run.
+pub(super) fn partitions(run: &Profile) -> impl Iterator<Item = &PlannedFault> {
+    run.plan.faults.iter().filter(|fault| {
         fault.effect == Some(Effect::Cut) && fault.from < fault.to && fault.does_something()
-    };
-    run.plan.faults.iter().filter(is_partition).map(|fault| &fault.links[..]).collect()
+    })
 }
 
-/// Whether the process of a cause, or else any replica of its node, has such an outage in the better run.
-fn has_outage(pair: RunPair<'_>, growth: &CauseGrowth, kind: Delay) -> Option<bool> {
-    let bad_shape = &pair.bad.plan.shape;
-    let good_shape = &pair.good.plan.shape;
+/// The time in `run` for which the process of a cause, or else the replicas of its node, have such an outage. The cause is that of `bad`.
+pub(super) fn outage_seconds(
+    run: &Profile,
+    bad: &Profile,
+    growth: &CauseGrowth,
+    kind: Delay,
+) -> Option<f64> {
+    let bad_shape = &bad.plan.shape;
+    let shape = &run.plan.shape;
     let bad_node = &bad_shape.topology.nodes[usize::from(growth.cause.place.node(bad_shape))];
-    let node = &good_shape.topology.nodes[usize::from(good_shape.node(&bad_node.name)?)];
+    let node = &shape.topology.nodes[usize::from(shape.node(&bad_node.name)?)];
     let is_named = |process: &u32| match growth.cause.place {
         Place::Process(named) if growth.is_exact => process - node.first == named - bad_node.first,
         _ => true,
     };
     let processes = node.member_processes().filter(is_named);
-    let mut outages = processes.flat_map(|process| &pair.good.outages[process as usize]);
-    Some(outages.any(|outage| outage_delay(outage) == kind))
+    let end = Instant::from_secs(run.summary.duration);
+    let outages = processes.flat_map(|process| &run.outages[process as usize]);
+    let of_kind = outages.filter(|outage| outage_delay(outage) == kind);
+    Some(of_kind.map(|outage| outage.to.min(end).since(outage.from.min(end)).as_secs()).sum())
 }

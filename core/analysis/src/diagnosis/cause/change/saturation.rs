@@ -1,6 +1,5 @@
 //! The reason why a queue grows: utilisation is the arrival rate, times the time per request, divided by the threads.
 
-use netsplit_base::unit::Unit;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
@@ -42,7 +41,7 @@ pub(super) fn with_reason(
     match super::policies::policy_reason(pair, growth)
         .or_else(saturation)
         .or_else(|| partition_reason(pair, growth))
-        .or_else(|| super::peer_links::peer_link_reason(pair, growth))
+        .or_else(|| super::network::peer_link_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
         Some(reason) if pair.wording == Wording::Reason => format!("{reason} {effect}"),
@@ -119,13 +118,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     let phrase = match if is_capacity { Some(2) } else { largest } {
         Some(0) => return thread_holder_clause(pair, queue, &long.largest_growth_since(short)?),
         Some(1) if is_spike && peak(bad) > peak(good) => bursts,
-        Some(1) => {
-            let (rate, _) = Unit::PerSecond.parts(pair.pick_by_direction(first_high, first_low));
-            format!(
-                "the load on @ {} to about {rate} requests per second",
-                pair.pick_by_direction("rises", "falls")
-            )
-        }
+        Some(1) => format!("the load on @ {}", pair.pick_by_direction("rises", "falls")),
         Some(_) => format!("there are {} threads at @", pair.pick_by_direction("fewer", "more")),
         // Retries are also an effect of saturation, so any other cause comes first.
         None if all_high / all_low > load_ratio * MIN_FACTORS[1] => {

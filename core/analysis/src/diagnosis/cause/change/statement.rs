@@ -4,6 +4,7 @@ use netsplit_scenario::internal::cause::Harm;
 
 use super::clauses::{attribution, cause_clause, describe_effect};
 use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
+use super::latency::LatencyBand;
 use super::sentence::{self, NOTHING_CHANGES, TRUNCATED};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Wording};
@@ -140,14 +141,24 @@ fn displayed_equivalent<'a>(
     confirmed: &[&'a Effect<'a>],
     effect: &'a Effect<'a>,
 ) -> Result<&'a Effect<'a>, RequiredRun> {
-    for &other in confirmed.iter().filter(|_| !effect.is_seen) {
+    let counts_successes =
+        LatencyBand::of(effect.subject.id(), None).is_some_and(|band| band.only_successes);
+    for &other in confirmed {
         let is_alike = other.is_better() == effect.is_better();
         let is_equivalent = if effect.subject.is_verdict() {
             is_alike && metric_of(study, effect) == Some(other.subject.id())
+        } else if effect.is_seen {
+            // Where failures and the latency of successes move apart, other requests are being counted.
+            counts_successes
+                && !is_alike
+                && study.topics.is_empty()
+                && can_replace(other, effect)
+                && Harm::of(other.subject.id()) == Some(Harm::Failures)
         } else {
             can_replace(other, effect)
                 && study.taught_cause.is_none()
-                && (is_alike || other.is_worse() && other.size >= MIN_TRADE_OFF_SIZE)
+                && (is_alike
+                    || (other.is_worse() || counts_successes) && other.size >= MIN_TRADE_OFF_SIZE)
         };
         if is_equivalent && cause_clause(study, other, Wording::Cause)?.is_some() {
             return Ok(other);

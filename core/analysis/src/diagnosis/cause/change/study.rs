@@ -69,6 +69,8 @@ pub struct ChangeStudy {
     pub(super) reverted_designs: Vec<(String, Option<DesignId>)>,
     /// True if only one setting differs.
     pub(super) is_single: bool,
+    /// True for a full explanation, and false for the statement of a screen.
+    pub(super) is_full: bool,
     /// The run that the explanation waits for.
     awaited_run: Option<RequiredRun>,
 }
@@ -157,7 +159,8 @@ impl ChangeStudy {
         focus: &[String],
     ) -> Result<Change, Issues> {
         let mut store = RunStore::for_studies();
-        let mut study = Self { focus: focus.to_vec(), ..Self::new(documents, scope, &store)? };
+        let mut study =
+            Self { focus: focus.to_vec(), is_full: true, ..Self::new(documents, scope, &store)? };
         let seed = study.shown_run(1).key.seed;
         for (path, document) in settings::revert_each_setting(documents[0], documents[1]) {
             let runs = document.and_then(|document| DesignRuns::new(&document, seed, &store).ok());
