@@ -189,15 +189,15 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
     for (operation, is_read) in [("shop-cart-getcart", true), ("shop-cart-emptycart", false)] {
         let mut scenario = shop_scenario();
         scenario["duration"] = json!("4s");
-        scenario["provenance"] = json!({ "nodes.db": "measured" });
+        scenario["provenance"] = json!({ "nodes.tips": "measured" });
         scenario["workload"]["users"]["mix"] = json!({ "reads": "100%" });
         scenario["nodes"]["web"]["handlers"] =
-            json!({ "any": [{ "call": "db", "endpoint": operation }] });
-        scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
+            json!({ "any": [{ "work": "1ms" }, { "call": "tips", "endpoint": operation }] });
+        scenario["nodes"]["tips"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
         with_report(scenario, |report, simulator| {
             let outages = findings_of_kind(&report, Weakness::HardDependency);
             let outage =
-                outages.iter().find(|finding| finding.target == "db").expect("db is required");
+                outages.iter().find(|finding| finding.target == "tips").expect("tips is required");
             let changes = outage.fix(simulator).map(|(fix, _)| fix.advice.fix);
             assert_eq!(format!("{changes:?}").contains("fallback"), is_read, "{changes:?}");
         });

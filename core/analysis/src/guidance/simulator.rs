@@ -9,7 +9,7 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
-use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run};
+use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run, value_at};
 use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
 
@@ -258,11 +258,32 @@ fn key_of(document: &Document, seed: u32) -> RunKey {
 /// The design alone. It plans much faster than a lab, whose every control is checked.
 pub(crate) fn without_lesson(document: &Document) -> Document {
     let mut design = document.clone();
-    for key in LESSON_KEYS.into_iter().filter(|key| document.value().get(key).is_some()) {
-        // Cannot fail: the key is at the top level.
-        let _ = design.set(key, serde_json::Value::Null);
+    for key in LESSON_KEYS {
+        remove(&mut design, key);
+    }
+    if document.value().get("controls").is_some()
+        && let Err(issues) = experiment::plan(&design)
+    {
+        // A lab may have policies for the calls that only its controls add.
+        for issue in issues
+            .0
+            .iter()
+            .filter(|issue| matches!(issue.path.rsplit_once('.'), Some(("calls", _))))
+        {
+            remove(&mut design, &issue.path);
+        }
+        if experiment::plan(&design).is_err() {
+            return document.clone();
+        }
     }
     design
+}
+
+fn remove(document: &mut Document, path: &str) {
+    if value_at(document.value(), path).is_some() {
+        // Cannot fail: the path exists.
+        let _ = document.set(path, serde_json::Value::Null);
+    }
 }
 
 /// Removes the charts, curves, timelines and topology from a summary. They are large, and lint does not read them.

@@ -156,7 +156,8 @@ fn join_sentence<'a>(
     }
 }
 
-fn list(names: &[&str]) -> String {
+/// Joins phrases with commas and "and". Only the last keeps a colon.
+pub(super) fn list(names: &[&str]) -> String {
     match names {
         [first @ .., last] if !first.is_empty() => {
             format!("{} and {last}", first.join(", ").replace(':', ""))

@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use netsplit_engine::plan::Slo;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::{Cause, Delay, Family, Mechanism, Place, Vacancy};
+use netsplit_scenario::internal::cause::{Cause, Delay, Family, Mechanism, Place};
 use netsplit_scenario::internal::{Declaration, ResultKind};
 use serde_json::Value;
 
@@ -147,14 +147,13 @@ fn of_triggers(trials: &Trials<'_>, context: &Context<'_>) -> Vec<Lead> {
 
 /// The mechanisms by which a fault usually does harm.
 fn mechanisms_of(fault: &Value) -> &'static [Mechanism] {
-    const FAILOVER: Mechanism = Mechanism::NoLeader(Vacancy::SelfFenced);
     match fault["fault"].as_str().unwrap_or_default() {
         "slow" => &[Mechanism::Spent(Delay::Replica), Mechanism::Spent(Delay::Work)],
         "errors" => &[Mechanism::Failed(Outcome::Error)],
         "crash" | "outages" | "restart" | "rollout" if fault["scope"] != "host" => {
-            &[Mechanism::Down, FAILOVER]
+            &[Mechanism::Down]
         }
-        "crash" | "outages" | "pause" | "cut" => &[Mechanism::Spent(Delay::Downtime), FAILOVER],
+        "crash" | "outages" | "pause" | "cut" => &[Mechanism::Spent(Delay::Downtime)],
         _ => &[],
     }
 }

@@ -53,7 +53,7 @@ const OVERLOAD: &[Cure] = &[
 /// The cures for a replica that does not answer.
 #[rustfmt::skip]
 const SILENCE: &[Cure] = &[
-    ReplicatedLog, ShortSession, Spread, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, Events, Fallback,
+    ReplicatedLog, ShortSession, Spread, FastFailover, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, Events, Fallback,
 ];
 
 /// The cures of a mechanism. Each applies only to some designs.
@@ -95,7 +95,7 @@ fn of_mechanism(mechanism: Mechanism) -> Row {
         M::Minority | M::ReplicaDown => of_delay(Delay::NoQuorum),
         M::NoInstance => (&[ShallowReadiness, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
         M::Down | M::Crashed => (&[
-            ReplicatedLog, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread, SecondAttempt, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, Fallback, PatientRetry,
+            ReplicatedLog, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread, SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, Fallback, PatientRetry,
         ], FAILOVER_SETTINGS),
         M::Killed => (&[ShallowLiveness], &[]),
         M::Shed | M::Burst | M::BusyThreads => (OVERLOAD, &[THREADS, REPLICAS]),
@@ -169,7 +169,7 @@ fn of_delay(delay: Delay) -> Row {
             THREADS, REPLICAS, Decisive(Node, "handlers"), Decisive(Node, "work"), Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
         ]),
         D::Throttled => (&[NoCpuLimit, Cores], &[Relevant(Node, "cpu.limit")]),
-        D::Network => (&[ParallelCalls, NearestReplica, KeepAlive, Hedging], &[]),
+        D::Network => (&[ParallelCalls, NearestReplica, KeepAlive, Hedging, Events], &[]),
         D::Retransmission | D::LostMessage => (&[Hedging, AttemptTimeout, Retry], &[]),
         D::Partition | D::Downtime | D::Pause | D::FailedAttempt => (SILENCE, &[]),
         D::Admission => (&[AttemptTimeout, LargerBurst, Permits, RateLimit], &[Decisive(Call, "bulkhead.permits"), Decisive(Call, "limit.rate"), CALL_TIMEOUT]),
@@ -204,8 +204,7 @@ fn of_vacancy(vacancy: Vacancy) -> Row {
             REPLICATION_FACTOR, Relevant(Replication, "election_quorum"), Relevant(Replication, "commit_quorum"),
         ]),
         V::Partitioned => (&[Spread, CheckQuorum, MajorityQuorums, Voters], TIMERS),
-        V::SelfFenced => (&[FastFailover], TIMERS),
-        V::Unnoticed | V::Failover => (&[FastFailover, CheckQuorum, Retry, PatientRetry], TIMERS),
+        V::Unnoticed | V::Failover | V::SelfFenced => (&[FastFailover, CheckQuorum, Retry, PatientRetry], TIMERS),
         V::Voting | V::LostElection | V::Handover => (&[PreVote, ElectionJitter, FastFailover, Retry, PatientRetry], TIMERS),
         V::SplitVote => (&[ElectionJitter, PreVote], &[Relevant(Replication, "election_spread")]),
         V::SlowVotes => (&[SlowerElections], &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT, Relevant(Node, "fsync")]),

@@ -14,9 +14,9 @@ use crate::guidance::simulator::Sample;
 /// The most cures that are combined for one target.
 const MAX_ROUNDS: usize = 4;
 
-/// A candidate is worth adding to if it leaves at most this fraction of the gap, and useless if it leaves more than the second.
+/// A candidate is worth adding to if it leaves at most this fraction of the gap. If it leaves more than the second, more of the same is not tried.
 const PROGRESS_RATIO: f64 = 0.75;
-const USELESS_RATIO: f64 = 0.97;
+const HARM_RATIO: f64 = 1.03;
 
 /// The passes of the search: the last class of cures that each may use, and the grade that makes it needless.
 /// So nothing is raised or scaled if a policy meets the target.
@@ -90,20 +90,18 @@ struct Attempt {
 struct Climb {
     index: usize,
     max_class: Class,
-    /// The additions that have not helped.
-    useless: Vec<Candidate>,
 }
 
 impl Search<'_> {
     fn improve(&mut self, index: usize, max_class: Class) {
-        let mut climb = Climb { index, max_class, useless: Vec::new() };
+        let climb = Climb { index, max_class };
         let mut attempt = Attempt {
             candidate: self.best.candidate.clone(),
             trial: self.best.marks[index].weakness,
         };
         for _ in 0..MAX_ROUNDS {
             let had_fix = self.best.marks[index].grade > Grade::Missed;
-            let next = self.round(&mut climb, &attempt);
+            let next = self.round(&climb, &attempt);
             // A fix that passes as written gets one more cure to make it last.
             match next.filter(|_| !had_fix && self.best.marks[index].grade < Grade::Lasting) {
                 Some(next) => attempt = next,
@@ -116,7 +114,7 @@ impl Search<'_> {
     }
 
     /// Tries each cure on top of `attempt`, keeps any better fix, and returns the attempt that came closest.
-    fn round(&mut self, climb: &mut Climb, attempt: &Attempt) -> Option<Attempt> {
+    fn round(&mut self, climb: &Climb, attempt: &Attempt) -> Option<Attempt> {
         let trials = self.trials;
         let trial = attempt.trial;
         let target = &trials.goal.targets[climb.index];
@@ -156,10 +154,8 @@ impl Search<'_> {
                 };
                 next.trial = weakness;
             }
-            if ratio > USELESS_RATIO && !is_guarantee {
-                harmful = (ratio * USELESS_RATIO > 1.0 && addition.class() < Class::Headroom)
-                    .then(|| addition.clone());
-                climb.useless.push(addition);
+            if ratio > HARM_RATIO && addition.class() == Class::Policy {
+                harmful = Some(addition);
             }
             // A later candidate is a less conventional or a larger change, so it has to be clearly better.
             if closest
@@ -175,12 +171,17 @@ impl Search<'_> {
     fn is_worth_trying(&self, climb: &Climb, addition: &Candidate) -> bool {
         let max_class = match self.best.marks[climb.index].grade {
             Grade::Robust => return false,
+            // Capacity that lasts may still grow, but is not traded for another kind.
+            Grade::Lasting
+                if addition.class() == Class::Capacity
+                    && !self.best.candidate.paths().eq(addition.paths()) =>
+            {
+                return false;
+            }
             Grade::Lasting => self.best.candidate.class().max(Class::Policy),
             Grade::Missed | Grade::AsWritten => climb.max_class,
         };
-        addition.class() <= max_class
-            && !climb.useless.contains(addition)
-            && self.trials.reruns.can_continue()
+        addition.class() <= max_class && self.trials.reruns.can_continue()
     }
 
     /// Runs a candidate; `None` if it is invalid, or cannot beat the best fix of the target at `index`.

@@ -21,6 +21,9 @@ use crate::guidance::simulator::{Run, Sample};
 const MIN_AVAILABILITY_KEPT: f64 = 0.9;
 const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
 
+/// The fraction of the full responses that a design with a fallback must keep.
+const MIN_GOODPUT_KEPT: f64 = 0.5;
+
 /// Limits for a latency fix without such an SLO: the availability that it may lose, and the fraction of requests that may fail fast.
 const MAX_AVAILABILITY_LOSS: f64 = 0.001;
 const MAX_FAIL_FAST_RATIO: f64 = 0.01;
@@ -133,7 +136,14 @@ impl<'a> Trials<'a> {
                 let [old, new] =
                     [&before, after].map(|sample| sample.runs[0].metric_or_zero("duplicates"));
                 let repeats_writes = candidate.adds_retries() && new > old;
-                !repeats_writes && !hides_failure(&target.check, &before.runs[0], after)
+                // Goodput leaves out fallbacks, so it drops if they replace good responses.
+                let [old, new] =
+                    [&before, after].map(|sample| sample.runs[0].metric_or_zero("goodput"));
+                let degrades_all =
+                    after.runs[0].metric_or_zero("fallbacks") > 0.0 && new < MIN_GOODPUT_KEPT * old;
+                !repeats_writes
+                    && !degrades_all
+                    && !hides_failure(&target.check, &before.runs[0], after)
             });
         if is_honest { target.gap(&after.runs[0]) } else { f64::INFINITY }
     }

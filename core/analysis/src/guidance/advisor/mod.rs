@@ -19,7 +19,7 @@ mod steps;
 pub(crate) mod system;
 #[cfg(test)]
 mod tests;
-mod words;
+pub(crate) mod words;
 
 use netsplit_base::params::Issues;
 use netsplit_scenario::scenario::Document;

@@ -74,7 +74,7 @@ pub(super) fn suggests_read_only(name: &str) -> bool {
 }
 
 /// True if a text names a database.
-pub(super) fn is_database(text: &str) -> bool {
+pub(crate) fn is_database(text: &str) -> bool {
     lowercase_words(text).any(|word| DATABASE_WORDS.contains(&word.as_str()))
 }
 

@@ -5,6 +5,7 @@ use serde_json::json;
 use super::part::{Alternatives, Route, only_if, together};
 use crate::guidance::advisor::calls::{allows_fallback, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
+use crate::guidance::advisor::words::is_database;
 
 pub(super) fn least_outstanding(route: &Route<'_>) -> Alternatives {
     let text = "Send each call of {} to the replica with the fewest requests in flight";
@@ -86,11 +87,15 @@ pub(super) fn limit_concurrency(route: &Route<'_>, permits: u64) -> Alternatives
     let text = format!("Limit the concurrent calls of {{}} to {permits} with a bulkhead");
     let no_queue =
         route.switch("bulkhead.queue", 0, "Reject calls at once when the bulkhead of {} is full");
-    together([only_if(is_tighter, route.set("bulkhead.permits", permits, &text)), no_queue])
+    let limit = only_if(is_tighter, route.set("bulkhead.permits", permits, &text));
+    only_if(!route.is_background(), together([limit, no_queue]))
 }
 
 pub(super) fn breaker(route: &Route<'_>) -> Alternatives {
-    only_if(route.get("breaker.enabled") != true, vec![vec![short_open_breaker_fix(&route.call)]])
+    only_if(
+        route.get("breaker.enabled") != true && !route.is_background(),
+        vec![vec![short_open_breaker_fix(&route.call)]],
+    )
 }
 
 pub(super) fn quick_reset(route: &Route<'_>) -> Alternatives {
@@ -138,11 +143,21 @@ pub(super) fn fallback(route: &Route<'_>) -> Alternatives {
             .system
             .call_tree(&route.call)
             .any(|call| !route.context.node(call.to).faults().is_empty());
-    let applies = is_faulty
-        && route.caller().is_service()
-        && route.callee().is_service()
-        && allows_fallback(route.system, &route.call);
+    let applies = is_faulty && may_be_optional(route) && allows_fallback(route.system, &route.call);
     let fallback =
         route.set("fallback", "static", "Degrade gracefully: use a static fallback when {} fails");
     only_if(applies, together([fallback, super::retries::shorter_timeouts(route)]))
+}
+
+/// False if the caller has nothing to respond with when the call fails: the callee holds its data, or does all its work.
+fn may_be_optional(route: &Route<'_>) -> bool {
+    let caller = route.caller();
+    let has_other_work = ["work", "wait"]
+        .iter()
+        .any(|step| !caller.descendants_with(step).is_empty())
+        || route.system.calls().any(|call| call.from == caller.index && call.to != route.call.to);
+    caller.is_service()
+        && has_other_work
+        && route.callee().is_service()
+        && !is_database(route.callee().name)
 }

@@ -68,8 +68,10 @@ pub(super) fn session_reads(node: &Node<'_>) -> Alternatives {
         "causal-reads",
     ]
     .contains(&node.context.result);
-    let own_writes =
-        reads("own-writes", "Serve each read of {} from a replica that has the user's own writes");
+    let own_writes = reads(
+        "read-your-writes",
+        "Serve each read of {} from a replica that has the user's own writes",
+    );
     let alternatives = [
         only_if(
             node.mode() == "leader-follower" && node.context.result == "read-your-writes",

@@ -224,6 +224,13 @@ impl<'a> Route<'a> {
         self.callee().replicas() > 1
     }
 
+    /// True if the call may be background work, which would be lost unnoticed if a cure refused it.
+    pub(super) fn is_background(&self) -> bool {
+        upstream_routes(self.system, &[self.call.route]).into_iter().any(|route| {
+            self.context.route(route).caller().is_service() && !self.system.is_waited_for(route)
+        })
+    }
+
     pub(super) fn attempts(&self) -> u32 {
         self.call.settings.retry.attempts
     }

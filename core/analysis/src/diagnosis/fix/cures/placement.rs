@@ -97,8 +97,9 @@ fn spread_zones(
     let region = |zone: &str| zone.split('/').next().unwrap_or(zone).to_owned();
     let is_hit = |target: String| {
         faults.iter().any(|fault| {
-            let sides = ["from", "to"].into_iter().filter_map(|side| fault[side].as_array());
-            fault["target"] == target || sides.flatten().any(|side| *side == target)
+            // A new domain would bridge a partition that lists both its sides.
+            let isolated = fault["from"].as_array().filter(|_| fault["to"].is_null());
+            fault["target"] == target || isolated.into_iter().flatten().any(|side| *side == target)
         })
     };
     let hit_region = own_zones.iter().find(|zone| is_hit(format!("region:{}", region(zone))));

@@ -88,13 +88,18 @@ pub(super) fn retry(route: &Route<'_>) -> Alternatives {
     if let Some(error) = error.filter(|error| !route.call.settings.retried.contain(*error)) {
         return retry_outcome(route, error, 4);
     }
-    let (settings, policy) = with_backoff((route.attempts() + 3).min(MAX_ATTEMPTS), SHORT_BACKOFF);
-    let mut alternatives = safely(route, &settings, &format!("Retry {{}}: {policy}"));
-    // The trials reject this if the error can follow the write.
-    if let Some(error) = error.filter(|_| may_duplicate(route) && route.attempts() == 1) {
-        alternatives.extend(retry_outcome(route, error, 4));
+    let mut alternatives = Vec::new();
+    // Many attempts beat independent errors. Against an outage they would only wait.
+    let counts: &[u32] = if error.is_some_and(is_server_error) { &[4, 8] } else { &[4] };
+    for attempts in counts.iter().copied().filter(|attempts| *attempts > route.attempts()) {
+        let (settings, policy) = with_backoff(attempts, SHORT_BACKOFF);
+        alternatives.extend(safely(route, &settings, &format!("Retry {{}}: {policy}")));
+        // The trials reject this if the error can follow the write.
+        if let Some(error) = error.filter(|_| may_duplicate(route) && route.attempts() == 1) {
+            alternatives.extend(retry_outcome(route, error, attempts));
+        }
     }
-    only_if(route.attempts() < MAX_ATTEMPTS, alternatives)
+    alternatives
 }
 
 pub(super) fn patient_retry(route: &Route<'_>) -> Alternatives {
@@ -129,7 +134,7 @@ pub(super) fn shorter_timeouts(route: &Route<'_>) -> Alternatives {
             &format!("Time out each attempt on {{}} after {}", span_text(timeout)),
         )
     };
-    [5.0, 20.0].map(timeout).concat()
+    only_if(!route.is_background(), [5.0, 20.0].map(timeout).concat())
 }
 
 pub(super) fn attempt_timeout(route: &Route<'_>) -> Alternatives {
@@ -204,10 +209,13 @@ pub(super) fn hedging(route: &Route<'_>) -> Alternatives {
     let mut alternatives = [5.0, 20.0].map(hedge).concat();
     // One slow replica of a few needs more hedges than the default budget allows.
     if !route.callee().faults().is_empty() {
-        alternatives.extend(together([
-            hedge(5.0),
-            route.set("hedge.budget", "50%", "Allow hedges for half of the calls of {}"),
-        ]));
+        let delay = round_up(route.time_budget() / 5.0);
+        let settings = [("hedge.after", json!(delay.to_string())), ("hedge.budget", json!("50%"))];
+        let text = format!(
+            "Hedge up to half of the calls of {{}}: send a second attempt after {}",
+            span_text(delay)
+        );
+        alternatives.extend(route.set_all(&settings, &text));
     }
     only_if(route.has("hedge") || route.has_choice() && !may_duplicate(route), alternatives)
 }

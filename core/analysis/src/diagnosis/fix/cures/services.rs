@@ -65,6 +65,9 @@ pub(super) fn priorities(node: &Node<'_>) -> Alternatives {
 }
 
 pub(super) fn load_shedding(node: &Node<'_>) -> Alternatives {
+    if node.system.calls_to(node.index).any(|call| node.context.route(call.route).is_background()) {
+        return Vec::new();
+    }
     let limits = node.count("concurrency").into_iter().flat_map(|threads| [5 * threads, threads]);
     let limits = limits.filter(|limit| node.count("queue").is_none_or(|old| old > *limit));
     limits

@@ -4,6 +4,7 @@ use netsplit_base::time::Span;
 use serde_json::json;
 
 use super::part::{Alternatives, Node, only_if, round_up, span_text, together};
+use crate::diagnosis::fix::candidate::list;
 
 /// The lowest election timeout that the Raft paper recommends.
 const MIN_ELECTION_TIMEOUT: Span = Span::from_millis(150);
@@ -65,7 +66,10 @@ pub(super) fn fast_failover(node: &Node<'_>) -> Alternatives {
         }
         only_if(
             timeout < old,
-            node.set_all(&settings, &format!("Lower {}", clauses.join(", and "))),
+            node.set_all(
+                &settings,
+                &format!("Lower {}", list(&clauses.iter().map(String::as_str).collect::<Vec<_>>())),
+            ),
         )
     };
     [0.15, 0.04].map(shorten).concat()

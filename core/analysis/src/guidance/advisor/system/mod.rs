@@ -362,7 +362,7 @@ impl<'a> System<'a> {
     }
 
     /// True if a client or handler waits for calls on this route.
-    pub(super) fn is_waited_for(&self, route: u16) -> bool {
+    pub(crate) fn is_waited_for(&self, route: u16) -> bool {
         let from = self.call(route).from;
         let settings = &self.plan.settings[0].nodes[from as usize];
         let mut ops = settings.handlers.all().flat_map(Program::used_ops);
