@@ -4,7 +4,7 @@ use std::cell::Cell;
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Answer, Diagnosis};
+use netsplit_core::internal::analysis::{Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET};
 use netsplit_core::scenario::{Document, change};
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_tests::architecture::architecture;
@@ -29,16 +29,15 @@ fn failing_design(seed: u64) -> Option<Document> {
     summary.truncated.is_none().then_some(document)
 }
 
-/// The answers for a run, and the number of reruns for their triggers and fixes.
-fn diagnose(document: &Document, run: &Run) -> (Vec<Answer>, usize) {
-    let rerun_count = Cell::new(0);
+/// The answers for a run, and the events of the reruns for their triggers and fixes.
+fn diagnose(document: &Document, run: &Run) -> (Vec<Answer>, u64) {
+    let events = Cell::new(0);
     let run_jobs = |jobs: &[Job]| {
-        rerun_count.set(rerun_count.get() + jobs.len());
-        jobs.iter().map(Job::run).collect()
+        jobs.iter().map(Job::run).inspect(|run| events.set(events.get() + run.events)).collect()
     };
     let mut diagnosis = Diagnosis::of(run, 1);
     diagnosis.experiment(document, (run, 1), &run_jobs, &|| false);
-    (diagnosis.answers, rerun_count.get())
+    (diagnosis.answers, events.get())
 }
 
 fn a_fault_or_node_that_changes_no_metric_is_never_blamed(sample: Sample) {
@@ -57,10 +56,10 @@ fn a_fault_or_node_that_changes_no_metric_is_never_blamed(sample: Sample) {
         if run.summary.objectives != original.objectives {
             return None;
         }
-        let (answers, rerun_count) = diagnose(&document, &run);
+        let (answers, events) = diagnose(&document, &run);
         let text = json!(answers).to_string();
         assert!(!text.contains("decoy"), "design {seed}: {text}");
-        assert!(rerun_count <= 17, "design {seed}: {rerun_count} reruns");
+        assert!(events as f64 <= EXPERIMENT_EVENT_BUDGET, "design {seed}: {events} events");
         Some(answers.iter().any(|answer| answer.cause.is_some()))
     };
     let results: Vec<_> = sample.campaign(1..=20).into_par_iter().filter_map(check).collect();

@@ -8,6 +8,7 @@ mod check;
 mod ci;
 mod claims;
 mod completions;
+mod cures;
 mod diagnosed_pictures;
 mod diagnosis;
 #[path = "../../../tests/doc_pages.rs"]
