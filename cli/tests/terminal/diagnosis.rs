@@ -140,7 +140,7 @@ fn an_id_changes_nothing_and_a_flag_skips_the_diagnosis() {
 }
 
 #[test]
-fn a_mechanism_gets_its_own_cure_in_one_policy() {
+fn a_mechanism_gets_its_own_cure_in_one_setting() {
     let service = |keys: &str, work: &str| {
         format!("{{ kind: service, {keys} handlers: {{ any: [{{ work: {work} }}] }} }}")
     };
@@ -149,7 +149,7 @@ fn a_mechanism_gets_its_own_cure_in_one_policy() {
         format!("{caller}, back: {}", service("threads: 2,", "exp(45ms)")),
         "calls: { app->back: { timeout: 400ms, retry: { attempts: 4 } } }\nslos: [availability >= 90%]\n\
          faults: [{ fault: pause, target: back, at: 5s, duration: 1s }]",
-        "calls.app->back.retry.budget.",
+        "calls.app->back.cancel=true",
     );
     let open_breaker = (
         format!("{caller}, back: {}", service("replicas: 2,", "10ms")),
@@ -173,10 +173,7 @@ fn a_mechanism_gets_its_own_cure_in_one_policy() {
         );
         let answer = first_answer(&text, &[]);
         let settings = answer["fix"]["set"].as_array().unwrap_or_else(|| panic!("{answer}"));
-        assert!(
-            settings.iter().all(|setting| setting.as_str().unwrap().starts_with(cure)),
-            "{answer}"
-        );
+        assert!(settings.len() == 1 && settings[0].as_str().unwrap().starts_with(cure), "{answer}");
         // Both replicas return errors, and no part of the failures has a separate cause.
         let cause = answer["cause"].as_str().unwrap();
         assert!(!cause.contains("back/1") && !cause.contains("Other causes"), "{cause}");

@@ -33,9 +33,16 @@ const diagnose = (page, scenario, options) =>
   page.evaluate(async ([path, ...values]) => (await import(`${path}netsplit.js`)).diagnose(...values), [PREFIX, scenario, options]);
 
 /** @param {Page} page */
+async function keepFix(page) {
+  await button(page, "Apply the fix").click();
+  await page.locator(".c-design").first().waitFor({ state: "detached" });
+  await settled(page);
+}
+
+/** @param {Page} page */
 async function applyFix(page) {
   await button(page, "Find a fix").click();
-  await afterRun(page, () => button(dialog(page), "Apply the fix").click());
+  await keepFix(page);
 }
 
 /** @type {(query: string) => (world: World) => Promise<void>} */
@@ -44,17 +51,20 @@ const repairs = (query) => async (world) => {
   await shows(sentence(page), /Trigger:.*Cause:/);
   const requests = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   assert.doesNotMatch(requests.join(), /guidance|tools-worker|netsplit-tools-\w+(\.js|_bg)/);
+  const worker = page.waitForEvent("worker");
+  await button(page, "Find a fix").focus();
+  await worker;
   const [{ trigger, triggers, cause, fix }] = await diagnose(page, OUTAGE, { seed: 5 });
   assert.deepEqual(triggers, ["faults.outage"]);
   assert.deepEqual(await sentence(page).locator(".why-part").allTextContents(), [`Trigger: ${trigger} `, `Cause: ${cause} `]);
   const control = await firstControl(page);
 
   await button(page, "Find a fix").click();
-  await dialog(page).getByText(fix.text).waitFor();
+  await page.getByText(`${fix.text.split(". ")[0]}.`).first().waitFor();
+  await page.locator(".c-design").nth(1).waitFor();
   assert.deepEqual(await violations(page), []);
-  await page.keyboard.press("Escape");
-  await applyFix(page);
-  assert.match(await page.locator("[data-metric=availability] b").innerText(), /\d.*→.*100/s);
+  await keepFix(page);
+  await shows(page.locator("[data-metric=availability] b"), /100/);
   assert.equal(await page.locator(".c-failed, .find-fix").count(), 0);
   assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
 
