@@ -6,7 +6,7 @@ use netsplit_base::time::Span;
 use netsplit_model::internal::{is_tracking_name, is_view_name};
 use netsplit_model::link::RESERVED_NAMES;
 use netsplit_scenario::internal::value_text;
-use netsplit_session::internal::{all_controls, outcome_word};
+use netsplit_session::internal::{all_controls, outcome_word, raised_part_sliders};
 use netsplit_session::session::Design;
 use serde_json::Value;
 use wasm_bindgen::prelude::Closure;
@@ -109,7 +109,7 @@ fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Cav
         result["warnings"][slo.want.as_str()] =
             warnings.map(|caveat| caveat.text.clone()).collect();
     }
-    for control in all_controls(design) {
+    for control in [all_controls(design), raised_part_sliders(design)].concat() {
         result["controls"][control.name.as_str()] = control.text.as_str().into();
     }
     result["seed"] = state.seed().into();

@@ -2,7 +2,9 @@
 
 use netsplit_model::scenario::{StepTarget, Widget};
 use netsplit_picture::internal::colored_names;
-use netsplit_session::internal::{INTRODUCTION_HEADLINE, all_controls, question};
+use netsplit_session::internal::{
+    INTRODUCTION_HEADLINE, all_controls, question, raised_part_sliders,
+};
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
@@ -117,11 +119,16 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     }
 }
 
+fn changed_controls(state: &State) -> Vec<&netsplit_model::scenario::ControlState> {
+    let mut controls = [all_controls(state.design()), raised_part_sliders(state.design())].concat();
+    controls.retain(|control| control.is_changed());
+    controls
+}
+
 /// True if the current run is not the run that the scenario's question asks about.
 fn is_question_outdated(state: &State) -> bool {
     let settings = &state.settings;
-    let has_changed_control =
-        || all_controls(state.design()).iter().any(|control| control.is_changed());
+    let has_changed_control = || !changed_controls(state).is_empty();
     // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
     // another run even though no control differs, because the sender's change is part of that scenario.
     !settings.has_step_settings()
@@ -135,10 +142,10 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
         return question;
     }
     let settings = &state.settings;
-    let mut changed_controls = all_controls(state.design());
-    changed_controls.retain(|control| control.is_changed());
-    let replacement = match changed_controls[..] {
-        [control] if state.design().fault_list == settings.original().fault_list => {
+    let [faults, original_faults] = [state.design(), settings.original()]
+        .map(|design| crate::store::FaultList::of(design).without_sliders());
+    let replacement = match changed_controls(state)[..] {
+        [control] if faults == original_faults => {
             let value = match (&control.editor, control.text.as_str()) {
                 (Widget::Flag, "true") => "on",
                 (Widget::Flag, _) => "off",

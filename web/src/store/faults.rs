@@ -140,7 +140,7 @@ impl FaultList {
     }
 
     /// The faults that no slider has created.
-    pub(super) fn without_sliders(mut self) -> Vec<Value> {
+    pub(crate) fn without_sliders(mut self) -> Vec<Value> {
         self.0.retain(|fault| PartSlider::of_fault(fault).is_none());
         self.0
     }
