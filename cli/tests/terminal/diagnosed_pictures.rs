@@ -53,6 +53,7 @@ fn a_torn_saga_shows_the_write_that_stayed_or_ran_twice() {
             json!({ "loop": "open", "to": "app", "rate": "10/s", "mix": { "reads": "0%" } });
         design["slos"] = json!(["all-or-compensated"]);
         let svg = render(&design, &[]);
+        assert_eq!(svg.contains(">compensate<"), compensates, "{svg}");
         assert!(svg.contains(">Saga torn: ") && svg.contains(&format!(">{label}<")), "{svg}");
     }
 }
@@ -88,4 +89,12 @@ fn a_failed_zone_is_named_among_compact_cards() {
         let svg = render(&design, &["--figure", figure]);
         assert!(red_texts(&svg).contains(&"Zone eu/b is down"), "{svg}");
     }
+}
+
+#[test]
+fn the_diagram_marks_an_instance_of_a_service_that_is_cut_off() {
+    let design =
+        design(&json!([{ "fault": "cut", "from": ["app/2"], "at": "4s", "duration": "2s" }]));
+    let svg = render(&design, &["--figure", "diagram"]);
+    assert!(red_texts(&svg).contains(&"1 of 3 cut off"), "{svg}");
 }

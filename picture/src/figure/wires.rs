@@ -1,5 +1,6 @@
 //! Draws the wires between cards: calls as lines, events as dashes, and each with an arrow towards its callee.
 
+use netsplit_base::sort;
 use netsplit_replay::internal::drawing::{Drawing, Emphasis, Style, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
@@ -11,6 +12,10 @@ use crate::layout::Track;
 
 /// With more wires than this, they are thin.
 const MAX_THICK_WIRES: usize = 12;
+
+/// The classes of the wires on the way to a problem.
+const DARK_CALL: &str = "f-call is-on-path";
+const DARK_EVENT: &str = "f-call f-event is-on-path";
 
 /// The wires that share a look, and their arrowheads. One path draws all of them.
 #[derive(Default)]
@@ -31,9 +36,9 @@ impl Strokes {
                 ("f-call f-peer", width.min(em * 0.18))
             }
             (false, false) => ("f-call", width),
-            (false, true) => ("f-call is-on-path", width * 1.4),
+            (false, true) => (DARK_CALL, width * 1.4),
             (true, false) => ("f-call f-event", width),
-            (true, true) => ("f-call f-event is-on-path", width * 1.4),
+            (true, true) => (DARK_EVENT, width * 1.4),
         };
         let index = self.0.iter().position(|stroke| stroke.0 == class).unwrap_or_else(|| {
             self.0.push((class, width, Path::default(), Path::default()));
@@ -49,7 +54,9 @@ impl Strokes {
         }
     }
 
-    pub(crate) fn draw(self, canvas: &mut Canvas) {
+    pub(crate) fn draw(mut self, canvas: &mut Canvas) {
+        // Wires overlap at a junction, where a dark path must stay on top.
+        sort::by_key(&mut self.0, |(class, ..)| [DARK_CALL, DARK_EVENT].contains(class));
         let mut all_heads = Path::default();
         for (class, width, lines, heads) in self.0 {
             canvas.stroke(Paint::Class(class), lines, width);

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun};
 use netsplit_base::sort;
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::drawing::{Label, Style};
@@ -133,6 +134,15 @@ impl<'a> DiagnosedRun<'a> {
         let mut times: Vec<_> = self.occurrences().iter().map(|(_, end)| *end).collect();
         let most_triggers = times.iter().map(|at| self.trigger_count(*at)).max().unwrap_or(0);
         times.retain(|at| self.trigger_count(*at) == most_triggers);
+        let faults = self.faults();
+        let is_undisturbed = |at: &f64| {
+            !faults
+                .iter()
+                .any(|fault| fault.is_harmless && (fault.period.0..fault.period.1).contains(at))
+        };
+        if most_triggers == 0 && times.iter().any(is_undisturbed) {
+            times.retain(is_undisturbed);
+        }
         let first_half = &times[..times.len().div_ceil(2)];
         let harmed_at = first_half.iter().copied().rfind(|at| *at <= times[0] + gap);
         // The harm shows only outside the triggers, so the nearest one stands for it.
@@ -180,12 +190,9 @@ impl<'a> DiagnosedRun<'a> {
         }
     }
 
-    /// The faults of the run, unless none is harmless.
     fn faults(self) -> Vec<DiagnosedFault> {
         let harmless = &self.diagnosis.harmless_faults;
-        let faults = (0..)
-            .zip(&self.plan.faults)
-            .filter(|(_, fault)| fault.from < fault.to && !harmless.is_empty());
+        let faults = (0..).zip(&self.plan.faults).filter(|(_, fault)| fault.from < fault.to);
         let diagnosed = faults.map(|(index, fault)| {
             let mut processes = fault.processes.clone();
             let mut links = fault.links.clone();
@@ -201,6 +208,7 @@ impl<'a> DiagnosedRun<'a> {
                 period,
                 processes,
                 links,
+                is_partition: fault.effect == Some(Effect::Cut),
                 is_harmless: harmless.contains(&fault.origin),
             }
         });

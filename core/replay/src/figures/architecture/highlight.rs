@@ -35,6 +35,8 @@ pub struct DiagnosedFault {
     pub processes: Vec<u32>,
     /// The links that it hits, in ascending order.
     pub links: Vec<u32>,
+    /// True if it cuts those links.
+    pub is_partition: bool,
     /// True if it triggers no failed SLO.
     pub is_harmless: bool,
 }
@@ -65,6 +67,15 @@ impl Highlight {
         self.are_harmless(at, &|fault| {
             let hits = |link: u32| fault.links.binary_search(&link).is_ok();
             links.iter().any(|link| hits(*link) || hits(link ^ 1))
+        })
+    }
+
+    /// True if a partition cuts a link. A frame does not say which links of a call are cut.
+    pub(super) fn cuts(&self, link: u32, at: f64) -> bool {
+        self.faults.iter().any(|fault| {
+            fault.is_partition
+                && (fault.period.0..fault.period.1).contains(&at)
+                && fault.links.binary_search(&link).is_ok()
         })
     }
 

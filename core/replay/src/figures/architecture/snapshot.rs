@@ -109,9 +109,16 @@ impl Architecture {
             let ratio = link_count(*side) / (link_count(true) + link_count(false));
             is_call && route.cut > 0.0 && route.cut < 1.0 && (ratio - route.cut).abs() < 1e-9
         });
-        if cut_side.is_some() {
+        let mut callees =
+            edges.iter().flat_map(|edge| &self.0.vertices[edge.callee_card() as usize].processes);
+        // The cut wires or the callee's chips then show the partition.
+        if cut_side.is_some()
+            || route.cut < 1.0 && callees.any(|callee| state.partition.cuts_off(*callee))
+        {
             route.cut = 0.0;
         }
+        let links: Vec<_> = edges.iter().flat_map(|edge| &edge.links).copied().collect();
+        let is_muted = state.highlight.mutes_links(&links, frame.at);
         let wire = |(index, edge): (usize, &Edge)| {
             // A client's card has its rate.
             let is_client = cards[edge.caller_card() as usize].kind == "client";
@@ -120,8 +127,7 @@ impl Architecture {
             let is_of_cause =
                 state.highlight.nodes.contains(&cards[edge.callee_card() as usize].node);
             let mut callees = self.0.vertices[edge.callee_card() as usize].processes.iter();
-            if state.highlight.mutes_links(&edge.links, frame.at)
-                && (wire.is_cut || route.failed == 0.0)
+            if is_muted && (wire.is_cut || route.failed == 0.0)
                 || !is_of_cause
                     && callees.all(|callee| {
                         state
@@ -245,7 +251,9 @@ impl<'a> FrameState<'a> {
     fn new(topology: &Topology, frame: &'a Frame, highlight: &'a Highlight) -> Self {
         let is_cut = |link: u32| {
             let route = frame.routes.get(topology.links[link as usize].route as usize);
-            (route.is_some_and(|route| route.cut >= 1.0) || frame.cut.contains(&link))
+            (route.is_some_and(|route| route.cut >= 1.0)
+                || frame.cut.contains(&link)
+                || highlight.cuts(link, frame.at))
                 && !highlight.mutes_links(&[link], frame.at)
         };
         Self { frame, highlight, partition: Partition::of(topology, &is_cut) }

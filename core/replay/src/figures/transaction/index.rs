@@ -486,6 +486,11 @@ impl TransactionRecord {
     fn record_message(&mut self, plan: &Plan, transit: Transit, protocol: Protocol) {
         let Transit { ends: [from, to], kind, sent, arrives, is_lost, is_dropped, .. } = transit;
         let node = |process: u32| plan.shape.processes[process as usize].node;
+        // A call that undoes a step is an ordinary write, and would look like a retry of that step.
+        let is_undo = kind == MessageKind::Write
+            && plan.orchestrator(from).is_some_and(|saga| !saga.at_once)
+            && self.state_at(from, sent) == Some(State::Compensating);
+        let kind = if is_undo { MessageKind::Compensate } else { kind };
         // Another replica of the coordinator has taken over.
         if node(from) == node(self.lane_processes[0])
             && self.participants.contains(&to)

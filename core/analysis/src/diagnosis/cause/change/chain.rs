@@ -20,6 +20,9 @@ use super::tally::{CauseGrowth, CauseTotals};
 /// The fraction of a metric that must remain, without the parts of cleared faults, to explain it.
 const MIN_REMAINING_RATIO: f64 = 0.15;
 
+/// A part with this fraction of the largest part's amount belongs to the same cause.
+const EQUAL_SHARE: f64 = 0.5;
+
 /// The fewest occurrences that single out one replica.
 const MIN_WITNESSES: usize = 10;
 
@@ -161,7 +164,11 @@ impl Profile {
                 .with_retries(&self.retries, &self.plan.shape);
             let witnesses = witnesses_of(part.cause);
             if !self.is_cleared(part.cause, &witnesses, cleared) {
-                let mut equals = totals.equals_of(&part);
+                let mut equals = totals.elsewhere(&part, EQUAL_SHARE);
+                // A request is harmed at the first of several equal places, so the later ones have smaller parts.
+                if harm.is_some() && !equals.is_empty() {
+                    equals = totals.elsewhere(&part, 0.0);
+                }
                 equals
                     .retain(|(cause, _)| !self.is_cleared(*cause, &witnesses_of(*cause), cleared));
                 return Some(MainCause { harm, part, equals, totals, witnesses });

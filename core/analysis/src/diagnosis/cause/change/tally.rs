@@ -12,9 +12,6 @@ use super::profile::Profile;
 /// A process is named if it accounts for at least this fraction of its node's amount.
 const DOMINANT_SHARE: f64 = 0.95;
 
-/// A part with this fraction of the largest part's amount belongs to the same cause.
-const EQUAL_SHARE: f64 = 0.5;
-
 /// The amount at each place, keyed by mechanism and by node or route name.
 #[derive(Clone, Default, Debug)]
 pub(super) struct CauseTotals(SortedMap<(Mechanism, String), SortedMap<Place, f64>>);
@@ -116,14 +113,14 @@ impl CauseTotals {
         self.0.remove(&(growth.cause.mechanism, growth.place_name.clone()));
     }
 
-    /// The same mechanism at each other node or route where its amount is comparable, with that amount.
-    pub(super) fn equals_of(&self, main: &CauseGrowth) -> Vec<(Cause, f64)> {
+    /// The same mechanism at each other node or route that has at least `min_share` of its amount, with the amount there.
+    pub(super) fn elsewhere(&self, main: &CauseGrowth, min_share: f64) -> Vec<(Cause, f64)> {
         let equals = self.0.iter().filter_map(|((mechanism, name), places)| {
             let amount = places.values().sum::<f64>();
             let (place, _) = places.iter().next()?;
             (*mechanism == main.cause.mechanism
                 && *name != main.place_name
-                && amount >= EQUAL_SHARE * main.high_amount)
+                && amount >= min_share * main.high_amount)
                 .then_some((Cause { place: *place, ..main.cause }, amount))
         });
         equals.collect()

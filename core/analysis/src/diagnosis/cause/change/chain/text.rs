@@ -85,8 +85,12 @@ impl Profile {
         let (victims, fate) =
             main.harm.map_or(("requests", "are delayed"), |harm| words::effect(harm, ending));
         let state = self.locate(&capitalize(&condition), root, &main.witnesses);
-        let others = equal_places(main).filter(|_| links.before.is_empty());
-        let others = others.map(|others| format!(", like {others}")).unwrap_or_default();
+        let has_equals = !main.equals.is_empty() && links.before.is_empty();
+        let others = if has_equals && matches!(root.0.place, Place::Process(_)) {
+            ", among others"
+        } else {
+            ""
+        };
         Some(format!("{state}{others}, so {victims} {fate}"))
     }
 
