@@ -210,6 +210,16 @@ fn a_harm_that_the_example_lacks_is_shown_on_request() {
     assert_eq!(kept, shown);
 }
 
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_relieved_thread_pool_stays_on_its_card() {
+    let opening = Opening::of("circuit-breaker");
+    let steady = opening.steady(&opening.drag("slow", "1"), false);
+    let row = &drawing::of(&steady).cards[1].rows[0];
+    assert_eq!(row.captions.each_ref().map(|caption| &*caption.text), ["queue", "20 threads"]);
+    assert!(row.slots.iter().map(|(count, _)| count).sum::<u32>() < 4, "{row:?}");
+}
+
 /// The name and the box of the button of each node.
 fn node_boxes(elements: &[Element], boxes: &mut Vec<(String, Rect)>) {
     for element in elements {

@@ -4,8 +4,10 @@
 
 use std::ops::Deref;
 
+use netsplit_base::params::counted;
+
 use super::Figure;
-use super::drawing::{Card, Content, Drawing, GateRoom, Lane};
+use super::drawing::{Card, Content, Drawing, GateRoom, Lane, Row, Style};
 use super::time_map::TimeMap;
 
 /// What the reader is doing to an example.
@@ -73,6 +75,25 @@ fn compartments(card: &Card) -> usize {
     card.rows.iter().filter(|row| row.content == Content::Compartment).count()
 }
 
+impl Row {
+    /// Goes on showing a thread pool and its queue after a change has relieved them.
+    fn keep_pool(&mut self, earlier: &Self) {
+        if earlier.content == Content::Pool
+            && self.content == Content::Work
+            && self.hidden_pool.0 > 0
+        {
+            (self.places, self.slots) = std::mem::take(&mut self.hidden_pool);
+            self.content = Content::Pool;
+            self.captions[1] = Style::Plain.label(counted(self.places, "thread"));
+        }
+        if self.content == earlier.content && self.queue_scale == 0 && self.content == Content::Pool
+        {
+            self.queue_scale = earlier.queue_scale;
+            self.captions[0].clone_from(&earlier.captions[0]);
+        }
+    }
+}
+
 impl Drawing {
     /// Marks where the operation ended before. With `keeps_axis`, also moves everything onto the earlier axis.
     fn compare_with(&mut self, earlier: &TimeMap, keeps_axis: bool) {
@@ -130,6 +151,9 @@ impl Drawing {
         }
         for (card, earlier) in self.cards.iter_mut().zip(&layout.cards) {
             card.is_small = earlier.is_small;
+            for (row, earlier) in card.rows.iter_mut().zip(&earlier.rows) {
+                row.keep_pool(earlier);
+            }
             card.rows.retain(|row| {
                 !earlier.is_small || matches!(row.content, Content::Replicas | Content::Outcomes)
             });

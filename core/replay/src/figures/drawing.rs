@@ -232,6 +232,9 @@ pub struct Row {
     pub queue_scale: u32,
     /// The occupied threads, connections or tokens, as run-length encoded `(count, style)` pairs.
     pub slots: Vec<(u32, Style)>,
+    /// The size and the busy threads of a pool that is not drawn, because this run never exhausts it.
+    #[serde(default)]
+    pub hidden_pool: (u32, Vec<(u32, Style)>),
     /// The number of slots to leave room for.
     pub places: u32,
     /// The names above the queue and above the slots.

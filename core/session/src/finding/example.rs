@@ -4,7 +4,7 @@ use netsplit_analysis::internal::{Attribution, Profile};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::{Example, drawing, occurrence};
-use netsplit_scenario::internal::cause::{Harm, Witness};
+use netsplit_scenario::internal::cause::{Harm, Part, Witness};
 
 use super::clip::Clip;
 use super::witness::{WitnessPicker, focus_of};
@@ -47,13 +47,19 @@ impl WitnessPicker<'_> {
     ) -> bool {
         let harm = profile.filter(|_| !cause.is_before).zip(Harm::of(&cause.subject));
         let parts = harm.into_iter().flat_map(|(profile, harm)| profile.parts(harm));
-        let alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
+        let mut alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
         let request = clip.focus.and_then(|focus| focus.request).filter(|_| clip.is_excerpt());
         let is_shown = |witness: &Witness| match request.zip(witness.request) {
             Some((drawn, harmed)) => drawn == harmed,
             None => (clip.range.0..=clip.range.1).contains(&witness.at.as_secs()),
         };
-        cause.witnesses.iter().chain(alike.map(|part| &part.witness)).any(is_shown)
+        // The time without a leader is counted in periods, which may have begun long before the loop.
+        let is_ongoing = |part: &Part| {
+            matches!(harm, Some((_, Harm::Leaderless)))
+                && (0.0..=part.amount).contains(&(clip.still - part.witness.at.as_secs()))
+        };
+        cause.witnesses.iter().any(is_shown)
+            || alike.any(|part| is_shown(&part.witness) || is_ongoing(part))
     }
 
     /// True if the figure can draw an occurrence of a cause.

@@ -88,6 +88,8 @@ impl CardBuilder<'_> {
         } else if outbound_routes.is_empty() && peak_busy > 12 && !is_replicated {
             // Without a thread limit, drawing requests that wait for a callee would only distract from that callee.
             self.set_slots(Content::Work, peak_busy.max(busy), thread_groups);
+        } else if let Some(threads) = pool.slots {
+            self.row.hidden_pool = (threads, thread_groups);
         }
         let is_small = thread_limit.is_some_and(|threads| threads <= 8);
         self.row.queue_scale = peak_queue.max(queued) * u32::from(peak_queue > 2 || is_small);
