@@ -22,6 +22,8 @@ pub(crate) struct Workspace {
 pub(super) enum WorkspaceMessage {
     /// Opens or closes the workspace, and stays on the architecture diagram.
     Toggle(bool),
+    /// Closes the workspace if it is open, and returns to the default figure.
+    Leave,
     ShowText(bool),
     Checkpoint,
     /// A diagram edit was applied, and removed these dependent items.
@@ -47,6 +49,9 @@ impl Workspace {
                 let mut effects = effects![FiguresMessage::Choose(DIAGRAM.to_owned())];
                 effects.extend(is_open.then(|| ScreenMessage::OfferSettings.into()));
                 return effects;
+            }
+            WorkspaceMessage::Leave => {
+                return Effects::from_iter(self.notes.take().map(|_| FiguresMessage::Reset.into()));
             }
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
             WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,

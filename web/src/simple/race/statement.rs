@@ -4,7 +4,7 @@ use gloo_timers::callback::Timeout;
 use netsplit_session::internal::TradeOffRequest;
 use yew::prelude::*;
 
-use crate::store::race::{RaceReport, TradeOffKey};
+use crate::store::race::{RaceReport, TradeOffKey, Variant};
 use crate::store::{Action, DEBOUNCE_MS, State, StateHandle};
 use crate::workers::reader;
 
@@ -66,10 +66,17 @@ pub(super) fn use_trade_off(state: &StateHandle, is_visible: bool) {
     });
 }
 
+/// The abbreviation before the colon of a name, if no other side starts with it.
+fn short_name<'a>(name: &'a str, sides: &[Variant]) -> &'a str {
+    let prefix = name.split_once(": ").map_or(name, |(prefix, _)| prefix);
+    let is_unique = sides.iter().filter(|side| side.name.starts_with(prefix)).count() == 1;
+    if is_unique && !prefix.contains(char::is_lowercase) { prefix } else { name }
+}
+
 pub(super) fn draw(state: &State) -> Html {
     let sentence = |(side, text): &(Option<u32>, String)| {
         let variant = side.and_then(|side| state.race.variants().get(side as usize));
-        html! { <>if let Some(variant) = variant { <b>{ &variant.name }</b>{ " " } }{ text }{ " " }</> }
+        html! { <>if let Some(variant) = variant { <b>{ short_name(&variant.name, state.race.variants()) }</b>{ " " } }{ text }{ " " }</> }
     };
     let text = match statement(state) {
         Statement::Pending => None,

@@ -154,7 +154,7 @@ impl Race {
         if *runs[0].0 == *runs[1].0 {
             effects.push(ScreenMessage::Explore(Some(Section::Settings)).into());
         } else {
-            effects.push(WorkspaceMessage::Toggle(false).into());
+            effects.push(WorkspaceMessage::Leave.into());
             effects.extend(fix.map(|_| ScreenMessage::Explore(None).into()));
         }
         let run = runs[usize::from(edited.0)].clone();
