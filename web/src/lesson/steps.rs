@@ -145,6 +145,7 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     let [faults, original_faults] = [state.design(), settings.original()]
         .map(|design| crate::store::FaultList::of(design).without_sliders());
     let replacement = match changed_controls(state)[..] {
+        _ if state.race.is_active() => "What does each design win?".to_owned(),
         [control] if faults == original_faults => {
             let value = match (&control.editor, control.text.as_str()) {
                 (Widget::Flag, "true") => "on",
