@@ -89,3 +89,12 @@ fn a_handler_with_a_dot_in_its_name_gets_a_fix() {
     let arguments = ["run", "-", "--set", fix["set"][0].as_str().expect("a setting")];
     assert_eq!(run_with_stdin(&arguments, text.as_bytes()).exit_code, 0, "{fix}");
 }
+
+#[test]
+fn one_request_type_is_not_saved_by_failing_another_all_the_time() {
+    let nodes = "app: { kind: service, threads: 10, handlers: { a: [{ call: back }], b: [{ work: 5ms }] } }, \
+                 back: { kind: service, threads: 500, handlers: { any: [{ wait: 20ms }] } }";
+    let rest = "requests: { a: {}, b: {} }\nslos: [p99 of b <= 100ms]\nfaults: [{ fault: pause, target: back, at: 3s, duration: 2s }]";
+    let fix = &fixes(&design(nodes, "requests: [a, b]", rest))[0];
+    assert_eq!(fix["set"], json!(["calls.app->back.bulkhead.permits=5"]));
+}

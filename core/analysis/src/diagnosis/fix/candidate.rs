@@ -52,6 +52,25 @@ impl Candidate {
         self.steps.iter().any(|step| step.sets_key("attempts"))
     }
 
+    /// True if a step may fail calls that would have succeeded.
+    pub(super) fn may_refuse(&self) -> bool {
+        use Cure::{
+            AttemptTimeout, Breaker, Bulkhead, CallerQuota, Fallback, SmallerBurst, StepTimeout,
+        };
+        self.steps.iter().any(|step| {
+            matches!(
+                step.cure,
+                AttemptTimeout
+                    | Breaker
+                    | Bulkhead
+                    | CallerQuota
+                    | Fallback
+                    | SmallerBurst
+                    | StepTimeout
+            )
+        })
+    }
+
     /// Adds steps, which replace those that they overwrite; `None` if they overwrite a part of a step, whose description would then be false.
     pub(super) fn and(&self, addition: &Self) -> Option<Self> {
         let is_overwritten = |old: &str| {

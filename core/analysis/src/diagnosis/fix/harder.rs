@@ -63,6 +63,18 @@ impl Incident {
         }
     }
 
+    /// The settings that switch the triggers off.
+    pub(super) fn removals(&self) -> Settings {
+        let removal = |path: &str| {
+            if path.starts_with("faults.") {
+                (format!("{path}.enabled"), json!(false))
+            } else {
+                (path.to_owned(), Value::Null)
+            }
+        };
+        self.triggers().map(removal).collect()
+    }
+
     /// The path of a trigger's strength, or else of its length.
     pub(super) fn slider_path(&self) -> Option<String> {
         self.triggers().find_map(|path| {

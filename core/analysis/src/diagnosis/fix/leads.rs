@@ -71,7 +71,9 @@ pub(super) fn candidates(
 
 /// The chain of causes, root first, but after any policy that makes the root matter.
 fn causes(trials: &Trials<'_>, check: &Check, result: &str, sample: &Sample) -> Vec<Cause> {
-    use Mechanism::{BlindBalancing, RetryDenied, RetryLoad, RevisitedHost, SkewedBalancing};
+    use Mechanism::{
+        BlindBalancing, HeldThreads, RetryDenied, RetryLoad, RevisitedHost, SkewedBalancing,
+    };
     let has_own_cures = check.is_about_data() || !cures_of_result(result).is_empty();
     let chain = trials.reruns.cause(sample, check.id(), &[]);
     let chain = chain.or_else(|| (!has_own_cures).then(|| trials.reruns.cause_of_harm(sample))?);
@@ -79,7 +81,12 @@ fn causes(trials: &Trials<'_>, check: &Check, result: &str, sample: &Sample) -> 
         chain.into_iter().flat_map(|chain| chain.causes).partition(|cause| {
             matches!(
                 cause.mechanism,
-                BlindBalancing | SkewedBalancing | RetryDenied | RetryLoad | RevisitedHost
+                BlindBalancing
+                    | SkewedBalancing
+                    | HeldThreads
+                    | RetryDenied
+                    | RetryLoad
+                    | RevisitedHost
             )
         });
     [policies, others].concat()
@@ -104,7 +111,13 @@ fn with_combination(mut candidates: Vec<Candidate>) -> Vec<Candidate> {
         let is_new = next.paths().all(|path| all.paths().all(|known| known != path));
         all.and(next).filter(|_| is_new).unwrap_or(all)
     });
+    // Waiting for every replica makes each a single point of failure, so it comes last.
+    let waits_for_all = |candidate: &mut Candidate| {
+        candidate.steps.iter().any(|step| step.cure == Cure::SyncReplication)
+    };
+    let last: Vec<_> = candidates.extract_if(.., waits_for_all).collect();
     candidates.extend((candidates.len() > 1).then_some(all));
+    candidates.extend(last);
     candidates
 }
 

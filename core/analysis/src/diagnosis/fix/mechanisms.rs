@@ -267,7 +267,7 @@ pub(super) fn cures_of_result(id: &str) -> &'static [Cure] {
         "store_peak" => &[Coalescing, TtlJitter],
         "ballots" | "contested" | "longest_decree" => &[SingleProposer],
         "keys_moved" | "largest_shard" | "busiest_shard" => &[ConsistentHashing],
-        "backlog" | "event_p99" | "event_mean" | "drained" | "partition_lag" | "chain_p99" | "chain_mean" => &[Partitions],
+        "backlog" | "event_p99" | "event_mean" | "drained" | "partition_lag" | "chain_p99" | "chain_mean" => &[DeadLetterQueue, Partitions],
         "rebalances" | "ownerless" => &[CooperativeRebalance, StaticMembership, ShortSession],
         "outbox_p99" | "projection_lag" | "projection_mean" | "projection_behind" => &[FasterPolling],
         "replay_time" | "replayed" | "rebuilt" => &[Snapshots, Durability],

@@ -21,8 +21,8 @@ use crate::guidance::simulator::{Run, Sample};
 const MIN_AVAILABILITY_KEPT: f64 = 0.9;
 const MIN_AVAILABILITY_KEPT_FOR_DATA: f64 = 0.5;
 
-/// The fraction of the full responses that a design with a fallback must keep.
-const MIN_GOODPUT_KEPT: f64 = 0.5;
+/// The fraction of the goodput that a timeout or a limit must keep when no trigger is active.
+const MIN_HEALTHY_GOODPUT_KEPT: f64 = 0.98;
 
 /// Limits for a latency fix without such an SLO: the availability that it may lose, and the fraction of requests that may fail fast.
 const MAX_AVAILABILITY_LOSS: f64 = 0.001;
@@ -136,14 +136,7 @@ impl<'a> Trials<'a> {
                 let [old, new] =
                     [&before, after].map(|sample| sample.runs[0].metric_or_zero("duplicates"));
                 let repeats_writes = candidate.adds_retries() && new > old;
-                // Goodput leaves out fallbacks, so it drops if they replace good responses.
-                let [old, new] =
-                    [&before, after].map(|sample| sample.runs[0].metric_or_zero("goodput"));
-                let degrades_all =
-                    after.runs[0].metric_or_zero("fallbacks") > 0.0 && new < MIN_GOODPUT_KEPT * old;
-                !repeats_writes
-                    && !degrades_all
-                    && !hides_failure(&target.check, &before.runs[0], after)
+                !repeats_writes && !hides_failure(&target.check, &before.runs[0], after)
             });
         if is_honest { target.gap(&after.runs[0]) } else { f64::INFINITY }
     }
@@ -169,16 +162,32 @@ impl<'a> Trials<'a> {
         checks
     }
 
-    /// `None` if the candidate is invalid, or gives up a guarantee.
+    /// `None` if the candidate is invalid, gives up a guarantee, or harms normal operation.
     pub(super) fn test(&self, candidate: &Candidate) -> Option<TestedFix> {
         let design = candidate.apply_to(&self.failing.document)?;
-        if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)? {
+        if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
+            || candidate.may_refuse() && self.harms_healthy_run(&design)
+        {
             return None;
         }
         self.reruns.simulator.run_all_seeds(&self.failing.document).ok()?;
         let sample = self.reruns.simulator.run_all_seeds(&design).ok()?;
         let marks = self.goal.targets.iter().map(|target| self.mark(target, candidate, &sample));
         Some(TestedFix { candidate: candidate.clone(), marks: marks.collect::<Option<_>>()? })
+    }
+
+    /// True if a design serves fewer requests than the original when no trigger is active.
+    fn harms_healthy_run(&self, design: &Document) -> bool {
+        let removals = self.incident.removals();
+        let goodput = |document: &Document| {
+            let sample = self
+                .reruns
+                .run(&with_settings(document, &removals).ok()?, self.failing.runs[0].seed)?;
+            Some(sample.runs[0].metric_or_zero("goodput"))
+        };
+        goodput(design)
+            .zip(goodput(&self.failing.document))
+            .is_some_and(|(new, old)| new < MIN_HEALTHY_GOODPUT_KEPT * old)
     }
 
     fn mark(&self, target: &Target<'_>, candidate: &Candidate, sample: &Sample) -> Option<Mark> {
@@ -255,7 +264,7 @@ fn hides_failure(check: &Check, before: &Run, sample: &Sample) -> bool {
     let own_requests =
         check.id().split_once(' ').map(|(_, of_type)| format!("availability {of_type}"));
     let id = own_requests
-        .filter(|id| is_for_latency && after.metric(id).is_some())
+        .filter(|id| after.metric(id).is_some())
         .unwrap_or_else(|| "availability".to_owned());
     let [old, new] = [before, after].map(|run| run.metric_or_zero(&id));
     let refuses = if is_for_latency {

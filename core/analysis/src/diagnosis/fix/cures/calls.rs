@@ -138,11 +138,8 @@ pub(super) fn early_release(route: &Route<'_>) -> Alternatives {
 
 /// A fallback replaces a read from a faulty service. It would only hide an overload, or a design that is always too slow.
 pub(super) fn fallback(route: &Route<'_>) -> Alternatives {
-    let is_faulty = route.context.error.is_some_and(super::retries::is_server_error)
-        || route
-            .system
-            .call_tree(&route.call)
-            .any(|call| !route.context.node(call.to).faults().is_empty());
+    let is_faulty =
+        route.context.error.is_some_and(super::retries::is_server_error) || route.reaches_fault();
     let applies = is_faulty && may_be_optional(route) && allows_fallback(route.system, &route.call);
     let fallback =
         route.set("fallback", "static", "Degrade gracefully: use a static fallback when {} fails");

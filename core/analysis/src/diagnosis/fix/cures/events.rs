@@ -57,6 +57,15 @@ pub(super) fn short_session(node: &Node<'_>) -> Alternatives {
 }
 
 pub(super) fn dead_letter_queue(node: &Node<'_>) -> Alternatives {
+    // During an outage, a limit on deliveries would only discard good events.
+    if node
+        .system
+        .calls()
+        .filter(|call| call.from == node.index)
+        .any(|call| node.context.route(call.route).reaches_fault())
+    {
+        return Vec::new();
+    }
     for_topics(node, |topic| {
         let limit = |count: u64| {
             let text =

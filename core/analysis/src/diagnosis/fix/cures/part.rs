@@ -231,6 +231,13 @@ impl<'a> Route<'a> {
         })
     }
 
+    /// True if a fault acts on the callee, or on a node that it waits for.
+    pub(super) fn reaches_fault(&self) -> bool {
+        self.system
+            .call_tree(&self.call)
+            .any(|call| !self.context.node(call.to).faults().is_empty())
+    }
+
     pub(super) fn attempts(&self) -> u32 {
         self.call.settings.retry.attempts
     }

@@ -217,5 +217,9 @@ pub(super) fn hedging(route: &Route<'_>) -> Alternatives {
         );
         alternatives.extend(route.set_all(&settings, &text));
     }
-    only_if(route.has("hedge") || route.has_choice() && !may_duplicate(route), alternatives)
+    let is_lossy = route.callee().faults().iter().any(|(_, fault)| fault["fault"] == "loss");
+    only_if(
+        route.has("hedge") || (route.has_choice() || is_lossy) && !may_duplicate(route),
+        alternatives,
+    )
 }
