@@ -182,7 +182,8 @@ class NetsplitLab extends HTMLElement {
   #reserveHeight() {
     if (this.#hasOwnHeight) return;
     const view = this.getAttribute("view") ?? this.#layout.view;
-    this.#frame.style.height = `${reservedHeight({ ...this.#layout, view, ...readLayout(this) }, this.clientWidth)}px`;
+    const designs = this.hasAttribute("baseline") ? 2 : this.#layout.designs;
+    this.#frame.style.height = `${reservedHeight({ ...this.#layout, view, designs, ...readLayout(this) }, this.clientWidth)}px`;
   }
 
   #uncover() {

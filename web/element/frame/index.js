@@ -83,7 +83,8 @@ class Frame {
       if (block.errors) return;
       const view = combine(block, config);
       const own = { height: config.height ?? block.height ?? undefined, maxHeight: block.maxHeight ?? undefined, hide: block.hide };
-      const layout = { ...own, designs: block.designs?.length, view: view.parameters.get("view") ?? undefined, ...config.layout };
+      const designs = view.parameters.has("baseline") ? 2 : block.designs?.length;
+      const layout = { ...own, designs, view: view.parameters.get("view") ?? undefined, ...config.layout };
       self.onresize = () => applyLayout(layout);
       applyLayout(layout);
       if (!this.#running) this.#running = { view, apply: await this.#open(view) };

@@ -9,6 +9,7 @@ use crate::workers::block_text;
 
 /// The height of an iframe with a figure and one row of sliders, in pixels.
 const FRAME_HEIGHT: usize = 560;
+const RACE_HEIGHT: usize = 620;
 const DETAIL_HEIGHT: usize = 200;
 const SLIDER_ROW_HEIGHT: usize = 70;
 const SLIDERS_PER_ROW: usize = 3;
@@ -65,7 +66,8 @@ fn fenced(text: &str) -> String {
 fn frame_height(view: &View, state: &State) -> usize {
     let more_rows = state.shown_controls().len().saturating_sub(1) / SLIDERS_PER_ROW;
     let has_detail = view.chart.is_some() || view.tab.is_some();
-    FRAME_HEIGHT + more_rows * SLIDER_ROW_HEIGHT + usize::from(has_detail) * DETAIL_HEIGHT
+    let base = if view.baseline.is_some() { RACE_HEIGHT } else { FRAME_HEIGHT };
+    base + more_rows * SLIDER_ROW_HEIGHT + usize::from(has_detail) * DETAIL_HEIGHT
 }
 
 /// The inner link is the fallback where scripts do not run. An unchanged lab has its poster there.

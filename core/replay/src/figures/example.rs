@@ -102,7 +102,11 @@ impl Example {
         let example = self.at_its_election(source, run.0).unwrap_or(self);
         let partner_of = |focus| example.partner.filter(|_| focus == example.focus);
         let instant = Focus::instant(example.focus.at.min(run.1.end));
-        let mut candidates = example.requests_of_its_kind(run).into_iter().chain([instant]);
+        // Where no request waits for a lock, the transaction that held it is still there.
+        let rival =
+            example.partner.and_then(Partner::rival).and_then(|id| Focus::request(run.1, id));
+        let mut candidates =
+            example.requests_of_its_kind(run).into_iter().chain(rival).chain([instant]);
         let episode = candidates
             .find_map(|focus| source.example_episode(run, focus, partner_of(focus)))
             .unwrap_or_else(|| Episode::at(instant, instant.at));

@@ -13,6 +13,7 @@ use super::{Protocol, callout, contention};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
+use crate::figures::example::Partner;
 
 /// Draws the whole transaction. The callout describes the state at the cursor.
 pub(super) fn of(
@@ -63,6 +64,7 @@ pub(super) fn of(
     let focused_waiter =
         waiting_requests.find(|request| Some(*request) == cursor.focused_request());
     drawing.focus = Focus::request(cursor.recording, focused_waiter.unwrap_or(record.request));
+    drawing.partner = focused_waiter.map(|_| Partner::Rival(record.request));
     if record.ended == Instant::NEVER {
         drawing.now = axis.cursor_x(cursor.at);
     } else {
