@@ -24,6 +24,7 @@ export const tests = {
       await page.keyboard.press("ArrowRight");
     }
     await shows(page.locator("[role=tab]:focus"), "Settings");
+    await panel(page).locator("summary", { hasText: "Latency, failures and load" }).press("Enter");
     await page.locator("[data-setting=rate] .pin").press("Enter");
     await page.locator(".c-controls [data-control=rate]").waitFor();
     await page.keyboard.press("Escape");

@@ -76,6 +76,7 @@ fn setting(state: &StateHandle, control: &ControlState, is_in_sight: bool) -> Ht
     let field = html! {
         if is_in_sight {
             <p class="item"><span>{ &control.label }</span><i>{ "below the figure" }</i></p>
+            <p class="help">{ &control.help }</p>
         } else {
             <Control control={control.clone()} in_panel=true entry={FieldInput::find(state.edits.field_inputs(), &control.name)} dispatch={state.dispatcher()} />
         }
