@@ -217,7 +217,10 @@ fn beside_the_events_playback_stops_at_the_end_and_restarts_from_zero() {
 
 #[test]
 fn a_link_restores_the_scenario_and_cursor() {
-    let state = start_lab().after(set_control("rate", "200/s", false)).after(Action::Seek(4.5));
+    let state = start_lab()
+        .after(set_control("rate", "200/s", false))
+        .after(Action::Play(false))
+        .after(Action::Seek(4.5));
     let address = address_bar_link(&state);
     let restored_state = open(&Link::open(&address, ""));
     assert_eq!(

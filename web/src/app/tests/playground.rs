@@ -119,7 +119,7 @@ fn early_frame(run: u32, at: f64) -> Action {
 
 #[test]
 fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
-    let state = with_figure("figure=diagram").after(run_result(1, 0.0));
+    let state = with_figure("figure=diagram&t=2s").after(run_result(1, 0.0));
     assert!(!state.is_pending());
     let at = state.playback.cursor();
     let state = state.after(Action::Rerun).after(early_frame(2, at));
