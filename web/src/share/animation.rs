@@ -8,9 +8,10 @@ use js_sys::{Array, Uint8Array};
 use netsplit_base::summary::Summary;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
-use netsplit_picture::internal::{Diagram, Sheet, draw_figure};
+use netsplit_picture::internal::{Diagram, Sheet, draw_diagnosed, draw_figure};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::svg;
+use netsplit_replay::internal::Highlight;
 use netsplit_session::internal::{
     Clip, FindingKey, FindingOptions, FindingRequest, Update, region_latencies,
 };
@@ -84,6 +85,7 @@ struct ExportJob {
     frame_times: Vec<f64>,
     scenes: RefCell<Vec<Scene>>,
     status: UseStateSetter<ExportStatus>,
+    highlight: RefCell<Highlight>,
     cancelled: Cell<bool>,
 }
 
@@ -125,6 +127,7 @@ impl ExportJob {
             client: SessionClient::start(None, Callback::noop()),
             frame_times: frame_times(&props),
             scenes: RefCell::default(),
+            highlight: RefCell::default(),
             cancelled: Cell::new(false),
             props,
             status,
@@ -133,7 +136,10 @@ impl ExportJob {
         job.client.set_listener(Callback::from(move |report| match report {
             Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
             Report::Response(response) => listening_job.receive(*response),
-            Report::Update(Update::Found(_)) => listening_job.request_next_or_save(Vec::new()),
+            Report::Update(Update::Found(found)) => {
+                listening_job.highlight.replace(found.1.highlight().clone());
+                listening_job.request_next_or_save(Vec::new());
+            }
             Report::Update(_) => {}
         }));
         job.client.request(Request::Run {
@@ -154,8 +160,8 @@ impl ExportJob {
             self.props.design.positions(),
         );
         match response {
-            // A figure labels causes, so request the run's analysis (its finding) before drawing.
-            Response::Ran { .. } if self.props.figure.is_some() => {
+            // A picture shows causes, so request the run's analysis (its finding) before drawing.
+            Response::Ran { .. } => {
                 return self.client.find(&FindingRequest {
                     key: FindingKey {
                         run: RUN_ID,
@@ -167,13 +173,18 @@ impl ExportJob {
                     before: None,
                 });
             }
-            Response::Ran { .. } => {}
             Response::Frames { frames, .. } => {
                 let latencies = region_latencies(&self.props.design).to_vec();
                 let diagram = Diagram::new(self.props.summary.topology.clone(), latencies);
-                scenes.extend(
-                    frames.iter().map(|frame| diagram.draw(&sheet, frame, &Marks::default()).scene),
-                );
+                scenes.extend(frames.iter().map(|frame| {
+                    draw_diagnosed(
+                        &diagram,
+                        &sheet,
+                        (frame, &self.highlight.borrow()),
+                        &Marks::default(),
+                    )
+                    .scene
+                }));
             }
             Response::Figure { figure: Some(figure), .. } => {
                 scenes.push(draw_figure(&figure, &sheet, false).scene);
