@@ -94,7 +94,7 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
         let findings = report.findings.iter().filter(|finding| finding.target == "db");
         let fixes = findings.filter_map(|finding| finding.fix(simulator));
         let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
-        assert!(changes.iter().any(|(path, _)| path.ends_with(".reconnect")), "{changes:?}");
+        assert!(changes.iter().any(|(path, _)| path.contains(".reconnect")), "{changes:?}");
         for (path, _) in &changes {
             assert!(!path.contains("fallback") && !path.contains("hedge"), "{path}");
             if let Some(retry) = path.strip_suffix(".attempts") {

@@ -58,10 +58,10 @@ pub(super) fn health_check(route: &Route<'_>) -> Alternatives {
 }
 
 pub(super) fn reconnect(route: &Route<'_>) -> Alternatives {
-    let text = "Make {} skip replicas whose connection is broken, as a gRPC channel does";
+    let text = "Make {} skip replicas whose connection is broken, and reconnect after 1 s";
     only_if(
         route.has_choice() && route.callee().is_service(),
-        route.add("reconnect", json!({}), text),
+        route.add("reconnect.base", "1s", text),
     )
 }
 
