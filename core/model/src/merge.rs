@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 pub struct Merged {
     /// The design with the shared changes.
     pub document: Document,
-    /// The paths of the changes that would make it invalid, such as the crash of a replica that it lacks.
+    /// The paths of the changes that would make it invalid, such as the crash of a node that it lacks.
     pub skipped: Vec<String>,
 }
 

@@ -123,10 +123,10 @@ fn a_side_follows_conditions_and_shared_sliders_but_keeps_its_differences() {
 #[test]
 fn a_fault_acts_on_every_side_that_has_its_target() {
     let crash = |target| json!({ "fault": "crash", "at": "1s", "target": target });
-    let base = small_store(&[("faults", json!([crash("db/2")]))]);
-    let mut own = base.clone();
-    own.set("nodes.db.replication.replicas", json!(2)).unwrap();
-    let current = small_store(&[("faults", json!([crash("db/3"), crash("db/1")]))]);
+    let archive = ("nodes.archive", json!({ "kind": "store" }));
+    let own = small_store(&[("faults", json!([crash("db/2")]))]);
+    let base = small_store(&[archive.clone(), ("faults", json!([crash("db/2")]))]);
+    let current = small_store(&[archive, ("faults", json!([crash("archive"), crash("db/1")]))]);
     let (side, lineup) = follow([&base, &own, &current], &[]);
     assert_eq!(side.get("faults"), Some(&json!([crash("db/1")])));
     assert_eq!(lineup.entrants[0].skipped.len(), 1);

@@ -8,6 +8,7 @@ use netsplit_base::internal::{COMPARISON_SIGNS, result_id};
 use netsplit_base::params::Issues;
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity};
+use netsplit_base::unit::Unit;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::cause::{Family, Harm};
 use netsplit_scenario::internal::{Declaration, is_accounting, value_text};
@@ -247,7 +248,7 @@ impl Contest<'_> {
             && (!self.is_on_screen || leads[0] > 0.0)
     }
 
-    /// True if `own`, which is B in `row`, is clearly better. A small gap counts if it is about data, or decides an SLO.
+    /// True if `own`, which is B in `row`, is clearly better. A small gap counts if it halves the failures or the wrong data, or decides an SLO.
     fn beats(&self, own: &[RunResults], rival: &[RunResults], row: &PairedComparison) -> bool {
         let is_gain = |change: f64| match row.better {
             Polarity::Higher => change > 0.0,
@@ -257,7 +258,12 @@ impl Contest<'_> {
         let decides_slo = own[0].holds.iter().any(|(slo, _)| {
             limited_metric(slo, &own[0]) == Some(&row.id) && self.passes_more(own, rival, slo)
         });
-        let halves_harm = Family::of(&row.id).is_about_data() && 2.0 * row.b.mean < row.a.mean;
+        let halves_harm = match Harm::of(&row.id) {
+            Some(Harm::Failures) if row.unit == Unit::Share && row.better == Polarity::Higher => {
+                2.0 * (1.0 - row.b.mean) < 1.0 - row.a.mean
+            }
+            _ => Family::of(&row.id).is_about_data() && 2.0 * row.b.mean < row.a.mean,
+        };
         let first_values = own[0].value(&row.id).zip(rival[0].value(&row.id));
         row.difference.is_clear()
             && is_gain(row.difference.mean)
