@@ -161,7 +161,20 @@ pub(crate) fn part_control(
     design: &Design,
     topology: &Topology,
 ) -> ControlState {
-    design.control(&slider.name()).cloned().unwrap_or_else(|| slider.control(&[], &[], topology))
+    let listed = design.control(&slider.name()).cloned();
+    let mut control = listed.unwrap_or_else(|| slider.control(&[], &[], topology));
+    // Only their names tell apart two nodes with one label.
+    let has_namesake = |end: &str| {
+        let node =
+            design.nodes.iter().find(|(name, _)| end.split('/').next() == Some(name.as_str()));
+        node.is_some_and(|node| {
+            design.nodes.iter().any(|other| other.1 == node.1 && other.0 != node.0)
+        })
+    };
+    if slider.ends().any(has_namesake) {
+        control.label = format!("{} ({})", control.label, slider.part());
+    }
+    control
 }
 
 /// A control that the page defines itself.

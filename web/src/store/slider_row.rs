@@ -24,6 +24,11 @@ impl State {
         let declared = all_controls(design);
         let mut row: Vec<ControlState> = Vec::new();
         for mut control in self.own_controls() {
+            if let Some((slider, summary)) =
+                PartSlider::parse(&control.name).zip(self.shown_summaries().pop())
+            {
+                control = part_control(&slider, design, &summary.topology);
+            }
             let earlier = declared.iter().copied().take_while(|other| other.name != control.name);
             if earlier.chain(&row).any(|other| other.label == control.label) {
                 control.label = setting_name(design, slider_paths(design, &control.name)[0]);

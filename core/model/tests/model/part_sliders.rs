@@ -19,7 +19,7 @@ fn chain(settings: &[(&str, &str)]) -> Document {
             "db": { "kind": "service", "concurrency": 500, "handlers": { "any": [{ "work": "1ms" }] } }
         },
         "calls": { "users->app": { "timeout": "500ms", "balance": "round-robin" }, "app->db": { "timeout": "200ms" } },
-        "network": { "latency": "1ms", "transport": "datagram" },
+        "network": { "latency": "1ms", "links": { "app->db": { "transport": "datagram" } } },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "200/s", "arrivals": "constant" } }
     }))
     .unwrap();
