@@ -128,6 +128,26 @@ pub(super) fn keep_alive(route: &Route<'_>) -> Alternatives {
     route.switch("connections.reuse", true, "Reuse the connections of {}")
 }
 
+/// Divides the callee's connection limit among all replicas of its callers, or among twice as many for a rollout's surge.
+pub(super) fn smaller_pools(route: &Route<'_>) -> Alternatives {
+    let system = route.system;
+    let Some(limit) = route.callee().count("connections.most") else {
+        return Vec::new();
+    };
+    let pools = system.calls_to(route.call.to).filter(|call| call.settings.has_pool);
+    let replicas: u64 = pools.map(|call| system.max_replicas(call.from)).sum();
+    let shrink = |pool_count: u64| {
+        let size = (limit / pool_count.max(1)).max(1);
+        let keys = ["connections.initial", "connections.least", "connections.size"].into_iter();
+        let settings: Vec<_> = keys
+            .filter(|key| route.count(key) > Some(size))
+            .map(|key| (key, json!(size)))
+            .collect();
+        route.set_all(&settings, &format!("Limit each connection pool of {{}} to {size}"))
+    };
+    [replicas, 2 * replicas].map(shrink).concat()
+}
+
 pub(super) fn early_release(route: &Route<'_>) -> Alternatives {
     route.switch(
         "connections.hold",

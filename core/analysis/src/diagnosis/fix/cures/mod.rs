@@ -128,7 +128,7 @@ cures! {
     KeepAlive: Policy, "Keep-alive", "", Call(calls::keep_alive);
     EarlyRelease: Policy, "Release connections early", "", Call(calls::early_release);
     PanicThreshold: Policy, "Panic threshold", "load-balancing", Rule("eject-all");
-    SmallerPools: Policy, "Smaller pools", "connection-stampede", Rule("connection-limit");
+    SmallerPools: Policy, "Smaller pools", "connection-stampede", Call(calls::smaller_pools);
     ParallelCalls: Policy, "Parallel calls", "chatty-services", Rule("calls-in-a-row");
     Events: Policy, "Events", "sync-or-events", Rule("calls-for-events");
     ShallowLiveness: Policy, "TCP liveness probe", "liveness-cascade", Rule("fragile-liveness");

@@ -140,7 +140,7 @@ impl<'a> System<'a> {
     }
 
     /// The maximum replica count of a node, excluding the extra replicas of a rollout.
-    pub(super) fn max_replicas(&self, node: u16) -> u64 {
+    pub(crate) fn max_replicas(&self, node: u16) -> u64 {
         let parameters = self.parameters(node);
         let replica_counts = [&parameters["autoscale"]["max"], &parameters["replicas"]];
         replica_counts.into_iter().find_map(Value::as_u64).unwrap_or(1)
