@@ -97,14 +97,14 @@ impl Row {
 impl Drawing {
     /// Marks where the operation ended before. With `keeps_axis`, also moves everything onto the earlier axis.
     fn compare_with(&mut self, earlier: &TimeMap, keeps_axis: bool) {
-        let Some(own) = self.time_map.clone() else {
+        let Some(fitted) = self.time_map.clone() else {
             return;
         };
         if keeps_axis {
-            self.map_positions(&|position| own.convert(position, earlier));
+            self.map_positions(&|position| fitted.convert(position, earlier));
         }
-        let shown = if keeps_axis { earlier } else { &own };
-        let has_moved = (own.duration - earlier.duration).abs() > 1e-9;
+        let shown = if keeps_axis { earlier } else { &fitted };
+        let has_moved = (fitted.duration - earlier.duration).abs() > 1e-9;
         self.earlier_end = has_moved.then(|| shown.position(earlier.duration));
     }
 
@@ -138,9 +138,9 @@ impl Drawing {
         let mut cards = self.cards.iter().zip(&other.cards);
         let mut gated = other.wires.iter().filter(|wire| wire.gate_room > GateRoom::Nothing);
         counts(self) == counts(other)
-            && cells.all(|(own, new)| own.column == new.column && own.zone == new.zone)
-            && cards.all(|(own, new)| {
-                own.id == new.id && own.cell == new.cell && compartments(own) >= compartments(new)
+            && cells.all(|(old, new)| old.column == new.column && old.zone == new.zone)
+            && cards.all(|(old, new)| {
+                old.id == new.id && old.cell == new.cell && compartments(old) >= compartments(new)
             })
             && gated.all(|wire| wire.gate_room <= self.gate_room_after(wire.ends[0]))
     }

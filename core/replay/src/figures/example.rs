@@ -63,11 +63,9 @@ pub fn name_checksum(names: &[&str]) -> u32 {
 
 fn request_kind((plan, recording): (&Plan, &Recording), id: u32) -> u32 {
     let request = &recording.operations[id as usize];
-    let type_index =
-        recording.kinds.get(id as usize).and_then(|kind| usize::from(kind.0).checked_sub(1));
-    let type_name = type_index.and_then(|index| plan.request_types.get(index));
+    let request_type = recording.kinds.get(id as usize).map_or(0, |kind| u32::from(kind.0));
     let client = &plan.shape.topology.nodes[usize::from(request.client)].name;
-    name_checksum(&[client, verb_id(request.kind), type_name.map_or("", String::as_str)])
+    name_checksum(&[client, verb_id(request.kind)]) + request_type
 }
 
 impl Partner {

@@ -139,8 +139,8 @@ impl<'a> QuorumDiagram<'a> {
         let history = self.index.history(self.write.call.key, replica);
         let later = &history[history.partition_point(|stored| stored.at <= self.end())..];
         let mut next = later.iter().take(MAX_LATE_VERSIONS);
-        let own = next.position(|stored| stored.value == self.write.call.value);
-        &later[..own.filter(|_| self.read.is_some()).map_or(0, |index| index + 1)]
+        let position = next.position(|stored| stored.value == self.write.call.value);
+        &later[..position.filter(|_| self.read.is_some()).map_or(0, |index| index + 1)]
     }
 
     /// The versions that a replica stores during the sequence.
