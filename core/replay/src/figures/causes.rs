@@ -208,11 +208,11 @@ impl Cursor<'_> {
             !matches!(self.status(*process), Status::Absent | Status::Terminating)
         });
         let queued = |process: u32| self.state.processes[process as usize].queued;
-        if let Place::Process(own) = cause.place
+        if let Place::Process(blamed) = cause.place
             && is_exact
             && cause.mechanism.is_queueing()
             && replicas.clone().count() > 1
-            && replicas.clone().all(|other| other == own || 4 * queued(other) < queued(own))
+            && replicas.clone().all(|other| other == blamed || 4 * queued(other) < queued(blamed))
         {
             phrase = words::of_replicas(&phrase, 1);
         }

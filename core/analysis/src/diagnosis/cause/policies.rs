@@ -101,8 +101,8 @@ impl TracedRun<'_> {
                 }
             }
         }
-        let ((own, all), route) = counts.into_iter().zip(0..).max()?;
-        (all >= MIN_CALLS).then(|| (route, f64::from(own) / f64::from(all)))
+        let ((count, all), route) = counts.into_iter().zip(0..).max()?;
+        (all >= MIN_CALLS).then(|| (route, f64::from(count) / f64::from(all)))
     }
 
     /// Whether the mean load around an instant is below the rate of a token bucket; `None` if the place has no such limit.
@@ -130,7 +130,7 @@ impl TracedRun<'_> {
         let end = at.0.saturating_add(reach).min(self.recording.end.0).div_ceil(bin.0) as usize;
         let routes = (0..).zip(&self.recording.routes).filter(|(route, _)| match place {
             Place::Process(_) => Place::Call(*route).node(shape) == node,
-            Place::Call(own) => own == *route,
+            Place::Call(limited) => limited == *route,
         });
         let attempts: u32 =
             routes.flat_map(|(_, series)| series.attempts.iter().take(end).skip(first)).sum();

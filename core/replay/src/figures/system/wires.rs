@@ -51,7 +51,7 @@ impl SystemSource {
             };
             match condition {
                 _ if moment.highlight().mutes_links(&edge.links, moment.at.as_secs()) => {
-                    wire.mute()
+                    wire.mute();
                 }
                 WireCondition::Partitioned => add_symptom(Symptom::Partition),
                 WireCondition::Lossy(_) => add_symptom(Symptom::PacketLoss),

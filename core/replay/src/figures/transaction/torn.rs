@@ -49,7 +49,7 @@ impl TransactionRecord {
         let with_state = |state| {
             effects
                 .iter()
-                .filter(move |seen| State::of(seen.what).is_some_and(|(_, own)| own == state))
+                .filter(move |seen| State::of(seen.what).is_some_and(|(_, other)| other == state))
         };
         let undo = with_state(State::Compensated).next_back();
         let event = match defect {

@@ -82,7 +82,7 @@ impl Profile {
     ) -> Option<(usize, u32)> {
         let is_saturation = mechanism.is_queueing()
             || matches!(mechanism, Mechanism::BusyThreads | Mechanism::Shed);
-        let Place::Process(own) = place else {
+        let Place::Process(blamed) = place else {
             return None;
         };
         let node = &self.plan.shape.topology.nodes[usize::from(place.node(&self.plan.shape))];
@@ -94,7 +94,7 @@ impl Profile {
         let replicas = node.member_processes().filter(|process| {
             time_of(*process).is_some() || self.outages[*process as usize].is_empty()
         });
-        (is_saturation && time_of(own) > min && 2 * count <= replicas.count())
+        (is_saturation && time_of(blamed) > min && 2 * count <= replicas.count())
             .then_some((count, busiest))
     }
 }
