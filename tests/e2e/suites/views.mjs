@@ -70,7 +70,7 @@ async function looksAround(world, name) {
   await page.keyboard.press(".");
   const later = await changed(page, further);
   assert.ok(later[0] > further[0], "the key goes to later");
-  await view(page).scrollIntoViewIfNeeded();
+  await view(page).evaluate((picture) => picture.scrollIntoView());
   const box = await view(page).boundingBox();
   const middle = { x: box.x + box.width * 0.6, y: box.y + 30 };
   await page.mouse.move(middle.x, middle.y);
@@ -124,7 +124,7 @@ export const tests = {
   "the background moves the cursor": async (world) => {
     const page = await opened(world, "Space-time");
     const before = await cursor(page);
-    await view(page).scrollIntoViewIfNeeded();
+    await view(page).evaluate((picture) => picture.scrollIntoView());
     const box = await view(page).boundingBox();
     await page.mouse.click(box.x + box.width * 0.9, box.y + 8);
     await page.waitForFunction(

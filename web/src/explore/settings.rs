@@ -25,11 +25,12 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
         let is_in_sight = |control: &ControlState| !is_sheet && pinned.0.contains(&control.name);
         controls.iter().map(|control| setting(state, control, is_in_sight(control))).collect()
     };
-    let mut own: Vec<ControlState> = Vec::new();
+    let mut design_controls: Vec<ControlState> = Vec::new();
     let step_controls = state.settings.all_step_controls();
     for control in design.controls.iter().chain(&step_controls).chain(&on_stage) {
-        if own.iter().chain(&design.standard).all(|listed| listed.name != control.name) {
-            own.push(control.clone());
+        if design_controls.iter().chain(&design.standard).all(|listed| listed.name != control.name)
+        {
+            design_controls.push(control.clone());
         }
     }
     let mut standard = html! { <div class="standard">{ list(&design.standard) }</div> };
@@ -43,7 +44,7 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
             { inspector(state).unwrap_or_default() }
             <section class="controls">
                 <h2>{ "Controls" }</h2>
-                <div>{ list(&own) }</div>
+                <div>{ list(&design_controls) }</div>
                 { other_step_settings(state) }
                 { rows::fold("Latency, failures and load", "", !is_locked && (design.controls.is_empty() || is_sheet), standard) }
             </section>
