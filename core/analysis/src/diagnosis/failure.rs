@@ -91,7 +91,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         let unfixed = |reason: &str| Failure { no_cure: Some(reason.to_owned()), ..failure };
         match target.check.slo_index {
             Some(index) if unconfirmed_slos.contains(&index) => {
-                failures.push(unfixed("Supply the assumed values to decide this SLO"))
+                failures.push(unfixed("Supply the assumed values to decide this SLO"));
             }
             _ if baseline.is_truncated() => failures.push(unfixed(TRUNCATED)),
             Some(_) => slos.targets.push(target),
