@@ -113,16 +113,15 @@ pub(super) fn metric_tile(
     is_failing: bool,
 ) -> Html {
     let id = metric.id.clone();
-    let is_button = !state.view.is_embed();
-    let is_open = is_button.then(|| (state.panel.chosen_metric() == Some(&id)).to_string());
-    let onclick = is_button
-        .then(|| state.dispatcher().callback(move |_: MouseEvent| Action::ShowMetric(id.clone())));
-    html! {
-        <@{if is_button { "button" } else { "p" }} aria-expanded={is_open} {onclick}
-            class={classes!("c-number", is_failing.then_some("is-failing"))} data-metric={metric.id.clone()} title={format!("{}: {}", metric.name, metric.definition)}>
-            <span>{ &metric.name }</span><b>{ value }</b>
-        </@>
+    let class = classes!("c-number", is_failing.then_some("is-failing"));
+    let title = format!("{}: {}", metric.name, metric.definition);
+    let content = html! { <><span>{ &metric.name }</span><b>{ value }</b></> };
+    if state.view.is_embed() {
+        return html! { <p {class} data-metric={id} {title}>{ content }</p> };
     }
+    let is_open = state.panel.chosen_metric() == Some(&id);
+    let onclick = state.dispatcher().callback(move |_: MouseEvent| Action::ShowMetric(id.clone()));
+    html! { <button type="button" {class} data-metric={metric.id.clone()} {title} aria-expanded={is_open.to_string()} {onclick}>{ content }</button> }
 }
 
 /// The sentence to show before the user changes anything. In order of preference: the step's instruction, the run's finding, the story's cue at the

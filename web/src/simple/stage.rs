@@ -49,14 +49,14 @@ pub(super) fn has_side_pane(state: &StateHandle) -> bool {
 }
 
 fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Frame>) -> Html {
-    match state.stage().drawn_figure().filter(|_| state.view.options().allows_figure()) {
-        Some(figure) => draw_interactive_figure(state, figure),
-        None => {
-            let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
-            let highlight = diagnosis.map(|shown| shown.highlight.clone()).unwrap_or_default();
-            html! { <BreakableDiagram {highlight} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
-        }
+    if let Some(figure) =
+        state.stage().drawn_figure().filter(|_| state.view.options().allows_figure())
+    {
+        return draw_interactive_figure(state, figure);
     }
+    let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
+    let highlight = diagnosis.map(|shown| shown.highlight.clone()).unwrap_or_default();
+    html! { <BreakableDiagram {highlight} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
 }
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
