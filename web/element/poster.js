@@ -8,7 +8,7 @@ import { hash, posterName } from "./poster-name.js";
 /** @typedef {ReturnType<typeof import("./attributes.js").readElement>} Content */
 
 /** The keys and attributes that change neither the run nor its picture. */
-const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "height", "max_height", "hide", "expect"];
+const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "height", "max_height", "hide", "expect"];
 
 /** @type {Promise<string[]> | undefined} */
 let index;

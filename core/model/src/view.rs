@@ -59,7 +59,7 @@ pub struct View {
     pub explore: Option<String>,
     /// True in an embed, which has no site header and no panel.
     pub is_embed: bool,
-    /// The title of an embed.
+    /// The title of an embed. Its parameter is `heading`, because `title` is a path of the scenario.
     pub title: Option<String>,
     /// The pictures of the stage.
     pub pictures: Pictures,
@@ -142,7 +142,7 @@ impl View {
             select: text("select"),
             explore: text("explore"),
             is_embed: value("embed") == Some("1"),
-            title: text("title"),
+            title: text("heading"),
             pictures: pictures.find(|choice| choice.word() == value("view")).unwrap_or_default(),
             theme: text("theme"),
             autoplay: value("autoplay").map(|flag| flag == "1"),
@@ -156,7 +156,7 @@ impl View {
         let step_name = if self.applied_step().is_some() { "step" } else { IN_STEP };
         let parameters = [
             ("embed", self.is_embed.then(|| "1".to_owned())),
-            ("title", self.title.clone()),
+            ("heading", self.title.clone()),
             ("view", self.pictures.word().map(str::to_owned)),
             ("theme", self.theme.clone()),
             ("autoplay", self.autoplay.map(|plays| u8::from(plays).to_string())),
@@ -218,7 +218,7 @@ mod tests {
     fn every_parameter_round_trips_and_defaults_are_omitted() {
         for query in [
             "",
-            "embed=1&title=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
+            "embed=1&heading=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&name-a=Old&name-b=New&baseline=seed%3D2",

@@ -69,7 +69,7 @@ fn a_released_baseline_opens() {
 /// The first release allowed these control names; later ones use them for view settings too.
 #[test]
 fn a_control_may_have_the_name_of_a_later_view_setting() {
-    for name in VIEW_NAMES[9..].iter().chain(&["title", "explore", "example"]) {
+    for name in VIEW_NAMES[9..].iter().chain(&["heading", "explore", "example"]) {
         let mut document = super::revisions::released_start_lab();
         document.set("controls.0.name", json!(name)).expect("it has a control");
         experiment::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));

@@ -5,7 +5,7 @@
 use netsplit_core::block::{Block, Resolved};
 use netsplit_core::internal::formats::block_text;
 use netsplit_core::internal::model::{
-    CHANGED_FROM, View, reference_run, with_short_baseline, with_sorted_sliders,
+    CHANGED_FROM, View, is_view_name, reference_run, with_short_baseline, with_sorted_sliders,
 };
 use netsplit_core::link::Link;
 use netsplit_core::scenario::{Document, apply};
@@ -45,6 +45,15 @@ pub(super) fn assert_round_trip(link: &Link) {
 fn released_links_survive_a_view_and_a_block() {
     for row in super::links::frozen_link_rows() {
         assert_round_trip(&Link::follow(row["link"].as_str().unwrap()).unwrap());
+    }
+}
+
+#[test]
+fn no_view_parameter_hides_a_key_of_the_scenario() {
+    for lab in presets::all() {
+        for (key, value) in lab.document().value().as_object().unwrap() {
+            assert!(value.is_array() || !is_view_name(key), "{key}");
+        }
     }
 }
 

@@ -53,7 +53,7 @@ pub(crate) fn step_replaces_settings() -> bool {
 fn action_for_param(name: String, text: String) -> Option<Action> {
     Some(match name.as_str() {
         "theme" => Action::Theme(Theme::named(&text)?),
-        "title" => Action::Title(text),
+        "heading" => Action::Title(text),
         "seed" => Action::Seed(text.parse().ok()?),
         "t" => Action::Seek(text.parse::<Span>().ok()?.as_secs()),
         "step" => Action::Step(Step::parse_number(&text)?),

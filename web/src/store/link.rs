@@ -24,7 +24,7 @@ const LONG_QUERY: usize = 320;
 /// The runs that a link encodes, each as a design and a seed.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct LinkedRuns {
-    own: (Shared<Design>, u32),
+    main: (Shared<Design>, u32),
     /// The first side of a comparison, or else the run before the last change.
     reference: Option<(Shared<Design>, u32)>,
 }
@@ -94,7 +94,7 @@ impl State {
 
     /// The design, the seed and the run to compare with.
     fn view_of_runs(&self) -> View {
-        let LinkedRuns { own: (design, seed), reference } = self.linked_runs();
+        let LinkedRuns { main: (design, seed), reference } = self.linked_runs();
         let prefix = (**self.address.link_prefix()).clone();
         let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
         let encoded = self.address.encoded_reference().map(str::to_owned);
@@ -126,11 +126,11 @@ impl State {
     pub(crate) fn linked_runs(&self) -> LinkedRuns {
         match self.linked_sides() {
             Some([first, second]) => LinkedRuns {
-                own: (second.design, second.seed),
+                main: (second.design, second.seed),
                 reference: Some((first.design, first.seed)),
             },
             None => LinkedRuns {
-                own: (self.design().clone(), self.seed()),
+                main: (self.design().clone(), self.seed()),
                 reference: self
                     .comparison
                     .reference_run()
@@ -208,9 +208,9 @@ impl State {
     }
 
     pub(crate) fn link_request(&self) -> LinkRequest {
-        let LinkedRuns { own, reference } = self.linked_runs();
+        let LinkedRuns { main, reference } = self.linked_runs();
         LinkRequest {
-            scenario: own.0.text().to_owned(),
+            scenario: main.0.text().to_owned(),
             baseline: reference.map(|(design, seed)| (design.text().to_owned(), seed)),
             ..self.settings.link_request()
         }

@@ -345,7 +345,7 @@ fn build_link(
         ("view", keys.view.clone()),
         ("chart", keys.chart.clone()),
         ("step", keys.step.map(|step| step.to_string())),
-        ("title", keys.title.clone()),
+        ("heading", keys.title.clone()),
         ("theme", keys.theme.clone()),
         ("autoplay", keys.autoplay.map(|on| u8::from(on).to_string())),
     ];

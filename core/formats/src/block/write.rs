@@ -55,7 +55,7 @@ fn view_yaml(view: &View, controls_key: &str) -> String {
             "tiles" => text += &print_line(&name, &list()),
             "autoplay" => text += &entry(&name, value == "1"),
             key if SCREEN_PARAMETERS.contains(&key) => {
-                _ = screen.insert(name, parse_scalar(&value))
+                screen.insert(name, parse_scalar(&value));
             }
             key => text += &entry(key, parse_scalar(&value)),
         }

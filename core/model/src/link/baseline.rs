@@ -24,10 +24,10 @@ pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
 /// Starts a nested link whose overrides apply to the link's own run, and not to its lab.
 const RELATIVE_MARK: char = '.';
 
-/// Encodes a run as its difference from `own`, for `baseline` or [`CHANGED_FROM`].
-pub fn relative_run(own: &Document, document: &Document, seed: u32) -> Option<String> {
+/// Encodes a run as its difference from `base`, for `baseline` or [`CHANGED_FROM`].
+pub fn relative_run(base: &Document, document: &Document, seed: u32) -> Option<String> {
     let document = with_sorted_sliders(document);
-    let changes = Changes::between(&with_sorted_sliders(own), &document)?;
+    let changes = Changes::between(&with_sorted_sliders(base), &document)?;
     let mut query = form_urlencoded::Serializer::new(String::new());
     // Chat apps drop a full stop at the end of a link.
     let needs_seed = seed != DEFAULT_SEED || changes == Changes::default();
@@ -98,8 +98,8 @@ impl Link {
                 packed_and_seed.split_once('&').unwrap_or((packed_and_seed, ""));
             Self::open_unchecked(seed_query, &format!("s1={packed}"), preset_document)
         } else if let Some(settings) = settings.strip_prefix(RELATIVE_MARK) {
-            let own = with_sorted_sliders(&self.document);
-            Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(own))
+            let base = with_sorted_sliders(&self.document);
+            Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(base))
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
             let count = query_parameter(first_pair, FIRST_FAULTS_PARAMETER)

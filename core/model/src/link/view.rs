@@ -17,7 +17,7 @@ use crate::story::figure_list_if_unknown;
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `title`, `explore`, `example`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -27,7 +27,8 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", "title", "explore", "example", IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name)
+    ["figure", "heading", "explore", "example", IN_STEP, CHANGED_FROM, FOLLOW, ACTED]
+        .contains(&name)
         || VIEW_NAMES.contains(&name)
 }
 
