@@ -122,7 +122,7 @@ pub(super) fn change_clause(
 /// Puts a cause before its effect, which is a clause. A cause that has receded follows it instead.
 pub(super) fn with_cause(pair: RunPair<'_>, growth: &CauseGrowth, effect: &str) -> Option<String> {
     if let Some(phrase) = changed_intensity(pair, growth) {
-        return Some(format!("{} {effect}.", growth.sentence(phrase, &pair.bad.plan.shape)));
+        return Some(format!("{}. {effect}.", growth.locate_in(&capitalize(phrase), pair.bad)));
     }
     if !pair.is_worse {
         return describe_improvement(pair, growth, effect);
