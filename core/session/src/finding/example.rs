@@ -38,30 +38,6 @@ impl WitnessPicker<'_> {
         clip
     }
 
-    /// True if a loop shows an occurrence of a cause, or an operation that suffered from it before a cure.
-    pub(super) fn shows(
-        &self,
-        clip: &Clip,
-        cause: &Attribution,
-        profile: Option<&Profile>,
-    ) -> bool {
-        let harm = profile.filter(|_| !cause.is_before).zip(Harm::of(&cause.subject));
-        let parts = harm.into_iter().flat_map(|(profile, harm)| profile.parts(harm));
-        let mut alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
-        let request = clip.focus.and_then(|focus| focus.request).filter(|_| clip.is_excerpt());
-        let is_shown = |witness: &Witness| match request.zip(witness.request) {
-            Some((drawn, harmed)) => drawn == harmed,
-            None => (clip.range.0..=clip.range.1).contains(&witness.at.as_secs()),
-        };
-        // The time without a leader is counted in periods, which may have begun long before the loop.
-        let is_ongoing = |part: &Part| {
-            matches!(harm, Some((_, Harm::Leaderless)))
-                && (0.0..=part.amount).contains(&(clip.still - part.witness.at.as_secs()))
-        };
-        cause.witnesses.iter().any(is_shown)
-            || alike.any(|part| is_shown(&part.witness) || is_ongoing(part))
-    }
-
     /// True if the figure can draw an occurrence of a cause.
     pub(super) fn can_show(&self, cause: &Attribution) -> bool {
         let mut witnesses = cause.witnesses.clone();
@@ -73,4 +49,23 @@ impl WitnessPicker<'_> {
                 && self.episode(focus).is_some()
         })
     }
+}
+
+/// True if a loop shows an occurrence of a cause, or an operation that suffered from it before a cure.
+pub(super) fn shows(clip: &Clip, cause: &Attribution, profile: Option<&Profile>) -> bool {
+    let harm = profile.filter(|_| !cause.is_before).zip(Harm::of(&cause.subject));
+    let parts = harm.into_iter().flat_map(|(profile, harm)| profile.parts(harm));
+    let mut alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
+    let request = clip.focus.and_then(|focus| focus.request).filter(|_| clip.is_excerpt());
+    let is_shown = |witness: &Witness| match request.zip(witness.request) {
+        Some((drawn, harmed)) => drawn == harmed,
+        None => (clip.range.0..=clip.range.1).contains(&witness.at.as_secs()),
+    };
+    // The time without a leader is counted in periods, which may have begun long before the loop.
+    let is_ongoing = |part: &Part| {
+        matches!(harm, Some((_, Harm::Leaderless)))
+            && (0.0..=part.amount).contains(&(clip.still - part.witness.at.as_secs()))
+    };
+    cause.witnesses.iter().any(is_shown)
+        || alike.any(|part| is_shown(&part.witness) || is_ongoing(part))
 }

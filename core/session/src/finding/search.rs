@@ -12,6 +12,7 @@ use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab};
 
 use super::action::Action;
 use super::clip::{Clip, ClipTiming};
+use super::example::shows;
 use super::mechanisms::{self, CauseLocation};
 use super::opening::DiagnosedRun;
 use super::statement::Statement;
@@ -199,7 +200,7 @@ impl<'a> FindingSearch<'a> {
         // A step's written answer needs an example of what it says.
         let suits_answer = |clip: &Clip| {
             self.followed_request().is_none()
-                && first.is_some_and(|(cause, _)| picker.shows(clip, cause, self.shown_profile))
+                && first.is_some_and(|(cause, _)| shows(clip, cause, self.shown_profile))
         };
         let kept = brief.example.map(|example| picker.kept_clip(example));
         if let Some(clip) = kept.filter(|clip| !brief.is_answered || suits_answer(clip)) {
@@ -230,7 +231,7 @@ impl<'a> FindingSearch<'a> {
         let clip = self.within_triggers(picker, clip);
         let is_kept = clip.example().is_some() && !brief.is_answered && !brief.wants_harm;
         let hides_harm = harm.is_some_and(|cause| {
-            is_kept && !picker.shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
+            is_kept && !shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
         });
         (picker.with_example(clip), hides_harm)
     }
