@@ -62,7 +62,7 @@
 
   /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
   const showPoster = () => {
-    if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles)$/.test(name))) return;
+    if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles|heading)$/.test(name))) return;
     if (root.dataset.noPoster?.split(" ").includes(lab)) return;
     const isHome = !String(asked) && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
     const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;

@@ -118,7 +118,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
     issues.or(variants)
 }
 
-fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
+pub(super) fn changed_controls(document: &Document, original: &Document) -> Vec<String> {
     let mut states = controls(document, original);
     states.extend(global_controls(document, original));
     states.retain(netsplit_scenario::scenario::ControlState::is_changed);

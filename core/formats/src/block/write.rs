@@ -9,6 +9,7 @@ use serde_json::{Map, Value, json};
 
 use super::edits;
 use super::keys::SCREEN_PARAMETERS;
+use super::race::changed_controls;
 use crate::input::{print_line, print_map};
 
 /// Returns the YAML of a block that shows the screen of `link`. It names a lab and its changes if possible, and otherwise contains the whole scenario.
@@ -31,7 +32,8 @@ pub fn block_text(link: &Link) -> String {
         print_map(&scenario.into()) + &steps.map(|steps| entry("steps", steps)).unwrap_or_default()
     };
     if let Some((first, seed)) = &baseline {
-        text += &compare_yaml(link, shared, [(first, *seed), (&link.document, link.seed)], &view);
+        text +=
+            &compare_yaml(link, shared, [(first, *seed), (&link.document, link.seed)], &mut view);
     }
     if link.seed != DEFAULT_SEED {
         text += &entry("seed", link.seed);
@@ -84,12 +86,12 @@ fn shared_design(link: &Link, first: &Document) -> Option<Document> {
     edits::apply(&link.original, &changes).ok()
 }
 
-/// Each side has its settings, or else a whole scenario.
+/// Each side has its settings, or else a whole scenario. A control that a side sets leaves the view.
 fn compare_yaml(
     link: &Link,
     shared: &Document,
     sides: [(&Document, u32); 2],
-    view: &View,
+    view: &mut View,
 ) -> String {
     let names = [view.names[0].as_deref().unwrap_or("A"), view.names[1].as_deref().unwrap_or("B")];
     let names = if names[0] == names[1] { ["A", "B"] } else { names };
@@ -101,6 +103,10 @@ fn compare_yaml(
             || json!({ "scenario": split_scenario(document, link.lab.is_some()).0 }),
             |changes| set_map(&changes.settings),
         );
+        if let Some(controls) = &mut view.controls {
+            let fixed = changed_controls(document, shared);
+            controls.retain(|control| !fixed.contains(control) && side.get(control).is_none());
+        }
         if seed != link.seed {
             side["seed"] = seed.into();
         }
