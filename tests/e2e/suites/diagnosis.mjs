@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { PREFIX } from "../harness.mjs";
-import { BUTTON, afterRun, button, dialog, settled, shows, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, dialog, settled, shows, startEditing, violations } from "../page.mjs";
 import { text, write } from "../workspace.mjs";
 
 const OUTAGE = {
@@ -64,7 +64,7 @@ const repairs = (query) => async (world) => {
   await page.locator(".c-design").nth(1).waitFor();
   assert.deepEqual(await violations(page), []);
   await keepFix(page);
-  await shows(page.locator("[data-metric=availability] b"), /100/);
+  await shows(page.locator("[data-metric=availability] b"), /\d.*→.*100/s);
   assert.equal(await page.locator(".c-failed, .find-fix").count(), 0);
   assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
 
@@ -84,6 +84,7 @@ export const tests = {
     const page = await write(await world.open(fragment({ ...OUTAGE, faults: [] })), `# As deployed.\n${entries.join("")}`);
     await shows(sentence(page), /Trigger:.*Cause:/);
     await applyFix(page);
+    await startEditing(page);
     assert.match(await text(page), /^# As deployed\.[^]*controls:/);
     assert.equal(await page.locator(".find-fix").count(), 0);
   },
