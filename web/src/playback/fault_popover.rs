@@ -159,7 +159,7 @@ impl Content<'_> {
         for option in options {
             match option.kind.as_str() {
                 kind if STOPPING_FAULTS.contains(&kind) => {
-                    common.extend((!is_down).then_some(option))
+                    common.extend((!is_down).then_some(option));
                 }
                 "cut" => common.push(option),
                 "latency" if part.contains("->") => common.push(option),

@@ -165,9 +165,15 @@ impl Design {
 }
 
 /// Extends the label of each standard slider that another control has too.
-fn with_distinct_labels(mut global: Vec<ControlState>, own: &[ControlState]) -> Vec<ControlState> {
+fn with_distinct_labels(
+    mut global: Vec<ControlState>,
+    declared: &[ControlState],
+) -> Vec<ControlState> {
     for slider in &mut global {
-        if own.iter().any(|control| control.label == slider.label && control.name != slider.name) {
+        if declared
+            .iter()
+            .any(|control| control.label == slider.label && control.name != slider.name)
+        {
             slider.label += " everywhere";
         }
     }
