@@ -242,6 +242,9 @@ export async function metrics(page) {
   const press = (target) => target.dispatchEvent("click");
   await explore(page, "Metrics", press);
   const numbers = await values(page, "number");
+  // These need a second run, without faults, which a built-in lab skips and an edited copy of it does not.
+  delete numbers.incident_cost;
+  delete numbers.incidents_per_year;
   await explore(page, openTab, press);
   return numbers;
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { replaceText, text } from "../workspace.mjs";
-import { afterRun, button, fromHeader, metrics, settled, shows, small, startEditing, typed } from "../page.mjs";
+import { afterRun, button, end, fromHeader, metrics, settled, shows, small, startEditing, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -139,8 +139,9 @@ export const tests = {
     await told(page).getByText("expected a threshold").waitFor();
     await editor(page).getByLabel("New SLO").fill("Peak consumer lag < 100");
     await afterRun(page, () => add(page, "Add SLO").click());
-    const track = page.locator("[data-timeline]");
-    await track.getByText("20 s", { exact: true }).click({ force: true });
+    const track = page.locator(".c-course");
+    const { width, height } = await track.boundingBox();
+    await track.click({ position: { x: (width * 20) / (await end(page)), y: height / 2 }, force: true });
     await afterRun(page, () => add(page, "Fail zone home/b").click());
     await afterRun(page, () => editor(page).locator('[data-zone="home/a"] rect').first().click());
     const source = await text(page);
