@@ -15,26 +15,26 @@ pub struct Merged {
     pub skipped: Vec<String>,
 }
 
-/// Applies the changes from `base` to `current` to `own`, at each path that `is_shared` accepts and on which `own` and `base` agree.
+/// Applies the changes from `base` to `current` to `fork`, at each path that `is_shared` accepts and on which `fork` and `base` agree.
 pub fn merge(
     base: &Document,
-    own: &Document,
+    fork: &Document,
     current: &Document,
     is_shared: &dyn Fn(&str) -> bool,
 ) -> Merged {
-    let with_defaults = [base, own]
+    let with_defaults = [base, fork]
         .map(|document| document.scenario().map_or(Value::Null, |scenario| scenario.write()));
     let attempt = |is_shared: &dyn Fn(&str) -> bool| {
         let mut walk = Walk { is_shared, with_defaults: &with_defaults, taken: Vec::new() };
-        let value = walk.value("", [base, own, current].map(Document::value));
+        let value = walk.value("", [base, fork, current].map(Document::value));
         let document = Document::from_value(value).ok();
-        (document.filter(|document| document == own || runner::plan(document).is_ok()), walk.taken)
+        (document.filter(|document| document == fork || runner::plan(document).is_ok()), walk.taken)
     };
     let changes = match attempt(is_shared) {
         (Some(document), _) => return Merged { document, skipped: Vec::new() },
         (None, changes) => changes,
     };
-    let mut merged = Merged { document: own.clone(), skipped: Vec::new() };
+    let mut merged = Merged { document: fork.clone(), skipped: Vec::new() };
     let mut kept = Vec::new();
     for change in changes {
         kept.push(change);
@@ -48,18 +48,18 @@ pub fn merge(
 
 struct Walk<'a> {
     is_shared: &'a dyn Fn(&str) -> bool,
-    /// The base and the own design with all defaults, in which equal values are spelled alike.
+    /// The base and the fork with all defaults, in which equal values are spelled alike.
     with_defaults: &'a [Value; 2],
     /// The paths of the changes that were applied.
     taken: Vec<String>,
 }
 
 impl Walk<'_> {
-    /// Merges the base, own and current value at a path. Null stands for an absent value.
+    /// Merges the base, forked and current value at a path. Null stands for an absent value.
     fn value(&mut self, path: &str, versions: [&Value; 3]) -> Value {
-        let [base, own, current] = versions;
+        let [base, fork, current] = versions;
         if base == current {
-            return own.clone();
+            return fork.clone();
         }
         if path == "faults" {
             return self.faults(versions);
@@ -72,40 +72,41 @@ impl Walk<'_> {
             return (0..length).map(item).collect();
         }
         let [base_value, own_value] = self.with_defaults.each_ref().map(|all| value_at(all, path));
-        let agrees = own == base || base_value.is_some() && base_value == own_value;
+        let agrees = fork == base || base_value.is_some() && base_value == own_value;
         if !(base.is_object() && current.is_object()) && agrees && (self.is_shared)(path) {
             self.taken.push(path.to_owned());
             current.clone()
         } else if versions.iter().all(|value| value.is_object() || value.is_null()) {
             self.object(path, versions)
         } else {
-            own.clone()
+            fork.clone()
         }
     }
 
     fn object(&mut self, path: &str, versions: [&Value; 3]) -> Value {
-        let [base, own, current] = versions;
-        let mut merged = own.as_object().cloned().unwrap_or_default();
+        let [base, fork, current] = versions;
+        let mut merged = fork.as_object().cloned().unwrap_or_default();
         let [old_keys, new_keys] =
             [base, current].map(|value| value.as_object().into_iter().flat_map(Map::keys));
         for key in old_keys.chain(new_keys.filter(|key| base.get(key).is_none())) {
             let child = if path.is_empty() { key.clone() } else { format!("{path}.{key}") };
             match self.value(&child, versions.map(|value| &value[key])) {
-                value if value == own[key] => {}
+                value if value == fork[key] => {}
                 Value::Null => drop(merged.remove(key)),
                 value => drop(merged.insert(key.clone(), value)),
             }
         }
-        if merged.is_empty() && own.is_null() { Value::Null } else { merged.into() }
+        if merged.is_empty() && fork.is_null() { Value::Null } else { merged.into() }
     }
 
     /// Merges the faults by identity, because the designs may list different ones.
     fn faults(&mut self, versions: [&Value; 3]) -> Value {
         let lists = versions.map(identified_faults);
-        let [base, own, current] = &lists;
-        let is_added = |(id, _): &&(String, &Value)| base.iter().chain(own).all(|old| old.0 != *id);
+        let [base, fork, current] = &lists;
+        let is_added =
+            |(id, _): &&(String, &Value)| base.iter().chain(fork).all(|old| old.0 != *id);
         let mut merged = Vec::new();
-        for (index, (id, fault)) in own.iter().chain(current.iter().filter(is_added)).enumerate() {
+        for (index, (id, fault)) in fork.iter().chain(current.iter().filter(is_added)).enumerate() {
             let name = fault["name"].as_str().map_or_else(|| index.to_string(), str::to_owned);
             let fault_versions = lists.each_ref().map(|list| {
                 list.iter().find(|entry| entry.0 == *id).map_or(&Value::Null, |entry| entry.1)

@@ -61,7 +61,7 @@ impl Variant {
         if let Some(scenario) = keys.get("scenario").filter(|value| value.is_object()) {
             set.remove("scenario");
             match Document::from_value(scenario.clone()) {
-                Ok(own) => fork = Some([shared.text(), own.text()]),
+                Ok(forked) => fork = Some([shared.text(), forked.text()]),
                 Err(errors) => issues.add(&path.child("scenario"), errors.to_string()),
             }
         }
@@ -75,10 +75,10 @@ impl Variant {
     /// Applies this design's settings. Issues are reported at the design's path in the block.
     pub(super) fn apply(&self, document: &Document) -> Result<Document, Issues> {
         let path = Path::root().child("compare").child(&self.name);
-        let Some([base, own]) = &self.fork else {
+        let Some([base, forked]) = &self.fork else {
             return with_settings(document, &self.settings, &path);
         };
-        let merged = merge(&Document::parse(base)?, &Document::parse(own)?, document, &|_| true);
+        let merged = merge(&Document::parse(base)?, &Document::parse(forked)?, document, &|_| true);
         with_settings(&merged.document, &self.settings, &path)
     }
 }

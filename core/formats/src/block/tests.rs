@@ -175,14 +175,14 @@ fn only_a_block_without_an_engine_falls_back_to_a_revision() {
 #[test]
 fn a_compared_design_may_have_its_own_scenario_and_seed() {
     let lab = Link::follow("?lab=start").unwrap();
-    let mut own = lab.document.clone();
-    own.set("nodes.archive", serde_json::json!({ "kind": "store" })).unwrap();
-    let text = write::block_text(&lab.compared_with(&own, 9));
+    let mut forked = lab.document.clone();
+    forked.set("nodes.archive", serde_json::json!({ "kind": "store" })).unwrap();
+    let text = write::block_text(&lab.compared_with(&forked, 9));
     let side = &resolve(&text).variants[0];
     let dragged = Link::follow("?lab=start&rate=50/s").unwrap().document;
     let document = race::variant_document(side, &dragged).unwrap();
     assert_eq!(side.seed, Some(9));
-    assert_eq!(document.get("nodes"), own.get("nodes"));
+    assert_eq!(document.get("nodes"), forked.get("nodes"));
     assert_eq!(document.get("workload"), dragged.get("workload"));
     let invalid = Block::parse(&text.replace("seed: 9", "seed: -1")).unwrap();
     let errors = invalid.resolve(netsplit_model::presets::first().text).unwrap_err();

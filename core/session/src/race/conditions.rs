@@ -15,7 +15,7 @@ pub(super) fn control_paths(control: &Control) -> impl Iterator<Item = &String> 
 
 /// True if the control can set this path, or a group that contains it.
 pub(super) fn sets(control: &Control, path: &str) -> bool {
-    control_paths(control).any(|own| is_within(path, own))
+    control_paths(control).any(|target| is_within(path, target))
 }
 
 /// True if a canonical path describes what a design faces: latency, load, faults, the run's length or its SLOs.

@@ -45,9 +45,9 @@ fn names(documents: &[Document; 2]) -> Vec<String> {
     Differences::of(&documents.each_ref()).unwrap().names(2)
 }
 
-/// The lineup of `own` and the edited design, which has gone from `base` to `current`.
-fn follow([base, own, current]: [&Document; 3], shared: &[&str]) -> (Document, Lineup) {
-    let fork = Some(Fork { base: base.text(), own: own.text() });
+/// The lineup of `forked` and the edited design, which has gone from `base` to `current`.
+fn follow([base, forked, current]: [&Document; 3], shared: &[&str]) -> (Document, Lineup) {
+    let fork = Some(Fork { base: base.text(), own: forked.text() });
     let request = LineupRequest {
         scenario: current.text(),
         original: base.text(),
@@ -111,9 +111,9 @@ fn a_design_without_controls_is_named_by_its_parameters() {
 #[test]
 fn a_side_follows_conditions_and_shared_sliders_but_keeps_its_differences() {
     let base = lab("cap");
-    let own = lab("cap&lasts=12s");
+    let forked = lab("cap&lasts=12s");
     let current = lab("cap&lasts=2s&distance=30ms&timeout=500ms&third=east");
-    let (side, lineup) = follow([&base, &own, &current], &["timeout"]);
+    let (side, lineup) = follow([&base, &forked, &current], &["timeout"]);
     assert_eq!(side.scenario(), lab("cap&lasts=12s&distance=30ms&timeout=500ms").scenario());
     let differences = lineup.differences.unwrap();
     let shared = ["lasts", "third", "distance", "timeout"].map(|name| differences.is_shared(name));
@@ -124,10 +124,10 @@ fn a_side_follows_conditions_and_shared_sliders_but_keeps_its_differences() {
 fn a_fault_acts_on_every_side_that_has_its_target() {
     let crash = |target| json!({ "fault": "crash", "at": "1s", "target": target });
     let archive = ("nodes.archive", json!({ "kind": "store" }));
-    let own = small_store(&[("faults", json!([crash("db/2")]))]);
+    let forked = small_store(&[("faults", json!([crash("db/2")]))]);
     let base = small_store(&[archive.clone(), ("faults", json!([crash("db/2")]))]);
     let current = small_store(&[archive, ("faults", json!([crash("archive"), crash("db/1")]))]);
-    let (side, lineup) = follow([&base, &own, &current], &[]);
+    let (side, lineup) = follow([&base, &forked, &current], &[]);
     assert_eq!(side.get("faults"), Some(&json!([crash("db/1")])));
     assert_eq!(lineup.entrants[0].skipped.len(), 1);
     assert_eq!(lineup.differences.unwrap().settings.len(), 1);

@@ -180,21 +180,22 @@ impl Contest<'_> {
 
     /// Up to two results that a side wins, of different families.
     fn wins(&self, side: usize) -> Vec<Point> {
-        let own = &self.runs[side];
+        let contender = &self.runs[side];
         let mut points = Vec::new();
         for verdict in evaluation::verdicts().filter(|verdict| !is_accounting(verdict.id)) {
             // One violation disproves a guarantee, however often the rival breaks it.
-            let never_fails = seeds::count(own, verdict.name, CheckOutcome::No) == 0;
+            let never_fails = seeds::count(contender, verdict.name, CheckOutcome::No) == 0;
             if never_fails
-                && self.rivals(side).all(|rival| self.passes_more(own, rival, verdict.name))
+                && self.rivals(side).all(|rival| self.passes_more(contender, rival, verdict.name))
             {
                 points.push(Point { id: verdict.id.to_owned(), words: uncapitalize(verdict.name) });
             }
         }
-        let tables: Vec<_> = self.rivals(side).map(|rival| seeds::compare(rival, own)).collect();
-        for id in self.candidate_metrics(&own[0]) {
+        let tables: Vec<_> =
+            self.rivals(side).map(|rival| seeds::compare(rival, contender)).collect();
+        for id in self.candidate_metrics(&contender[0]) {
             let beats_all = self.rivals(side).zip(&tables).all(|(rival, table)| {
-                table.iter().any(|row| row.id == id && self.beats(own, rival, row))
+                table.iter().any(|row| row.id == id && self.beats(contender, rival, row))
             });
             let is_shown = !self.is_on_screen || self.preferred.iter().any(|shown| shown == id);
             if beats_all && (is_shown || points.is_empty() || Family::of(id).is_about_data()) {
@@ -227,36 +228,42 @@ impl Contest<'_> {
         let metric = |side: usize| self.runs[side][0].metrics.iter().find(|metric| metric.id == id);
         let mut words = uncapitalize(&metric(side)?.name);
         if !is_shown && self.runs.len() == 2 {
-            let own = value_text(metric(side)?)?;
+            let contender = value_text(metric(side)?)?;
             let rival = value_text(metric(1 - side)?)?;
             let opening =
                 words.strip_suffix(')').map_or(format!("{words} ("), |open| format!("{open}: "));
-            words = format!("{opening}{own} vs {rival})");
+            words = format!("{opening}{contender} vs {rival})");
         }
         Some(Point { id: id.to_owned(), words })
     }
 
     /// True if a check passes on one side and fails on the other more often than by chance.
-    fn passes_more(&self, own: &[RunResults], rival: &[RunResults], check: &str) -> bool {
-        let lead = |(own, rival)| match (outcome(own, check), outcome(rival, check)) {
+    fn passes_more(&self, contender: &[RunResults], rival: &[RunResults], check: &str) -> bool {
+        let lead = |(contender, rival)| match (outcome(contender, check), outcome(rival, check)) {
             (Some(CheckOutcome::Yes), Some(CheckOutcome::No)) => 1.0,
             (Some(CheckOutcome::No), Some(CheckOutcome::Yes)) => -1.0,
             _ => 0.0,
         };
-        let leads: Vec<f64> = own.iter().zip(rival).map(lead).collect();
+        let leads: Vec<f64> = contender.iter().zip(rival).map(lead).collect();
         Estimate::of(&leads).is_some_and(|lead| lead.mean > 0.0 && lead.is_clear())
             && (!self.is_on_screen || leads[0] > 0.0)
     }
 
-    /// True if `own`, which is B in `row`, is clearly better. A small gap counts if it halves the failures or the wrong data, or decides an SLO.
-    fn beats(&self, own: &[RunResults], rival: &[RunResults], row: &PairedComparison) -> bool {
+    /// True if `contender`, which is B in `row`, is clearly better. A small gap counts if it halves the failures or the wrong data, or decides an SLO.
+    fn beats(
+        &self,
+        contender: &[RunResults],
+        rival: &[RunResults],
+        row: &PairedComparison,
+    ) -> bool {
         let is_gain = |change: f64| match row.better {
             Polarity::Higher => change > 0.0,
             Polarity::Lower => change < 0.0,
             Polarity::Neither => false,
         };
-        let decides_slo = own[0].holds.iter().any(|(slo, _)| {
-            limited_metric(slo, &own[0]) == Some(&row.id) && self.passes_more(own, rival, slo)
+        let decides_slo = contender[0].holds.iter().any(|(slo, _)| {
+            limited_metric(slo, &contender[0]) == Some(&row.id)
+                && self.passes_more(contender, rival, slo)
         });
         let halves_harm = match Harm::of(&row.id) {
             Some(Harm::Failures) if row.unit == Unit::Share && row.better == Polarity::Higher => {
@@ -264,29 +271,31 @@ impl Contest<'_> {
             }
             _ => Family::of(&row.id).is_about_data() && 2.0 * row.b.mean < row.a.mean,
         };
-        let first_values = own[0].value(&row.id).zip(rival[0].value(&row.id));
+        let first_values = contender[0].value(&row.id).zip(rival[0].value(&row.id));
         row.difference.is_clear()
             && is_gain(row.difference.mean)
-            && !LowerBounds::of(&row.id, [rival, own]).hides_difference(row)
+            && !LowerBounds::of(&row.id, [rival, contender]).hides_difference(row)
             && (is_noticeable(row.unit, row.a.mean, row.b.mean) || decides_slo || halves_harm)
-            && (!self.is_on_screen || first_values.is_some_and(|(own, rival)| is_gain(own - rival)))
+            && (!self.is_on_screen
+                || first_values.is_some_and(|(contender, rival)| is_gain(contender - rival)))
     }
 
     /// A check that this side always fails although no single rival wins it, or else the price of the side's protocol.
     fn price(&self, side: usize) -> Option<Point> {
-        let own = &self.runs[side];
+        let contender = &self.runs[side];
         for verdict in evaluation::verdicts() {
             let failures = |runs: &[RunResults]| seeds::count(runs, verdict.name, CheckOutcome::No);
             let spared: Vec<_> = self.rivals(side).filter(|rival| failures(rival) == 0).collect();
             let is_lacked = spared.iter().any(|rival| outcome(&rival[0], verdict.name).is_none());
-            if failures(own) == own.len() && (is_lacked || spared.len() > 1) {
+            if failures(contender) == contender.len() && (is_lacked || spared.len() > 1) {
                 let words = format!("fails {}", uncapitalize(verdict.name));
                 return Some(Point { id: verdict.id.to_owned(), words });
             }
         }
         let (id, words) = PROTOCOL_PRICES.into_iter().find(|(id, _)| {
-            let lacks = |rival: &Vec<RunResults>| rival[0].metrics.iter().all(|own| own.id != *id);
-            own.iter().all(|run| run.value(id) > Some(0.0)) && self.rivals(side).any(lacks)
+            let lacks =
+                |rival: &Vec<RunResults>| rival[0].metrics.iter().all(|metric| metric.id != *id);
+            contender.iter().all(|run| run.value(id) > Some(0.0)) && self.rivals(side).any(lacks)
         })?;
         Some(Point { id: id.to_owned(), words: format!("leaves {words}") })
     }

@@ -137,7 +137,7 @@ impl Race {
             }
             RaceMessage::Scope(name, is_shared) => return self.scope(name, is_shared),
             RaceMessage::Sync if settings.race().is_active() => {
-                self.setup = settings.race().clone()
+                self.setup = settings.race().clone();
             }
             RaceMessage::Sync => {
                 *self = Self { commands: std::mem::take(&mut self.commands), ..Self::default() };
