@@ -17,9 +17,12 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
     }
     let (parent, _) = path.rsplit_once('.')?;
     let canonical = canonical_path(document.value(), path);
+    // A named fault is listed by its name, even if `path` has its index.
+    let is_same = |name: &str| name.split('.').skip(2).eq(canonical.split('.').skip(2));
+    let is_wanted = |name: &str| name == canonical || path.starts_with("faults.") && is_same(name);
     let mut siblings = parameters(document, original, parent).into_iter();
     let mut control =
-        siblings.find(|sibling| sibling.name == canonical && sibling.editor != Widget::Part)?;
+        siblings.find(|sibling| is_wanted(&sibling.name) && sibling.editor != Widget::Part)?;
     path.clone_into(&mut control.name);
     if let Widget::Slider { kind, min, max, logarithmic, .. } = &mut control.editor
         && let Ok(value) = kind.parse(&control.original)
@@ -72,10 +75,14 @@ mod tests {
             "v": 1,
             "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
             "workload": { "users": { "loop": "open", "to": "db", "rate": "10/s" } },
+            "faults": [{ "name": "outage", "fault": "crash", "target": "db", "at": "1s", "duration": "2s" }],
         })).unwrap();
         let control = |path| path_control(&document, &document, path);
         let editor = control("nodes.db.replication.read").unwrap().editor;
         assert!(matches!(editor, Widget::Slider { min: 1.0, max: 5.0, .. }), "{editor:?}");
+        for path in ["faults.0.lasts", "faults.outage.duration"] {
+            assert_eq!(control(path).unwrap().text, "2s");
+        }
         assert_eq!(control("nodes.db.colour"), None);
         assert_eq!(control("nodes.cache.concurrency"), None);
     }

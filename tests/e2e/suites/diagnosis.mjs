@@ -62,6 +62,7 @@ const repairs = (query) => async (world) => {
   await button(page, "Find a fix").click();
   await page.getByText(`${fix.text.split(". ")[0]}.`).first().waitFor();
   await page.locator(".c-design").nth(1).waitFor();
+  await page.locator('.c-controls [data-control="faults.outage.duration"]').waitFor();
   assert.deepEqual(await violations(page), []);
   await keepFix(page);
   await shows(page.locator("[data-metric=availability] b"), /\d.*→.*100/s);

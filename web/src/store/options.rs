@@ -1,5 +1,6 @@
 //! Chooses the sliders and numbers of the stage: the link's lists or else the defaults, and then the reader's pins.
 
+use netsplit_base::sort;
 use netsplit_base::summary::Metric;
 use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
@@ -69,6 +70,14 @@ impl State {
                 || !self.pins.removed_sliders().contains(&control.name)
         });
         row.retain(|control| self.race.shares(&control.name));
+        if self.race.fix_side().is_some() {
+            // The trigger's slider comes first.
+            let is_added =
+                |control: &ControlState| self.pins.added_sliders().contains(&control.name);
+            sort::by_key(&mut row, |control| {
+                !is_added(control) || PartSlider::parse(&control.name).is_some()
+            });
+        }
         if self.race.is_readers() && options.controls.is_none() {
             // The conditions take the place of the control that tells the sides apart.
             let mut conditions = Vec::from_iter(&self.design().standard);

@@ -59,8 +59,8 @@ pub(super) fn use_trade_off(state: &StateHandle, is_visible: bool) {
         let deliver = move |trade_off| {
             dispatch.dispatch(Action::Raced(RaceReport::Weighed(key.clone(), trade_off)));
         };
-        let delay = if state.settings.is_dragging() { DEBOUNCE_MS } else { 0 };
-        Some(Timeout::new(delay, move || {
+        // The pictures come first, and a drag may go on.
+        Some(Timeout::new(DEBOUNCE_MS, move || {
             worker.replace(Some(reader::ask_separately(request, deliver)));
         }))
     });

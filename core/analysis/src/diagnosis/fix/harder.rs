@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Field, Rate, Ratio};
 use netsplit_base::time::Span;
-use netsplit_scenario::internal::{MESSAGE_LOSS, value_at};
+use netsplit_scenario::internal::{MESSAGE_LOSS, standard_path, value_at};
 use netsplit_scenario::scenario::Scenario;
 use serde_json::{Value, json};
 
@@ -82,7 +82,14 @@ impl Incident {
             let other =
                 keys.find(|key| !self.get(path, key).is_null()).map(|key| format!("{path}.{key}"));
             let ramp = self.get(path, "to").is_string().then(|| format!("{path}.to"));
-            self.stronger(path).map(|(path, _)| path).or(other).or(ramp)
+            let setting = self.stronger(path).map(|(path, _)| path).or(other).or(ramp)?;
+            // The path labels the slider, so it has the fault's name and the key's standard spelling.
+            let name = self
+                .get(path, "name")
+                .as_str()
+                .filter(|name| !name.is_empty() && !name.contains('.'));
+            let owner = name.map_or_else(|| path.to_owned(), |name| format!("faults.{name}"));
+            Some(standard_path(&setting.replacen(path, &owner, 1)))
         })
     }
 
