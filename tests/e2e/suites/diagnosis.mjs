@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { PREFIX } from "../harness.mjs";
-import { BUTTON, afterRun, button, dialog, settled, shows, startEditing, violations } from "../page.mjs";
+import { BUTTON, button, dialog, settled, shows, startEditing, violations } from "../page.mjs";
 import { text, write } from "../workspace.mjs";
 
 const OUTAGE = {
@@ -69,7 +69,8 @@ const repairs = (query) => async (world) => {
   assert.equal(await page.locator(".c-failed, .find-fix").count(), 0);
   assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
 
-  await afterRun(page, () => button(page, BUTTON.undo).click());
+  await button(page, BUTTON.undo).click();
+  await button(page, "Stop comparing").click();
   await button(page, "Find a fix").waitFor();
   await settled(page);
   assert.equal(await firstControl(page), control);
