@@ -36,7 +36,8 @@ pub(super) fn draw<'a>(
 ) {
     let gutter = Rect::new(0.0, whole.y, whole.x - 4.0, whole.height);
     canvas.taken.push(gutter);
-    let is_roomy = plot.lane_spacing > plot.bar_height + canvas.em * 1.3;
+    let gaps = plot.lanes.windows(2).map(|pair| pair[1].2 - pair[0].2);
+    let is_roomy = gaps.fold(plot.lane_spacing, f64::min) > plot.bar_height + canvas.em * 1.3;
     let mut writer = LabelWriter {
         canvas,
         plot,
