@@ -41,7 +41,7 @@ export const tests = {
     await shows(page.locator(".because"), /click Service A/);
     await afterRun(page, () => page.locator(".is-goal[role=button]").press("Enter"));
     const figure = page.locator(".figure");
-    await shows(figure, /\$9,900.*The refund is stuck: Service A is down/s);
+    for (const label of ["$9,900", "down", "refund $100"]) await figure.getByText(label, { exact: true }).first().waitFor();
     await page.waitForURL(/&step=7/);
     await page.reload();
     await settled(page);
