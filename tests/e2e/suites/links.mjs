@@ -148,6 +148,7 @@ export const tests = {
   "a link brings what is open, and the run that is compared with": async (world) => {
     const page = await world.open(`?lab=${LAB}`);
     await afterRun(page, () => slider(page, CONTROL.name).press("Home"));
+    await slider(page, CONTROL.name).blur();
     await page.keyboard.press("c");
     await page.locator(".c-design svg.p-scene").nth(1).waitFor();
     await selectNode(page, NODE);
