@@ -44,7 +44,9 @@ impl CauseGrowth {
 
     /// Inserts the place into a phrase about the cause's state, with the replicas that are in that state in `run`.
     pub(super) fn locate_in(&self, phrase: &str, run: &Profile) -> String {
-        run.locate(phrase, (self.cause, self.is_exact), &[])
+        let parts = run.harms.values().flatten().filter(|(part, _)| part.cause == self.cause);
+        let witnesses: Vec<_> = parts.map(|(part, _)| part.witness).collect();
+        run.locate(phrase, (self.cause, self.is_exact), &witnesses)
     }
 
     pub(super) fn fill_in_place(&self, phrase: &str, shape: &Shape) -> String {
