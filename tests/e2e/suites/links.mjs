@@ -121,7 +121,7 @@ export const tests = {
     const seed = await page.evaluate(async ([script, link]) => (await import(script)).parse(link).seed, [world.address("netsplit.js"), `?lab=${LAB}&seed=7&${tracking}`]);
     assert.equal(seed, 7);
     const heading = async (link) => (await world.open(link)).locator("h1").textContent();
-    assert.equal(await heading(`?${tracking}`), await heading(""));
+    assert.equal(await heading(`?${tracking}`), await heading(world.address()));
   },
 
   "a link leads to a chart": async (world) => {

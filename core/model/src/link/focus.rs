@@ -16,13 +16,13 @@ fn split_time(text: &str) -> Option<(Span, Option<&str>)> {
 }
 
 /// Parses the value of [`FOLLOW`].
-pub fn read_follow(text: &str) -> Option<Focus> {
+pub(crate) fn read_follow(text: &str) -> Option<Focus> {
     let (time, request) = split_time(text)?;
     Some(Focus { at: Instant(time.0), request: request.map(str::parse).transpose().ok()? })
 }
 
 /// Formats the value of [`FOLLOW`].
-pub fn write_follow(focus: Focus) -> String {
+pub(crate) fn write_follow(focus: Focus) -> String {
     let time = Span(focus.at.0);
     focus.request.map_or_else(|| time.to_string(), |request| format!("{time},{request}"))
 }
@@ -35,7 +35,7 @@ pub fn read_acted(text: &str) -> Option<(f64, Option<Focus>)> {
 }
 
 /// Formats the value of [`ACTED`].
-pub fn write_acted((seconds, drawn_request): (f64, Option<Focus>)) -> String {
+pub(crate) fn write_acted((seconds, drawn_request): (f64, Option<Focus>)) -> String {
     let time = Span::from_secs(seconds);
     drawn_request
         .map_or_else(|| time.to_string(), |focus| format!("{time},{}", write_follow(focus)))
