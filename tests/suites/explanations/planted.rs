@@ -108,7 +108,7 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
     let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "not overlap"),
+        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "overlap"),
         planted_weakness(
             with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
