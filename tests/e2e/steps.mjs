@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { SITE } from "./harness.mjs";
-import { afterRun, settled } from "./page.mjs";
+import { afterRun, button, explore, panel, settled } from "./page.mjs";
 
 export const SCREENS = {
   laptop: { viewport: { width: 1280, height: 720 } },
@@ -19,13 +19,39 @@ export async function go(page, direction) {
   if (await page.locator("[data-go=do]").count()) await afterRun(page, () => page.locator("[data-go=do]").dispatchEvent("click"));
 }
 
-/** The selectors of all that a step must show. `one` is its try in the lab file. */
-function required(one = {}) {
-  const shows = one.shows ?? [];
-  const metrics = shows.filter(({ metric }) => metric).slice(0, 2).map(({ metric }) => `[data-metric="${metric}"] .v`);
-  const verdicts = shows.some(({ verdict }) => verdict) ? [".c-checks > summary"] : [];
-  // The control that a step changes comes first.
-  return [".onward", ".step-text", ".c-stage", ...metrics, ...verdicts, ".c-controls > div:first-child > .field"];
+/** The selectors of all that a step must show, on the stage and in each tab. `step` is its try in the lab file, and `previous` the try before it. */
+function required(step = {}, previous = {}) {
+  const { shows = [], set = {}, control } = step;
+  const metrics = shows.flatMap(({ metric }) => metric ?? []);
+  const hasVerdict = shows.some(({ verdict }) => verdict);
+  const changed = Object.keys(set).filter((name) => set[name] !== previous.set?.[name] && !set[name].fault);
+  // A control keeps its released name, which is `lasts` for a fault's `duration`.
+  const released = (name) => name.replace(/\.duration$/, ".lasts");
+  // The run's duration is listed as text, and a fault's target is clicked in the figure.
+  const hasSlider = changed.includes(control) && !/^duration$|\.target$/.test(control);
+  const field = hasSlider ? `.c-controls [data-control="${released(control)}"]` : ".c-controls > div:first-child > .field";
+  const numbers = metrics.slice(0, 2).map((metric) => `[data-metric="${metric}"] .v`);
+  const setting = (name) => `[data-setting="${released(name)}"]${changed.length > 3 || name === "duration" ? ", .controls > .hint" : ""}`;
+  return {
+    stage: [".onward", ".step-text", ".c-stage", field, ...numbers, ...(hasVerdict ? [".c-checks > summary"] : [])],
+    tabs: {
+      Metrics: [...metrics.map((metric) => `[data-number="${metric}"]`), ...(hasVerdict ? [".verdict.pointed"] : [])],
+      Settings: changed.map(setting),
+    },
+  };
+}
+
+/** Returns the selectors that their tab of the panel does not show. A closed panel is closed again. */
+async function missingFromPanel(page, tabs) {
+  const press = (target) => target.dispatchEvent("click");
+  const wasOpen = await panel(page).count();
+  const missing = [];
+  for (const [name, selectors] of Object.entries(tabs)) {
+    await explore(page, name, press);
+    for (const selector of selectors) if (!(await panel(page).locator(selector).first().isVisible())) missing.push(selector);
+  }
+  if (!wasOpen) await press(button(page, "Close the panel"));
+  return missing;
 }
 
 /** Runs in the page. Returns the selectors that match nothing, or an element with an edge that is off screen or covered. */
@@ -37,6 +63,7 @@ async function outOfSight(selectors) {
     return edges.every((point) => element.contains(document.elementFromPoint(...point)));
   };
   const isHidden = (selector) => !document.querySelector(selector) || ![...document.querySelectorAll(selector)].every(isInSight);
+  if (document.querySelector(".c-checks > .c-failed")) selectors.push(".c-checks > .c-failed");
   // The numbers settle a few frames after the run has arrived.
   for (let frame = 0; frame < 30 && (frame < 3 || selectors.some(isHidden)); frame += 1) await new Promise(requestAnimationFrame);
   return selectors.filter(isHidden);
@@ -50,10 +77,12 @@ export async function walk(page, lab) {
   for (let step = 0; step < story.tries.length; ) {
     await go(page, "next");
     step = Number(await page.locator(".step").getAttribute("data-step"));
-    const hidden = await page.evaluate(outOfSight, required(story.tries[step - 1]));
+    const { stage, tabs } = required(story.tries[step - 1], story.tries[step - 2]);
+    const hidden = await page.evaluate(outOfSight, stage);
     const name = `${page.viewportSize().width}-${lab}-${step}`;
     problems.push(...hidden.map((selector) => `${name}: ${selector} is out of sight`));
     if (process.env.NETSPLIT_SHOTS) await page.screenshot({ path: path.join(process.env.NETSPLIT_SHOTS, `${name}.jpg`) });
+    problems.push(...(await missingFromPanel(page, tabs)).map((selector) => `${name}: the panel lacks ${selector}`));
   }
   return problems;
 }

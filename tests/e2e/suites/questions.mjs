@@ -17,10 +17,13 @@ const HANDS = {
   "by touch": { press: (target) => target.tap(), options: PHONE },
 };
 
-/** A metric's old and new value, from the Metrics tab. */
+/** A metric's old and new value, from the Metrics tab. Times are in milliseconds. */
 async function change(page, metric, press) {
   await explore(page, "Metrics", press);
-  return (await page.locator(`[data-number="${metric}"] b`).textContent()).split("→").map(parseFloat);
+  const texts = (await page.locator(`[data-number="${metric}"] b`).textContent()).split("→");
+  // The old value has a unit only if it differs from the new one's.
+  const unit = (text) => text.match(/[a-z]+/)?.[0];
+  return texts.map((text) => parseFloat(text) * ((unit(text) ?? unit(texts.at(-1))) === "s" ? 1000 : 1));
 }
 
 const QUESTIONS = {
@@ -41,7 +44,8 @@ const QUESTIONS = {
     const page = await world.open("?lab=start&t=1s&select=app/1", options);
     await inspector(page).getByLabel("Duration of the new fault").selectOption("until end");
     await afterRun(page, () => press(inspector(page).getByRole("button", { name: "Slow", exact: true })));
-    assert.equal((await change(page, "p99", press)).length, 2, "the old value is beside the new one");
+    const [before, after] = await change(page, "p99", press);
+    assert.ok(after > before, `p99 rises from ${before} ms to ${after} ms`);
     await analyse(page, "Why are requests slow", press);
     await page.getByText(/slow requests/i).first().waitFor();
   },
