@@ -115,15 +115,15 @@ fn playback_restarts_before_a_scripted_fault() {
 
 #[test]
 fn the_example_outlasts_a_drag_and_a_link_but_not_the_seed() {
-    let opened = settle(visit("lab=saga-orchestration").after(Action::Introduce(99)));
+    let opened = settle(visit("lab=two-phase-commit").after(Action::Introduce(99)));
     let still = opened.playback.clip().still;
     let paused = opened.after(Action::Play(false)).after(Action::Seek(still));
-    let slow = settle(Rc::clone(&paused).after(set_control("latency", "20ms", false)));
+    let slow = settle(Rc::clone(&paused).after(set_control("global.latency", "1ms", false)));
     let linked = visit(&address_bar_link(&slow));
-    assert!(slow.playback.cursor() > still);
+    assert_ne!(drawing_of(&slow).ticks, drawing_of(&paused).ticks);
     assert_eq!(drawing_of(&slow).focus, drawing_of(&paused).focus);
     assert_eq!(drawing_of(&linked), drawing_of(&slow));
-    let busier = settle(slow.after(set_control("rate", "31/s", false)));
+    let busier = settle(slow.after(set_control("global.load", "1.5", false)));
     assert_ne!(drawing_of(&busier).focus, drawing_of(&paused).focus);
     let back = settle(settle(busier.after(Action::Undo)).after(Action::Undo));
     assert_eq!(drawing_of(&back), drawing_of(&paused));
