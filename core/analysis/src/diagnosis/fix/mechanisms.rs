@@ -1,5 +1,8 @@
 //! The cures of each mechanism, and the settings that affect it. The matches are exhaustive, so a new mechanism must declare both.
-#![expect(clippy::enum_glob_use, reason = "the rows of the tables would not fit on their lines")]
+#![cfg_attr(
+    not(test),
+    expect(clippy::enum_glob_use, reason = "the rows of the tables would not fit on their lines")
+)]
 
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Mechanism, Vacancy};
