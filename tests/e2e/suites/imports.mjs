@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { PREFIX } from "../harness.mjs";
-import { afterRun, alert, button, dialog, inspector, node, share, small, startEditing, typed, violations } from "../page.mjs";
+import { afterRun, alert, button, dialog, inspector, share, small, startEditing, typed, violations } from "../page.mjs";
 import { replaceText } from "../workspace.mjs";
 
 /** The scenario of `small()`. */
@@ -44,7 +44,7 @@ async function openFile(page, content) {
 }
 
 /** @param {import("playwright").Page} page */
-const showsLedger = (page) => node(page, "db").filter({ hasText: "Ledger" }).waitFor();
+const showsLedger = (page) => page.locator("#app svg.p-scene").first().filter({ hasText: "Ledger" }).waitFor();
 
 /** Opens the latency import of the store's read time. */
 async function latencyForm(world) {
