@@ -86,8 +86,8 @@ export const tests = {
   },
 
   "the address for a frame shows a lab": async (world) => {
-    for (const query of examples(world, /`(\?lab=[^`]*embed=1)`/g)) {
-      const page = await world.open(query);
+    for (const address of examples(world, /<iframe src="([^"]*embed=1)"/g)) {
+      const page = await world.open(address.replaceAll("&amp;", "&"));
       assert.equal(await page.evaluate(() => document.documentElement.dataset.state), "ready");
     }
   },
