@@ -35,6 +35,8 @@ const step = (page, name, key) => afterRun(page, () => slider(page, name).press(
 async function stepAndInspect(page) {
   await step(page, "rate", "ArrowRight");
   const figure = page.locator(".figure");
+  // The callout gets its cause after the numbers have arrived.
+  await figure.locator('svg[aria-label*="App 2 is down"]').waitFor();
   const first = await figure.innerHTML();
   await timeline(page).press("Home");
   await page.waitForFunction((before) => document.querySelector(".figure").innerHTML !== before, first);
