@@ -64,8 +64,9 @@ async function outOfSight(selectors) {
   };
   const isHidden = (selector) => !document.querySelector(selector) || ![...document.querySelectorAll(selector)].every(isInSight);
   if (document.querySelector(".c-checks > .c-failed")) selectors.push(".c-checks > .c-failed");
-  // The numbers settle a few frames after the run has arrived.
-  for (let frame = 0; frame < 30 && (frame < 3 || selectors.some(isHidden)); frame += 1) await new Promise(requestAnimationFrame);
+  // The layout settles a few frames after the run has arrived. A number that the earlier run lacked comes with the finding, which takes longer.
+  const maxFrames = () => (selectors.every((selector) => document.querySelector(selector)) ? 30 : 900);
+  for (let frame = 0; frame < maxFrames() && (frame < 3 || selectors.some(isHidden)); frame += 1) await new Promise(requestAnimationFrame);
   return selectors.filter(isHidden);
 }
 
