@@ -28,12 +28,12 @@ pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
 pub use crate::scenario::fault_sentence::{MESSAGE_LOSS, fault_sentence};
-pub use crate::scenario::introduction::{Introduction, IntroductionPage};
+pub use crate::scenario::introduction::{Introduction, IntroductionPage, ResolvedPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
 pub use crate::scenario::needs::{inactive_parameters, inactive_parameters_in};
 pub use crate::scenario::part_slider::{PartSetting, PartSlider, fault_values};
-pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, question, slider_names};
+pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, opening_text, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 pub use crate::scenario::typed::input_text;
 

@@ -16,10 +16,11 @@ const FIRST_RELEASE: &str = "f86a586";
 const RETUNED: &[(&str, u32, &str)] = &[];
 
 /// The keys of a scenario that only describe or present it.
-const PRESENTATION: [&str; 11] = [
+const PRESENTATION: [&str; 12] = [
     "title",
     "family",
     "question",
+    "opening",
     "introduction",
     "story",
     "claims",

@@ -11,7 +11,8 @@ use super::StepResult;
 const SHOWN_METRIC_COUNT: usize = 2;
 
 /// The keys of a lab that hold no settings of the run.
-const PROSE_KEYS: [&str; 6] = ["title", "question", "introduction", "story", "claims", "controls"];
+const PROSE_KEYS: [&str; 7] =
+    ["title", "question", "opening", "introduction", "story", "claims", "controls"];
 
 /// Each unit's symbol, with its base unit and its size in that unit.
 const UNITS: [(&str, &str, f64); 4] =

@@ -26,7 +26,7 @@ pub(crate) fn planning_events(key: &RunKey) -> u64 {
 }
 
 /// The keys that teach with a design, and do not affect its runs.
-const LESSON_KEYS: [&str; 9] = [
+const LESSON_KEYS: [&str; 10] = [
     "id",
     "story",
     "controls",
@@ -35,6 +35,7 @@ const LESSON_KEYS: [&str; 9] = [
     "default_sliders",
     "immune_to",
     "introduction",
+    "opening",
     "question",
 ];
 

@@ -142,7 +142,8 @@ fn split_scenario(document: &Document, is_lab: bool) -> (Map<String, Value>, Opt
         keys.remove("story").and_then(|story| story.as_object().cloned()).unwrap_or_default();
     if is_lab {
         keys.retain(|key, _| {
-            !["id", "family", "claims", "introduction", "question"].contains(&key.as_str())
+            !["id", "family", "claims", "introduction", "opening", "question"]
+                .contains(&key.as_str())
         });
         story.retain(|key, _| {
             ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())

@@ -7,6 +7,8 @@ use netsplit_base::params::{Field, Issues, place};
 use serde_json::Value;
 
 use super::document::{Origin, value_at};
+use super::introduction::ResolvedPage;
+use super::lesson::Lesson;
 use super::parameter::find_param;
 use super::question::{SLIDERS, slider_names};
 use super::{Document, POSITIONS, Scenario};
@@ -26,7 +28,7 @@ pub fn as_lab(mut document: Document) -> Document {
     document
 }
 
-/// Makes `changed` a lab if `original` is one, and they differ only in faults, positions and the settings of its controls, sliders and steps.
+/// Makes `changed` a lab if `original` is one, and they differ only in faults, positions and the settings of its controls, sliders, steps and introduction.
 pub fn inherit_lab(original: &Document, changed: &mut Document) {
     Origin::of_mut(changed).is_lab =
         is_lab(original) && (original == changed || has_only_offered_changes(original, changed));
@@ -56,8 +58,14 @@ fn has_only_offered_changes(lab: &Document, changed: &Document) -> bool {
     let (Ok(old), Ok(new)) = (lab.scenario(), changed.scenario()) else {
         return false;
     };
-    let sliders = slider_names(lab, SLIDERS);
-    let mut paths = offered_paths(&old, &sliders);
+    let mut names = slider_names(lab, SLIDERS);
+    for page in ResolvedPage::all(lab) {
+        names.extend(page.set.keys().cloned());
+    }
+    for index in 0..old.story.tries.0.len() {
+        names.extend(Lesson::of(lab, index).versus.keys().cloned());
+    }
+    let mut paths = offered_paths(&old, &names);
     if is_equal_outside(lab.value(), changed.value(), &paths) {
         return true;
     }
@@ -77,9 +85,9 @@ fn has_only_offered_changes(lab: &Document, changed: &Document) -> bool {
 }
 
 /// The paths that a lab invites its reader to change.
-fn offered_paths<'a>(lab: &'a Scenario, sliders: &'a [String]) -> Vec<&'a str> {
+fn offered_paths<'a>(lab: &'a Scenario, other_names: &'a [String]) -> Vec<&'a str> {
     let step_settings = lab.story.tries.0.iter().flat_map(|step| step.set.keys());
-    let mut paths: Vec<_> = step_settings.chain(sliders).collect();
+    let mut paths: Vec<_> = step_settings.chain(other_names).collect();
     paths.retain(|name| lab.controls.iter().all(|control| control.name != **name));
     for control in &lab.controls {
         paths.extend(control.path.iter().chain(&control.also));

@@ -103,14 +103,13 @@ declare! {
 declare! {
     /// The explanation that the page shows with a lab.
     pub struct Story {
-        /// The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look.
+        /// The lab's summary, which explains the pattern, the failure that the lab demonstrates and where to look.
         claim: String = String::new();
         /// The visualisation that the lab opens with, such as `consensus`, `queue:app` or `diagram` (the architecture diagram).
         figure: String = DIAGRAM.to_owned();
         /// The simulated time that the timeline shows when the lab opens. By default, a lab opens with its timeline positioned half a second after the first marked event.
         opens_at: Option<Span> = None, in 0.0..=86400.0;
-        /// Ids of the metrics that the lab shows as summary tiles, most important first. A lab that is embedded in another page shows
-        /// only its first three tiles.
+        /// Ids of the metrics that the lab is about, most important first. The stage shows the first two.
         tiles: Vec<String> = Vec::new();
         /// Names of up to three controls to show when the lab is embedded in another page.
         embed_controls: Vec<String> = Vec::new();
@@ -214,7 +213,7 @@ declare! {
         set: BTreeMap<String, Value> = BTreeMap::new();
         /// The simulated time at which playback of this experiment starts. By default, it starts just before an example of the experiment's effect.
         at: Option<Span> = None, in 0.0..=86400.0;
-        /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change
+        /// The parts of the page, such as metrics or the log, that this experiment opens or highlights. The experiment must change
         /// each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it.
         shows: Vec<StepTarget> = Vec::new();
     }
@@ -223,31 +222,31 @@ declare! {
 /// The page element that a suggested experiment ([`Try`]) opens or highlights.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum StepTarget {
-    /// The tile that displays the metric with this id.
+    /// The metric with this id.
     Metric(String),
-    /// The pass/fail badge of the built-in check with this id, and the details of any violation.
+    /// The result of the built-in check with this id, and the details of any violation.
     Verdict(String),
-    /// A tab below the diagram.
+    /// A detailed view of the run, such as the log.
     Tab(Tab),
-    /// The inspector panel for the named node, process or call.
+    /// The settings of the named node, process or call.
     Select(String),
 }
 
 one_entry! {
     StepTarget {
-        /// The metric whose tile is shown.
+        /// The metric that the stage shows.
         Metric(String) = "metric": "\"p99\"",
         /// The verdict whose evidence is shown.
         Verdict(String) = "verdict": "\"linearizable\"",
-        /// The tab that opens below the diagram.
+        /// The detailed view that opens.
         Tab(Tab) = "tab": "\"log\"",
-        /// The node, instance or call that opens in the inspector.
+        /// The node, instance or call whose settings open.
         Select(String) = "select": "\"app\"",
     }
 }
 
 choices! {
-    /// A tab below the diagram.
+    /// A detailed view of the run, such as the log.
     pub enum Tab {
         /// Time series charts.
         Charts = "charts",
@@ -263,11 +262,11 @@ choices! {
 }
 
 impl Tab {
-    /// Every tab, in display order.
+    /// Every view, in display order.
     pub const ALL: [Self; 5] =
         [Self::Charts, Self::Latencies, Self::Operations, Self::SpaceTime, Self::Log];
 
-    /// Looks up a tab by name.
+    /// Looks up a view by name.
     pub fn named(word: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|tab| tab.word() == word)
     }
@@ -336,7 +335,7 @@ impl Field for TryEntry {
         }
         let mut object = Object::open(value, path, issues)?;
         let step = Try::read_fields(&mut object, issues);
-        lesson::check_keys(&mut object, issues);
+        lesson::check_keys(&mut object, step.as_ref().and_then(|step| step.at), path, issues);
         object.close(issues);
         step.map(Self)
     }

@@ -76,6 +76,7 @@ const NONE_LABELS: &[(&str, &[&str], &str)] = &[
     ("story.", ANY_KEY, "not set"),
     ("challenge", ANY_KEY, "not set"),
     ("introduction", ANY_KEY, "not set"),
+    ("opening", ANY_KEY, "not set"),
     ("recorded", ANY_KEY, "not set"),
     ("id", &["id"], "not set"),
 ];

@@ -1,12 +1,13 @@
-//! The keys that give a lab step its control, comparison run and cause. They are kept only in the [`Document`], because they do not affect a run.
+//! The keys that give a lab step its control, comparison run, cause and moment. They are kept only in the [`Document`], because they do not affect a run.
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{self, Issues, Object, declare};
+use netsplit_base::params::{self, Issues, Object, Path, declare};
 use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::aliases::canonical_path;
+use super::question::OPENING_KEY;
 use super::{Document, Try};
 
 declare! {
@@ -23,35 +24,78 @@ declare! {
         /// A figure that shows one operation follows the first request that arrives at or after this time. By default, it follows
         /// a request that the cause affects.
         follow: Option<Span> = None, in 0.0..=86400.0;
+        /// The simulated time that the answer describes. Playback slows down before it, and rests there for two seconds. By default, it
+        /// is the outcome of the operation that the figure follows, or else `at`.
+        moment: Option<Span> = None, in 0.0..=86400.0;
+        /// Whether the figure shows its callout during this experiment.
+        callout: bool = true, @fixed;
+        /// Shows a second design beside the experiment's: the same settings with these overrides, keyed by control name or parameter path.
+        versus: BTreeMap<String, Value> = BTreeMap::new(), @fixed;
+        /// The names of the `versus` design and of the experiment's own. By default, they are named by what differs.
+        sides: Vec<String> = Vec::new(), @fixed;
     }
 }
 
 /// Validates the lesson keys while a step is being parsed.
-pub(super) fn check_keys(object: &mut Object<'_>, issues: &mut Issues) {
-    Lesson::read_fields(object, issues);
+pub(super) fn check_keys(
+    object: &mut Object<'_>,
+    start: Option<Span>,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    let Some(lesson) = Lesson::read_fields(object, issues) else { return };
+    if let Some((start, moment)) = start.zip(lesson.moment).filter(|(start, at)| at < start) {
+        let problem = format!("expected a time at or after `at` ({start}), found {moment}");
+        issues.add(&path.child("moment"), problem);
+    }
+    let name_count = lesson.sides.len();
+    if name_count > 0 && lesson.versus.is_empty() {
+        issues.add(&path.child("sides"), "expected `versus` beside `sides`, found none");
+    } else if !matches!(name_count, 0 | 2) {
+        issues.add(&path.child("sides"), format!("expected two names, found {name_count}"));
+    }
 }
 
 impl Lesson {
     /// Reads the lesson keys of the step at `index`, filling in the default for `control`.
     pub fn of(document: &Document, index: usize) -> Self {
         let steps = &document.value()["story"]["tries"];
-        let step = &steps[index];
-        let string_at = |key: &str| step[key].as_str().map(str::to_owned);
+        let previous = index.checked_sub(1).map_or(&Value::Null, |previous| &steps[previous]);
+        Self::from_keys(document, &steps[index], previous)
+    }
+
+    /// Reads the lesson keys of the scenario's `opening`.
+    pub fn of_opening(document: &Document) -> Self {
+        Self::from_keys(document, &document.value()[OPENING_KEY], &Value::Null)
+    }
+
+    fn from_keys(document: &Document, step: &Value, previous: &Value) -> Self {
         let settings = step["set"].as_object().into_iter().flatten();
-        let mut new_settings = settings.filter(|(name, value)| {
-            index == 0 || steps[index - 1]["set"].get(name) != Some(*value)
-        });
+        let mut new_settings =
+            settings.filter(|(name, value)| previous["set"].get(name) != Some(*value));
         let only_change = new_settings.next().filter(|_| new_settings.next().is_none());
         // The paths in `set` are already in canonical spelling.
-        let control = string_at("control").map(|name| match step["set"].get(&name) {
-            Some(_) => name,
-            None => canonical_path(document.value(), &name),
-        });
+        let canonical = |name: &str| match step["set"].get(name) {
+            Some(_) => name.to_owned(),
+            None => canonical_path(document.value(), name),
+        };
+        let control = step["control"].as_str().map(canonical);
+        let time_at = |key: &str| step.get(key).and_then(|time| params::read(time).ok());
+        let mut versus = BTreeMap::new();
+        for (name, value) in step["versus"].as_object().into_iter().flatten() {
+            let name = if name.contains('.') { canonical(name) } else { name.clone() };
+            versus.insert(name, value.clone());
+        }
+        let sides = step["sides"].as_array().into_iter().flatten();
         Self {
             control: control.or(only_change.map(|(name, _)| name.clone())),
             from: step.get("from").filter(|value| !value.is_null()).cloned(),
-            cause: string_at("cause"),
-            follow: step.get("follow").and_then(|time| params::read(time).ok()),
+            cause: step["cause"].as_str().map(str::to_owned),
+            follow: time_at("follow"),
+            moment: time_at("moment"),
+            callout: step.get("callout").and_then(|flag| params::read(flag).ok()).unwrap_or(true),
+            versus,
+            sides: sides.filter_map(Value::as_str).map(str::to_owned).collect(),
         }
     }
 

@@ -1,8 +1,8 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 use netsplit_replay::internal::{Episode, Example, Focus, Occurrence, Query};
-use netsplit_scenario::internal::Introduction;
+use netsplit_scenario::internal::ResolvedPage;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -21,9 +21,6 @@ const LEAD_IN_SECONDS: f64 = 0.5;
 /// The minimum length of a loop, and the maximum length of a wait within an operation, in seconds of playback.
 const MIN_LOOP_SECONDS: f64 = 2.5;
 const MAX_WAIT_SECONDS: f64 = 2.5;
-
-/// Seconds of playback for a page of an introduction.
-const PAGE_LOOP_SECONDS: f64 = 4.0;
 
 /// The part of a run that plays in a loop. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -84,23 +81,21 @@ impl Clip {
 
     /// The text and the loop of each page of a lab's introduction.
     pub fn introduction(document: &Document) -> Vec<(String, Self)> {
-        let Some(introduction) = Introduction::of(document) else {
-            return Vec::new();
-        };
-        let pages = introduction.timed_pages().map(|(from, page)| {
-            let (from, to) = (from.as_secs(), page.until.as_secs());
+        let pages = ResolvedPage::all(document).into_iter().map(|page| {
+            let from = page.from.as_secs();
+            let to = page.until.as_secs();
             let clip = Self {
                 range: (from, to),
-                still: from.midpoint(to),
-                focus: Some(Focus::first_request_from(introduction.follow)),
+                still: page.still.map_or(from.midpoint(to), Span::as_secs),
+                focus: page.follow.map(Focus::first_request_from),
                 message_time: None,
                 example: None,
                 focus_range: (from, to),
                 is_excerpt: true,
                 is_exact: true,
-                pace: vec![(from, 0.0), (to, PAGE_LOOP_SECONDS)],
+                pace: vec![(from, 0.0), (to, page.plays.as_secs())],
             };
-            (page.text.clone(), clip)
+            (page.text, clip)
         });
         pages.collect()
     }

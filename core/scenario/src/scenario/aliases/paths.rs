@@ -14,7 +14,7 @@ pub(in crate::scenario) fn normalize_paths(
     only_section: Option<&str>,
 ) -> Issues {
     let mut issues = Issues::default();
-    for name in ["faults", "controls", "claims", "story", "provenance"] {
+    for name in ["faults", "controls", "claims", "story", "introduction", "provenance"] {
         let section =
             scenario.get_mut(name).filter(|_| only_section.is_none_or(|selected| selected == name));
         let Some(mut section) = section.map(Value::take) else {

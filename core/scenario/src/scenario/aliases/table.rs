@@ -207,6 +207,8 @@ pub(super) static PATH_MAPS: &[Pattern] = &[
     &[At("claims"), Any, At("than")],
     &[At("story"), At("tries"), Any, At("set")],
     &[At("story"), At("table"), At("rows"), Any, At("set")],
+    &[At("introduction"), At("set")],
+    &[At("introduction"), At("pages"), Any, At("set")],
     &[At("provenance")],
 ];
 

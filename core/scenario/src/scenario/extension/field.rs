@@ -87,7 +87,7 @@ impl Field for Scenario {
         let settings = take(&GROUPS, &mut base_value, path, issues);
         let mut object = Object::open(&base_value, path, issues)?;
         let scenario = Self::read_fields(&mut object, issues);
-        introduction::check(&mut object, path, issues);
+        introduction::check(&mut object, value, path, issues);
         positions::check(&mut object, &value["nodes"], path, issues);
         challenge::check_section(&mut object, value, scenario.as_ref(), path, issues);
         recorded::check(&mut object, issues);
