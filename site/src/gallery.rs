@@ -1,6 +1,6 @@
 //! The static gallery page: the search, the learning paths, a few animated posters, then a card for every lab.
 
-use netsplit_core::presets::{LEARNING_PATHS, LearningPath, family_title};
+use netsplit_core::presets::{LearningPath, family_title, learning_paths};
 
 use crate::lab::{Lab, WIDE_SIZE};
 use crate::markup::{PageInfo, escape_html, first_sentence, titled_page};
@@ -18,7 +18,7 @@ pub(crate) const FEATURED_LABS: [&str; 4] =
 
 /// The page: the search, the learning paths, the featured labs, then the labs by family.
 pub(crate) fn render_page(labs: &[Lab]) -> String {
-    let paths = LEARNING_PATHS.iter();
+    let paths = learning_paths().iter();
     let paths: String =
         paths.map(|learning_path| render_learning_path(learning_path, labs)).collect();
     let families = labs.chunk_by(|lab, next| lab.gallery_entry.family == next.gallery_entry.family);
@@ -126,7 +126,7 @@ mod tests {
             assert!(lab.question.ends_with('?') && featured.contains(&escape_html(&lab.question)));
         }
         assert_eq!(featured.matches("../posters/").count(), FEATURED_LABS.len());
-        for id in LEARNING_PATHS.iter().flat_map(|path| path.labs) {
+        for id in learning_paths().iter().flat_map(|path| path.labs) {
             assert!(paths.contains(&format!("<a href=\"{id}/\">")), "{id}");
         }
     }

@@ -4,9 +4,10 @@
 
 use netsplit_core::editor::{self, Edit};
 use netsplit_core::experiment::challenge::{Grade, grade};
+use netsplit_core::internal::session::SUBJECTS;
 use netsplit_core::link::Link;
 use netsplit_core::params::Issues;
-use netsplit_core::presets::{self, LEARNING_PATHS};
+use netsplit_core::presets::{self, learning_paths};
 use netsplit_core::scenario::{self, Document, Locks};
 use netsplit_core::summary::CheckOutcome;
 use serde_json::{Value, json};
@@ -52,10 +53,21 @@ fn with_value(document: &Document, path: &str, value: Value) -> Document {
 }
 
 #[test]
-fn each_path_has_three_challenges_and_ends_in_the_workspace() {
+fn each_subject_of_the_home_page_begins_a_path() {
+    for (subject, lab) in SUBJECTS {
+        assert!(learning_paths().iter().any(|path| path.labs[0] == lab), "{subject}");
+    }
+    let labs: Vec<_> = learning_paths().iter().flat_map(|path| path.labs).collect();
+    for (index, lab) in labs.iter().enumerate() {
+        assert!(presets::find(lab).is_some() && !labs[..index].contains(lab), "{lab}");
+    }
+}
+
+#[test]
+fn each_path_ends_in_challenges_and_a_third_opens_the_workspace() {
     let mut challenges = presets::challenges().iter();
-    for path in LEARNING_PATHS {
-        assert_eq!(path.challenges.len(), 3);
+    for path in learning_paths() {
+        assert_eq!(path.challenges.len(), if path.title == "Sagas" { 1 } else { 3 });
         for (index, (id, title)) in path.challenges.iter().enumerate() {
             let challenge =
                 challenges.next().expect("the challenge and its solution are valid").document();

@@ -8,7 +8,7 @@ mod revisions;
 mod search;
 
 pub use challenges::{challenge, challenges};
-pub use paths::{LEARNING_PATHS, LearningPath};
+pub use paths::{LEARNING_PATHS, LearningPath, learning_paths};
 pub use revisions::{Revision, revisions};
 pub use search::{QUESTIONS, search, search_with_keywords};
 

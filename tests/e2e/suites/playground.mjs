@@ -131,7 +131,7 @@ export const tests = {
     const page = await world.open("?lab=quorum", PHONE);
     const path = page.getByRole("navigation", { name: "Learning path" });
     await page.locator(".story > summary").click();
-    await path.locator("[aria-current]", { hasText: "2" }).waitFor();
+    await path.locator("[aria-current]", { hasText: "1" }).waitFor();
     await afterRun(page, () => path.getByRole("link", { name: "Lab 3" }).click());
     await page.locator(".story > summary").click();
     await path.locator("[aria-current]", { hasText: "3" }).waitFor();

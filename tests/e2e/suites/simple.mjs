@@ -138,6 +138,9 @@ export const tests = {
 
   "the home page links to its subjects, and no other screen does": async (world) => {
     const page = await home(world);
+    await afterRun(page, () => page.locator(".c-controls [type=range]").first().press("ArrowRight"));
+    await shows(number(page, "p99"), /→/);
+    await afterRun(page, () => page.locator("[data-go=do]").click());
     const links = page.getByRole("navigation", { name: "Subjects" }).getByRole("link");
     assert.deepEqual(await links.allInnerTexts(), ["Consensus", "Quorums", "Sagas", "Resilience"]);
     await links.nth(1).click();

@@ -177,7 +177,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_step_shows_a_witness_of_its_cause() {
-    let is_on_path = |id| presets::LEARNING_PATHS.iter().any(|path| path.labs.contains(&id));
+    let is_on_path = |id| presets::learning_paths().iter().any(|path| path.labs.contains(&id));
     let problems: Vec<_> = crate::claims::selected_labs()
         .par_iter()
         .filter(|lab| netsplit_tests::is_full() || is_on_path(lab.id))

@@ -48,7 +48,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Challenges" }</h3>
             <p>
-                { "Each learning path under Labs ends with three challenges: meet the SLOs within a budget, while the load and the faults are locked. " }
+                { "Each learning path under Labs ends with challenges: meet the SLOs within a budget, while the load and the faults are locked. " }
                 <a href="./?lab=challenge-slow-dependency">{ "Try the first challenge" }</a>{ ", or " }<a href="./docs/challenges/">{ "write your own" }</a>{ "." }
             </p>
             <h3>{ "Your own design" }</h3>

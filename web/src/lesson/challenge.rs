@@ -1,7 +1,7 @@
 //! The heading of a challenge. `static/challenge.js` draws its goals, grade and hints.
 
 use netsplit_base::summary::Summary;
-use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_model::presets::{LearningPath, learning_paths};
 use netsplit_model::scenario::read_json;
 use netsplit_session::internal::checks;
 use netsplit_session::session::{Design, Source};
@@ -92,7 +92,7 @@ fn Panel(props: &PanelProps) -> Html {
 /// whole scenario has no lab id.
 fn position_in_path(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
     let scenario = read_json(challenge.locks().and(Some(challenge.text()))?.as_bytes()).ok()?;
-    LEARNING_PATHS.iter().find_map(|path| {
+    learning_paths().iter().find_map(|path| {
         let index = path.challenges.iter().position(|(id, _)| scenario["id"] == *id)?;
         Some((path, index))
     })
@@ -103,7 +103,7 @@ fn next_destination(path: &LearningPath, index: usize) -> Option<(&'static str, 
     if let Some((id, title)) = path.challenges.get(index + 1) {
         return Some((id, format!("Next challenge: {title}")));
     }
-    let next_path = LEARNING_PATHS.iter().skip_while(|candidate| *candidate != path).nth(1)?;
+    let next_path = learning_paths().iter().skip_while(|candidate| *candidate != path).nth(1)?;
     Some((next_path.labs.first()?, format!("Next path: {}", next_path.title)))
 }
 

@@ -2,7 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_model::presets::{
-    GalleryEntry, LEARNING_PATHS, LearningPath, QUESTIONS, family_title, search_with_keywords,
+    GalleryEntry, LearningPath, QUESTIONS, family_title, learning_paths, search_with_keywords,
 };
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -135,7 +135,7 @@ fn lab_listing(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> 
         <>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
-                <div class="g-paths">{ for LEARNING_PATHS.iter().map(|path| learning_path(path, all_labs, props)) }</div>
+                <div class="g-paths">{ for learning_paths().iter().map(|path| learning_path(path, all_labs, props)) }</div>
             </section>
             <details class="family questions">
                 <summary>{ "Find a lab by question" }</summary>

@@ -1,7 +1,7 @@
 //! Links along the learning paths.
 
 use netsplit_model::link::DEFAULT_LAB;
-use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_model::presets::{LearningPath, learning_paths};
 use netsplit_session::internal::SUBJECTS;
 use yew::prelude::*;
 
@@ -11,7 +11,7 @@ use crate::store::{Action, Dialog, Dispatch, DispatchExt, HistoryMode};
 
 /// The path that contains a lab, and the lab's index on it.
 fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {
-    LEARNING_PATHS.iter().find_map(|path| {
+    learning_paths().iter().find_map(|path| {
         let index = path.labs.iter().position(|id| *id == lab)?;
         Some((path, index))
     })
@@ -63,7 +63,7 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
 pub(crate) fn continue_link(lab: &str, dispatch: &Dispatch) -> Html {
     let next_lab = match locate_lab(lab) {
         Some((path, index)) => path.labs.get(index + 1),
-        None => LEARNING_PATHS[0].labs.first().filter(|_| lab == DEFAULT_LAB),
+        None => learning_paths()[0].labs.first().filter(|_| lab == DEFAULT_LAB),
     };
     let challenge = || Some((locate_lab(lab)?.0.challenges.first()?.0, "Challenge"));
     if let Some((id, label)) = next_lab.map(|id| (*id, "Next lab")).or_else(challenge) {

@@ -86,11 +86,9 @@ fn below_timeline(state: &StateHandle) -> Html {
 /// The step card with the lab's title. If the lab has a question, the part of the title after the colon is visually hidden.
 pub(crate) fn titled_step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let title = state.heading();
-    let is_welcome = state.settings.step_index().is_none()
-        && state.settings.lesson_position().prepared.is_some();
     let visible_len =
         title.find(':').filter(|_| !question(state.design()).is_empty()).unwrap_or(title.len());
-    let heading = if is_welcome {
+    let heading = if state.lesson.is_home(&state.settings) {
         html! { <><h1>{ WELCOME }</h1>{ crate::lesson::path::subject_links(&state.dispatcher()) }</> }
     } else {
         let name = html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> };

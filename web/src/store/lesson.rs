@@ -45,6 +45,8 @@ pub(crate) struct Lesson {
     story_seed: u32,
     /// True in an embed that shows the story's steps.
     embeds_steps: bool,
+    /// True if the lab was opened as the home page.
+    is_home: bool,
 }
 
 pub(super) enum LessonMessage {
@@ -73,6 +75,7 @@ impl Lesson {
             linked_step: View::read(&link.view).step.map(|step| Step::Try(step.index)),
             story_seed: if link.lab.is_some() { DEFAULT_SEED } else { linked_run(link).1 },
             embeds_steps: false,
+            is_home: false,
         }
     }
 
@@ -91,6 +94,7 @@ impl Lesson {
         match message {
             LessonMessage::Begin(entry) => {
                 self.embeds_steps |= entry.embeds_steps;
+                self.is_home = entry.is_home && settings.lab() == Some(DEFAULT_LAB);
                 let change = self.first_change(entry, settings, view);
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
@@ -169,8 +173,7 @@ impl Lesson {
         }
         // The home page is the first lab with its first fault disabled, which the reader then causes.
         let base = settings.lesson_position().base.clone();
-        (entry.is_home && settings.lab() == Some(DEFAULT_LAB))
-            .then(|| PendingChange::Prepare(Step::Introduction(0), base, home_edit()))
+        self.is_home.then(|| PendingChange::Prepare(Step::Introduction(0), base, home_edit()))
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
@@ -282,6 +285,11 @@ impl Lesson {
 
     pub(crate) fn story_seed(&self) -> u32 {
         self.story_seed
+    }
+
+    /// True on the home page, until the reader goes on to a step or to another scenario.
+    pub(crate) fn is_home(&self, settings: &Settings) -> bool {
+        self.is_home && settings.step_index().is_none()
     }
 
     pub(super) fn embeds_steps(&self) -> bool {

@@ -158,6 +158,10 @@ impl State {
             row.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
         let mut row = default_controls(design, row);
+        if self.lesson.is_home(&self.settings) {
+            // The lab's own control cures a fault that has not happened yet, and a phone shows only the first slider.
+            sort::by_key(&mut row, |control| control.standard.is_none());
+        }
         if is_custom_embed {
             row.truncate(MAX_SCENARIO_CONTROLS);
         }

@@ -27,6 +27,7 @@ pub fn challenges() -> &'static [Preset] {
         "challenge-fast-checkout",
         "challenge-pay-once",
         "challenge-dual-write",
+        "challenge-stuck-orders",
     ]
 }
 

@@ -13,7 +13,14 @@ pub struct LearningPath {
 }
 
 /// Every learning path (a recommended sequence of labs on one topic).
-pub const LEARNING_PATHS: [LearningPath; 4] = [
+pub const fn learning_paths() -> &'static [LearningPath] {
+    &PATHS
+}
+
+/// The first four learning paths. [`learning_paths`] lists all of them.
+pub const LEARNING_PATHS: [LearningPath; 4] = [PATHS[0], PATHS[1], PATHS[2], PATHS[3]];
+
+const PATHS: [LearningPath; 5] = [
     LearningPath {
         title: "Resilience",
         labs: &[
@@ -31,7 +38,7 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
     },
     LearningPath {
         title: "Replication",
-        labs: &["leader-follower", "quorum", "cap", "multi-leader", "vector-clocks"],
+        labs: &["quorum", "leader-follower", "cap", "multi-leader", "vector-clocks"],
         challenges: &[
             ("challenge-lost-writes", "Fail over without losing writes"),
             ("challenge-fresh-reads", "Read fresh data with two replicas down"),
@@ -41,9 +48,9 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
     LearningPath {
         title: "Consensus",
         labs: &[
-            "two-is-not-enough",
             "raft-election",
             "raft-replication",
+            "two-is-not-enough",
             "raft-partition",
             "paxos",
         ],
@@ -55,17 +62,16 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
     },
     LearningPath {
         title: "Events",
-        labs: &[
-            "sync-or-events",
-            "outbox",
-            "exactly-once",
-            "out-of-order-events",
-            "saga-orchestration",
-        ],
+        labs: &["sync-or-events", "outbox", "exactly-once", "out-of-order-events"],
         challenges: &[
             ("challenge-fast-checkout", "Take orders while services fail"),
             ("challenge-pay-once", "Process every payment exactly once"),
             ("challenge-dual-write", "Replace a dual write"),
         ],
+    },
+    LearningPath {
+        title: "Sagas",
+        labs: &["saga-orchestration", "saga-choreography", "two-phase-commit"],
+        challenges: &[("challenge-stuck-orders", "Complete or refund every order")],
     },
 ];

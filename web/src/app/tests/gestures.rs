@@ -85,6 +85,19 @@ fn one_change_on_the_home_page_gives_a_short_link() {
 }
 
 #[test]
+fn the_home_page_outlasts_its_first_click_and_leads_with_an_effective_slider() {
+    let state = home();
+    let sliders = state.shown_controls();
+    assert_eq!(sliders[0].name, "latency");
+    let clicked = state.after(Action::Step(Step::Introduction(0)));
+    assert!(clicked.lesson.is_home(&clicked.settings));
+    assert_eq!(clicked.shown_controls(), sliders);
+    let stepped = clicked.after(Action::Step(Step::Try(0)));
+    assert!(!stepped.lesson.is_home(&stepped.settings));
+    assert_eq!(stepped.shown_controls()[0].name, "attempts");
+}
+
+#[test]
 fn the_home_page_has_no_crash_until_the_first_click() {
     let state = home();
     assert_eq!(state.pending_target(), Some(Target::Part("app/2".to_owned())));
