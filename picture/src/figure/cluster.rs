@@ -36,7 +36,8 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     let cards = &drawing.cards;
     let em = canvas.em;
     let server_count = cards.iter().filter(|card| !card.rows.is_empty()).count();
-    let (ring, table) = split_area(canvas, area, server_count as f64);
+    let areas = (!drawing.logs.is_hidden).then(|| split_area(canvas, area, server_count as f64));
+    let ring = areas.map_or(area, |(ring, _)| ring);
     let discs = lay_out_discs(em, ring, server_count, cards.len() - server_count);
     let wire_point = |wire: u32, share: f64| {
         let [from, to] = [0, 1].map(|end| discs[drawing.wires[wire as usize].ends[end] as usize]);
@@ -49,10 +50,12 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     shade_partitions(canvas, drawing, &discs);
     draw_wires(canvas, drawing, &wire_point);
     canvas.layer = Layer::Shapes;
-    logs::draw_table(canvas, &cards[..server_count], &drawing.logs, table);
+    if let Some((_, table)) = areas {
+        logs::draw_table(canvas, &cards[..server_count], &drawing.logs, table);
+        canvas.taken.push(table);
+    }
     // The words of the table are always the same, so they do not count as clutter.
     canvas.words = 0;
-    canvas.taken.push(table);
     for ((card, disc), number) in cards.iter().zip(&discs).zip(1..) {
         canvas.targets.add_process(
             (&card.id, &card.name.text),

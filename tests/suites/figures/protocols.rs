@@ -83,6 +83,35 @@ fn a_write_commits_with_the_second_of_four_acknowledgements() {
 }
 
 #[test]
+fn logs_are_drawn_only_if_clients_write() {
+    for (reads, is_hidden) in [("100%", true), ("90%", false)] {
+        let (_, replay) =
+            run_store(&json!({ "mode": "raft", "replicas": 3 }), "2ms", reads, &json!([]));
+        assert_eq!(drawing_at(&replay, "consensus", 0.0).logs.is_hidden, is_hidden);
+    }
+}
+
+#[test]
+fn followers_show_their_timers_unless_these_would_flicker() {
+    for (timeout, expected) in [("400ms", 2), ("80ms", 0)] {
+        let raft = json!({ "mode": "raft", "replicas": 3, "election_timeout": timeout, "election_spread": timeout, "heartbeat": "20ms" });
+        let (_, replay) = run_store(&raft, "2ms", "0%", &json!([]));
+        let cards = drawing_at(&replay, "consensus", 2.0).cards;
+        assert_eq!(cards.iter().filter(|card| card.timer.is_some()).count(), expected);
+    }
+}
+
+#[test]
+fn last_write_wins_draws_no_version_vectors() {
+    for (conflicts, has_vectors) in [("last-write-wins", false), ("siblings", true)] {
+        let store = json!({ "mode": "multi-leader", "replicas": 2, "conflicts": conflicts });
+        let (_, replay) = run_store(&store, "50ms", "0%", &json!([]));
+        let bars = &drawing_at(&replay, "replicas", 2.0).lanes[0].bars;
+        assert_eq!(bars[0].label.text.contains('['), has_vectors, "{bars:?}");
+    }
+}
+
+#[test]
 fn servers_keep_their_places_in_a_partition() {
     let partition = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
     let (_, replay) = run_store(&json!({ "mode": "raft", "replicas": 5 }), "2ms", "0%", &partition);

@@ -37,6 +37,8 @@ pub(super) struct AppendHistory {
     applied_index_history: Vec<Vec<(Instant, u32)>>,
     /// The first entry that each truncation removed, with the time of the truncation.
     pub overwritten: Vec<Append>,
+    /// True if a client sends a write, or a log holds one.
+    pub has_writes: bool,
     pub traffic: Traffic,
 }
 
@@ -58,6 +60,7 @@ impl AppendHistory {
             by_index: Vec::new(),
             applied_index_history: vec![Vec::new(); processes.len()],
             overwritten: Vec::new(),
+            has_writes: recording.operations.iter().any(|request| request.kind.mutates()),
             traffic: Traffic::new(plan, recording, &processes),
             processes,
         };
@@ -69,6 +72,7 @@ impl AppendHistory {
                 Observed::Appended { index, term, value, .. } => {
                     let by_index = &mut appends.by_index;
                     let request = writer_of(value);
+                    appends.has_writes |= request.is_some();
                     by_index.resize(by_index.len().max(index as usize + 1), Vec::new());
                     by_index[index as usize].push(Append { index, term, at, process, request });
                 }

@@ -149,6 +149,8 @@ pub struct LogTable {
     pub epoch: String,
     /// A highlighted log index, with the number of its copies.
     pub marked: Option<(u32, Label)>,
+    /// True if the run has no writes, so that the servers get all the room.
+    pub is_hidden: bool,
 }
 
 /// A named set of lanes.

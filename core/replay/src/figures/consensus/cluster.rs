@@ -9,7 +9,7 @@ use super::leaders::{HIGHLIGHT_DURATION, StoreView};
 use super::{Consensus, network};
 use crate::figures::appends::{Append, WritePath};
 use crate::figures::causes::{CauseKey, effect_with_cause};
-use crate::figures::cursor::Cursor;
+use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
 use crate::figures::system::cards;
 
@@ -151,7 +151,9 @@ impl ClusterPainter<'_> {
         let followed_entry = path.map(|path| path.entry).filter(|entry| entry.at <= self.cursor.at);
         let marked_entry = followed_entry
             .or(self.first_uncommitted().filter(|_| !self.cursor.is_playing && path.is_none()));
+        let appends = &self.view.store.appends;
         LogTable {
+            is_hidden: !appends.has_writes && appends.overwritten.is_empty(),
             first: end
                 .saturating_sub(LOG_COLUMNS)
                 .next_multiple_of(SCROLL_STEP)
@@ -175,12 +177,13 @@ impl ClusterPainter<'_> {
         let status = cards::fault_status(self.cursor, process).0;
         let hears_leader =
             self.view.reachable[replica as usize] & self.view.role_mask(ReplicaRole::Leader) != 0;
+        // A timer that runs out faster would flicker with each heartbeat.
+        let is_timer_slow = self.view.store.max_timeout >= playback_second(self.cursor.plan) * 2;
         Card {
             id: member.id.clone(),
             name: status.style.label(&member.name),
             tag: Style::from(member.tone).label(&member.role),
-            // Heartbeats reset a follower's timer many times a second.
-            timer: member.timer.filter(|_| !hears_leader),
+            timer: member.timer.filter(|_| is_timer_slow || !hears_leader),
             rows: vec![self.log_row(replica, first_index)],
             notes: vec![
                 Style::Plain.label(&member.term),

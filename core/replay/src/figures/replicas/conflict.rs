@@ -214,7 +214,11 @@ impl MultiLeaderSource {
                     .iter()
                     .map(|sibling| self.value_label(&self.writes[*sibling as usize]));
                 let words = words.collect::<Vec<_>>().join(" + ");
-                format!("{words} {}", self.format_vector_clock(&state.clock))
+                match self.settings.conflicts {
+                    // Timestamps pick the winner, so a version vector would mislead.
+                    Conflicts::LastWriteWins => words,
+                    _ => format!("{words} {}", self.format_vector_clock(&state.clock)),
+                }
             }
             Data::Counter | Data::Set => self.value_and_clock_labels(state).swap_remove(0).0,
         }
