@@ -34,3 +34,5 @@ pub use crate::session::simple_view::{
     is_immune, is_slider, named_controls, opening_controls, question, raised_part_sliders,
     region_latencies, simple_figure, slider_paths,
 };
+pub use crate::session::slow_motion::REST_SECONDS;
+pub use crate::session::steps::{StepScene, step_rival};

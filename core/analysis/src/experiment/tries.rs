@@ -20,9 +20,13 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let list_path = Path::root().child("story").child("tries");
     for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = list_path.child(&index.to_string());
-        check_lesson(document, &Lesson::of(document, index), step, &path, &mut issues);
-        match changed(document, &step.set).and_then(|changed| plan(&changed)) {
-            Ok(plan) => check_time_and_views(step, &plan, &path, &mut issues),
+        let lesson = Lesson::of(document, index);
+        check_lesson(document, &lesson, step, &path, &mut issues);
+        match changed(document, &step.set).and_then(|design| Ok((plan(&design)?, design))) {
+            Ok((plan, design)) => {
+                check_time_and_views(step, &lesson, &plan, &path, &mut issues);
+                check_rival(&design, &lesson, &path, &mut issues);
+            }
             Err(problems) => {
                 for issue in problems.0 {
                     issues.add(&path.child("set"), issue.to_string());
@@ -69,11 +73,32 @@ fn check_lesson(
     }
 }
 
-fn check_time_and_views(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
-    if let Some(at) = step.at.filter(|at| *at > plan.duration) {
-        let problem =
-            format!("expected a time within the run (at most {}), found {at}", plan.duration);
-        issues.add(&path.child("at"), problem);
+fn check_rival(design: &Document, lesson: &Lesson, path: &Path, issues: &mut Issues) {
+    if lesson.versus.is_empty() {
+        return;
+    }
+    let problem =
+        match changed(design, &lesson.versus).and_then(|rival| plan(&rival).map(|_| rival)) {
+            Ok(rival) if rival.value() != design.value() => return,
+            Ok(_) => "expected a setting that differs from the step's, found none".to_owned(),
+            Err(problems) => problems.to_string(),
+        };
+    issues.add(&path.child("versus"), problem);
+}
+
+fn check_time_and_views(
+    step: &Try,
+    lesson: &Lesson,
+    plan: &Plan,
+    path: &Path,
+    issues: &mut Issues,
+) {
+    for (key, time) in [("at", step.at), ("moment", lesson.moment)] {
+        if let Some(at) = time.filter(|at| *at > plan.duration) {
+            let problem =
+                format!("expected a time within the run (at most {}), found {at}", plan.duration);
+            issues.add(&path.child(key), problem);
+        }
     }
     for (index, shown) in step.shows.iter().enumerate() {
         if let Err(problem) = check_shows_entry(shown, plan) {

@@ -1,5 +1,7 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
+mod rest;
+
 use netsplit_base::time::{Instant, Span};
 use netsplit_replay::internal::{Episode, Example, Focus, Occurrence, Query};
 use netsplit_scenario::internal::ResolvedPage;
@@ -8,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use super::FindingOptions;
 use crate::session::{Design, Outline, SpeedProfile};
+use rest::Rest;
 
 /// Seconds of playback at the default speed before and after the witness.
 const MARGIN_SECONDS: (f64, f64) = (1.5, 3.0);
@@ -43,6 +46,8 @@ pub struct Clip {
     is_exact: bool,
     /// The playback schedule, as `(simulated time, playback time)` pairs.
     pace: Vec<(f64, f64)>,
+    /// Present if a written text describes the still frame.
+    rest: Option<Rest>,
 }
 
 impl Clip {
@@ -89,13 +94,14 @@ impl Clip {
                 still: page.still.map_or(from.midpoint(to), Span::as_secs),
                 focus: page.follow.map(Focus::first_request_from),
                 message_time: None,
+                rest: None,
                 example: None,
                 focus_range: (from, to),
                 is_excerpt: true,
                 is_exact: true,
                 pace: vec![(from, 0.0), (to, page.plays.as_secs())],
             };
-            (page.text, clip)
+            (page.text, clip.resting(page.callout))
         });
         pages.collect()
     }
@@ -115,13 +121,14 @@ impl Clip {
         self.slow_down(SpeedProfile::of(outline), outline.duration)
     }
 
-    /// Adds the speed across the witness to the profile of a run with this duration.
+    /// Adds the speed across the witness, and the rest, to the profile of a run with this duration.
     pub fn slow_down(&self, profile: SpeedProfile, duration: f64) -> SpeedProfile {
-        profile.with_keyframes(&self.pace, duration)
+        profile.with_keyframes(&self.pace, duration).with_rest(self.rest_time(), duration)
     }
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
     pub fn query(&self, id: &str, at: f64, is_playing: bool) -> String {
+        let is_playing = is_playing && !self.is_near_rest(at);
         let focus = self.focus.filter(|_| self.covers(at, is_playing));
         self.query_following(id, focus, is_playing && !self.is_exact)
     }
@@ -147,6 +154,8 @@ pub(super) struct ClipTiming<'a> {
     pub moment: f64,
     /// True if `moment` was set explicitly.
     is_stated: bool,
+    /// True if the step's answer describes `moment` itself, and not just what follows it.
+    pub is_described: bool,
     /// The start of the loop, if it is fixed.
     pub start: Option<f64>,
     /// The latest end of the loop.
@@ -161,11 +170,15 @@ impl<'a> ClipTiming<'a> {
     pub(super) fn of(design: &'a Design, brief: &FindingOptions) -> Self {
         let step = brief.step.filter(|_| brief.fault.is_none() && brief.check.is_none());
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
+        let described = step
+            .filter(|_| brief.window.is_none())
+            .and_then(|index| design.step_scenes.get(index as usize)?.moment);
+        let stated = described.or(step.and_then(step_time));
         let mut timing = Self {
             design,
-            moment: step.and_then(step_time).unwrap_or(design.first_moment),
-            is_stated: design.has_opening_time && brief.check.is_none()
-                || step.and_then(step_time).is_some(),
+            moment: stated.unwrap_or(design.first_moment),
+            is_stated: design.has_opening_time && brief.check.is_none() || stated.is_some(),
+            is_described: described.is_some(),
             start: step.and_then(step_time),
             latest_end: design.outline.duration,
             next_fault: f64::INFINITY,
@@ -179,8 +192,7 @@ impl<'a> ClipTiming<'a> {
         let next_step_time = step
             .filter(|index| step_settings(*index).eq(step_settings(index + 1)))
             .and_then(|index| step_time(index + 1));
-        if let Some((start, next)) =
-            timing.start.zip(next_step_time).filter(|(start, next)| start < next)
+        if let Some((start, next)) = stated.zip(next_step_time).filter(|(start, next)| start < next)
         {
             let next_event_time =
                 timing.last_fault_start(f64::midpoint(start, next), next).unwrap_or(next);
@@ -227,13 +239,15 @@ impl<'a> ClipTiming<'a> {
         self.start.is_none_or(|start| {
             start <= to
                 && from < self.latest_end.min(self.next_fault)
-                && (self.is_fixed || from < start + MAX_WITNESS_DISTANCE * self.playback_second())
+                && (self.is_fixed
+                    || from
+                        < start.max(self.moment) + MAX_WITNESS_DISTANCE * self.playback_second())
         })
     }
 
     /// The distance of an occurrence from the ideal time, in nanoseconds. An occurrence that begins before a fixed loop start is penalised.
     pub(super) fn distance_from_ideal(&self, (from, to): (f64, f64)) -> u64 {
-        let seconds = match self.start {
+        let seconds = match self.start.filter(|_| !self.is_described) {
             Some(start) if from < start => {
                 start - from + MAX_WITNESS_DISTANCE * self.playback_second()
             }
@@ -253,7 +267,13 @@ impl<'a> ClipTiming<'a> {
         if self.is_fixed {
             return self;
         }
-        Self { start: None, is_stated: false, latest_end: self.design.outline.duration, ..self }
+        Self {
+            start: None,
+            is_stated: false,
+            is_described: false,
+            latest_end: self.design.outline.duration,
+            ..self
+        }
     }
 
     /// The loop for an example. Without its occurrence in a figure, that is the time around it.
@@ -279,6 +299,7 @@ impl<'a> ClipTiming<'a> {
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
             message_time: None,
+            rest: None,
             example: None,
             focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,

@@ -200,6 +200,7 @@ impl<'a> FindingSearch<'a> {
         // A step's written answer needs an example of what it says.
         let suits_answer = |clip: &Clip| {
             self.followed_request().is_none()
+                && !picker.timing.is_described
                 && first.is_some_and(|(cause, _)| shows(clip, cause, self.shown_profile))
         };
         let kept = brief.example.map(|example| picker.kept_clip(example));
@@ -228,12 +229,36 @@ impl<'a> FindingSearch<'a> {
             .or(chosen)
             .or_else(|| self.violation_clip(picker))
             .unwrap_or_else(|| picker.default_clip());
-        let clip = self.within_triggers(picker, clip);
+        let mut clip = self.within_triggers(picker, clip);
+        let written = self.written_lesson();
+        if written.is_some() {
+            clip = picker.at_own_moment(clip);
+        }
         let is_kept = clip.example().is_some() && !brief.is_answered && !brief.wants_harm;
         let hides_harm = harm.is_some_and(|cause| {
             is_kept && !shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
         });
-        (picker.with_example(clip), hides_harm)
+        clip = picker.with_example(clip);
+        if let Some(lesson) = written {
+            clip = picker.with_rest(clip, lesson.callout);
+        }
+        (clip, hides_harm)
+    }
+
+    /// The keys of the step or opening whose text describes the loop; `None` once the reader has chosen what to see.
+    fn written_lesson(&self) -> Option<Lesson> {
+        let FindingInputs { document, brief, .. } = self.inputs;
+        let is_readers = brief.fault.is_some()
+            || brief.check.is_some()
+            || brief.window.is_some()
+            || brief.wants_harm
+            || brief.example.is_some() && !brief.is_answered;
+        let lesson = match brief.step {
+            _ if is_readers => return None,
+            Some(index) => Lesson::of(document, index as usize),
+            None => brief.is_answered.then(|| Lesson::of_opening(document))?,
+        };
+        (is_lab(document) || lesson.moment.is_some() || !lesson.callout).then_some(lesson)
     }
 
     /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.

@@ -19,7 +19,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::edit_command::matching_step_document;
-use super::steps::{self, TrySetting};
+use super::steps::{self, StepScene, TrySetting};
 use super::{Documents, Outline};
 use crate::finding::clip::Clip;
 use crate::message_fault::opening::retimed_link;
@@ -44,6 +44,8 @@ pub struct Design {
     /// The name of each control, paired with each path that it sets.
     pub(super) control_paths: Vec<(String, String)>,
     try_settings: Vec<TrySetting>,
+    #[serde(default)]
+    pub(crate) step_scenes: Vec<StepScene>,
     /// Number of faults in the scenario.
     pub faults: u32,
     /// The scenario's fault definitions, as a JSON array.
@@ -110,6 +112,7 @@ impl Design {
             parts: part_controls(&part_sliders(&scenario, document, original), document, original),
             control_paths,
             try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
+            step_scenes: steps::step_scenes(&scenario, document),
             faults: faults.map_or(0, Vec::len) as u32,
             fault_list: document.get("faults").map_or_else(String::new, Value::to_string),
             nodes: nodes().map(name_and_label).collect(),

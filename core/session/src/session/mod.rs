@@ -22,8 +22,8 @@ mod request;
 pub(crate) mod scale;
 mod settings;
 pub(crate) mod simple_view;
-mod slow_motion;
-mod steps;
+pub(crate) mod slow_motion;
+pub(crate) mod steps;
 #[cfg(test)]
 mod tests;
 

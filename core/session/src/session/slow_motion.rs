@@ -27,6 +27,18 @@ const CUE_MARGINS: (f64, f64) = (0.15, 0.6);
 /// are many nanoseconds apart.
 const MIN_WITNESS_SPEED: f64 = 2e-5;
 
+/// How long playback rests at the moment that a written text describes, in seconds.
+pub const REST_SECONDS: f64 = 2.0;
+
+/// Playback brakes in stages before a rest, and speeds up likewise. Each stage divides the speed by this factor.
+const BRAKING_FACTOR: f64 = 4.0;
+
+/// Playback time of the slowest stage at the default speed, in seconds.
+const BRAKING_SECONDS: f64 = 0.5;
+
+/// The maximum number of stages.
+const MAX_BRAKING_STAGES: usize = 4;
+
 /// A time range that plays at a fraction of the chosen speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct SlowRange {
@@ -42,6 +54,10 @@ pub struct SpeedProfile {
     cue_ranges: Vec<SlowRange>,
     /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cue_ranges`.
     witness_ranges: Vec<SlowRange>,
+    /// Nested ranges around the rest, which limit any other speed.
+    braking_ranges: Vec<SlowRange>,
+    /// The instant at which playback rests, and the distance that it would cover meanwhile. Only [`Self::instants`] counts that distance.
+    rest: Option<(f64, f64)>,
 }
 
 impl SpeedProfile {
@@ -82,7 +98,7 @@ impl SpeedProfile {
             });
         }
         ranges.retain(|range| range.speed_factor < 1.0);
-        Self { cue_ranges: ranges, witness_ranges: Vec::new() }
+        Self { cue_ranges: ranges, ..Self::default() }
     }
 
     /// Sets the speeds so that playback follows `instants`, an ascending list of `(simulated time, playback time)` pairs in seconds.
@@ -101,16 +117,37 @@ impl SpeedProfile {
         Self { witness_ranges: ranges.collect(), ..self }
     }
 
+    /// Slows down around the instant at which playback rests.
+    pub(crate) fn with_rest(mut self, rest_time: Option<f64>, duration: f64) -> Self {
+        let Some(at) = rest_time else { return self };
+        let normal_speed = Self::default_speed(duration);
+        let [before, after] = [at - 1e-9, at].map(|time| self.speed_segment_at(time).0);
+        let mut speed_factor = before.min(after).min(1.0) / BRAKING_FACTOR;
+        while speed_factor < 1.0 && self.braking_ranges.len() < MAX_BRAKING_STAGES {
+            let reach = BRAKING_SECONDS * speed_factor * normal_speed;
+            let stage =
+                SlowRange { from: at - reach, to: at + reach, speed_factor, is_event: false };
+            self.braking_ranges.push(stage);
+            speed_factor *= BRAKING_FACTOR;
+        }
+        Self { rest: Some((at, REST_SECONDS * normal_speed)), ..self }
+    }
+
     /// The speed factor at an instant, and the next instant at which it may change.
     fn speed_segment_at(&self, at: f64) -> (f64, f64) {
         let mut factor = 1.0_f64;
         let mut end = f64::INFINITY;
+        let mut cue_ranges = &self.cue_ranges[..];
         match self.witness_ranges.iter().find(|range| at < range.to) {
-            Some(range) if range.from <= at => return (range.speed_factor, range.to),
+            Some(range) if range.from <= at => {
+                factor = range.speed_factor;
+                end = range.to;
+                cue_ranges = &[];
+            }
             Some(range) => end = range.from,
             None => {}
         }
-        for range in &self.cue_ranges {
+        for range in cue_ranges.iter().chain(&self.braking_ranges) {
             if at < range.from {
                 end = end.min(range.from);
             } else if at < range.to {
@@ -148,10 +185,18 @@ impl SpeedProfile {
         }
     }
 
-    /// Returns `count` animation frame times between `from` and `to`, in seconds. They are closer together in slow-motion ranges.
+    /// Returns `count` animation frame times between `from` and `to`, in seconds. They are closer together in slow-motion ranges, and equal during a rest.
     pub fn instants(&self, (from, to): (f64, f64), count: usize) -> Vec<f64> {
-        let step = self.distance(from, to) / (count.max(2) - 1) as f64;
-        let instant = |index| self.advance(from, step * index as f64).min(to);
+        let rest = self.rest.filter(|(at, _)| (from..=to).contains(at));
+        let (rest_time, rest_distance) = rest.unwrap_or((from, 0.0));
+        let lead_in = self.distance(from, rest_time);
+        let step = (self.distance(from, to) + rest_distance) / (count.max(2) - 1) as f64;
+        let instant = |index| match step * index as f64 {
+            distance if distance < lead_in => self.advance(from, distance),
+            distance => {
+                self.advance(rest_time, (distance - lead_in - rest_distance).max(0.0)).min(to)
+            }
+        };
         (0..count).map(instant).collect()
     }
 
@@ -183,6 +228,16 @@ mod tests {
             let seconds = profile.distance(5.0, 5.0 + length) / SpeedProfile::default_speed(30.0);
             assert!((seconds - 4.0).abs() < 1e-6, "{length}: {seconds}");
         }
+    }
+
+    #[test]
+    fn an_animation_brakes_and_rests_for_two_seconds() {
+        let profile = SpeedProfile::default().with_rest(Some(5.0), 20.0);
+        assert!((profile.distance(4.9, 5.0) - 0.4).abs() < 1e-9 && !profile.is_slow(4.8));
+        // The range takes 4.75 s, so these frames are 50 ms apart.
+        let instants = profile.instants((4.0, 6.0), 96);
+        assert_eq!(instants.iter().filter(|at| (**at - 5.0).abs() < 1e-9).count(), 40);
+        assert!(instants.is_sorted() && (instants[95] - 6.0).abs() < 1e-9);
     }
 
     #[test]

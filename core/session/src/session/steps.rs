@@ -1,8 +1,11 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
+use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{Lesson, input_text};
-use netsplit_scenario::scenario::{ControlState, Document, Try, Widget, parameters};
+use netsplit_scenario::scenario::{ControlState, Document, Scenario, Try, Widget, parameters};
 use serde::{Deserialize, Serialize};
+
+use super::Design;
 
 /// The welcome sentence that the UI shows above the introductory scenario.
 pub const WELCOME: &str = "Netsplit simulates distributed systems in your browser.";
@@ -50,6 +53,42 @@ pub struct TrySetting {
     pub from: Option<String>,
     /// A UI control for the parameter. Present only if `name` is a path and the current value differs from the original.
     pub parameter: Option<ControlState>,
+}
+
+/// The moment and the race that a step shows.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct StepScene {
+    /// The time that the answer describes, in seconds.
+    pub(crate) moment: Option<f64>,
+    /// The overrides that turn the step's design into its rival; empty if the step shows one design.
+    pub versus: Vec<(String, String)>,
+    /// The names of the rival and of the step's design; empty if they are named by what differs.
+    pub sides: Vec<String>,
+}
+
+impl StepScene {
+    /// The scene of the step with this index, if it is a race.
+    pub fn of_race(design: &Design, index: Option<u32>) -> Option<&Self> {
+        design.step_scenes.get(index? as usize).filter(|scene| !scene.versus.is_empty())
+    }
+}
+
+pub(super) fn step_scenes(scenario: &Scenario, document: &Document) -> Vec<StepScene> {
+    let scene = |index| {
+        let Lesson { moment, versus, sides, .. } = Lesson::of(document, index);
+        StepScene {
+            moment: moment.map(|at| at.min(scenario.duration).as_secs()),
+            versus: versus.iter().map(|(name, value)| (name.clone(), input_text(value))).collect(),
+            sides,
+        }
+    };
+    (0..scenario.story.tries.0.len()).map(scene).collect()
+}
+
+/// The design that races against `step_design`, if the step with this index has a valid `versus`.
+pub fn step_rival(step_design: &Document, index: u32) -> Option<Document> {
+    let versus = Lesson::of(step_design, index as usize).versus;
+    (!versus.is_empty()).then(|| changed(step_design, &versus).ok())?
 }
 
 pub(super) fn step_settings(
