@@ -312,8 +312,19 @@ impl<'a> CardLayout<'a> {
         canvas.draw_name(&self.card.name, (rect, Anchor::Start));
     }
 
-    /// Draws the box, the name and the content.
-    pub(super) fn draw(&self, canvas: &mut Canvas, longest_log: usize) {
+    /// The slot and the style of each token that is at a thread of this row, or moves to or from it.
+    fn slot_markers(&self, row: &Row, tokens: &[&Token]) -> Vec<(usize, Style)> {
+        let marker = |token: &&Token| {
+            let (own_row, places) = self.row_at(Stop::Middle, token.callee)?;
+            let slot = token.serial.checked_rem(places.slots.count)?;
+            (std::ptr::eq(own_row, row) && token.way.contains(&Stop::Middle))
+                .then_some((slot as usize, token.label.style))
+        };
+        tokens.iter().filter_map(marker).collect()
+    }
+
+    /// Draws the box, the name and the content. `tokens` are the requests in this card.
+    pub(super) fn draw(&self, canvas: &mut Canvas, tokens: &[&Token], longest_log: usize) {
         let card = self.card;
         let corner = (canvas.em * 0.75).min(self.rect.height / 3.0);
         if self.is_absent() {
@@ -339,7 +350,7 @@ impl<'a> CardLayout<'a> {
             );
         }
         for (row, places) in card.rows.iter().zip(&self.rows).filter(|_| self.keeps_content()) {
-            rows::draw(canvas, card, row, places, longest_log);
+            rows::draw(canvas, card, row, places, &self.slot_markers(row, tokens), longest_log);
             let label =
                 Rect { x: self.body.x, width: places.rect.x - self.body.x - 2.0, ..places.rect };
             canvas.try_draw_label(

@@ -83,8 +83,10 @@ fn draw_cards(
 ) {
     let boxes = &placement.cards;
     let longest_log = super::logs::longest_log(&drawing.cards);
-    for frame in frames {
-        frame.draw(canvas, longest_log);
+    for (frame, index) in frames.iter().zip(0..) {
+        let mut tokens = markers::by_importance(&drawing.tokens);
+        tokens.retain(|token| !token.is_on_wire && token.place == index);
+        frame.draw(canvas, &tokens, longest_log);
         if let Some(shard) = frame.card.shard {
             keys::draw_shard_stripe(canvas, shard, frame.rect);
         }

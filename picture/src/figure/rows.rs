@@ -11,6 +11,10 @@ use crate::scene::Anchor;
 const MAX_DOTS: u32 = 240;
 const MIN_PITCH: f64 = 6.5;
 
+/// The minimum spacing at which a free slot is a ring, and the width of that ring, in pixels.
+const MIN_RING_PITCH: f64 = 10.0;
+const RING_WIDTH: f64 = 1.25;
+
 /// The height of the names above a queue and its slots, in ems.
 pub(crate) const CAPTION_HEIGHT_EMS: f64 = 1.2;
 
@@ -60,30 +64,78 @@ impl Grid {
             .min(self.count.into()) as u32
     }
 
-    /// Draws runs of dots, out of `whole`, and returns their number of cells.
-    fn draw_dot_runs(&self, canvas: &mut Canvas, runs: &[(u32, Style)], whole: u32) -> u32 {
+    /// By cell: the style of its dot, for runs of items out of `whole`.
+    fn cell_styles(&self, runs: &[(u32, Style)], whole: u32) -> Vec<Option<Style>> {
         let mut sum = 0;
-        let mut next = 0;
+        let mut cells = Vec::new();
         for &(count, style) in runs {
             sum += count;
-            let end = self.scaled_cell_count(sum, whole);
-            self.draw_dots(canvas, Paint::Line(style), next..end);
-            next = end;
+            cells.resize(self.scaled_cell_count(sum, whole) as usize, Some(style));
         }
-        next
+        cells.resize(self.count as usize, None);
+        cells
     }
 
-    fn draw_dots(&self, canvas: &mut Canvas, paint: Paint, cells: std::ops::Range<u32>) {
-        if cells.is_empty() {
-            return;
+    fn draw_used_cells(&self, canvas: &mut Canvas, cells: &[Option<Style>]) {
+        let mut drawn = Vec::new();
+        for &style in cells.iter().flatten() {
+            if !drawn.contains(&style) {
+                drawn.push(style);
+                let path = self.reserve_dots(canvas, cells, Some(style));
+                canvas.stroke(Paint::Line(style), path, self.dot_size());
+            }
         }
-        let corners =
-            [cells.start - cells.start % self.rows, cells.end.next_multiple_of(self.rows) - 1];
-        let [first, last] = corners.map(|index| Rect::around(self.cell_center(index), 0.0, 0.0));
-        canvas.contents.push(first.united(last).grown(self.pitch.abs() / 2.0));
+    }
+
+    /// Draws rings where they fit, because a pale dot looks like the grey of wasted work.
+    fn draw_free_cells(&self, canvas: &mut Canvas, cells: &[Option<Style>]) {
+        let path = self.reserve_dots(canvas, cells, None);
+        if self.pitch < MIN_RING_PITCH {
+            return canvas.stroke(Paint::Class("f-free"), path, self.dot_size());
+        }
+        canvas.stroke(Paint::Line(Style::Plain), path.clone(), self.dot_size());
+        canvas.stroke(Paint::Class("f-symbol"), path, self.dot_size() - 2.0 * RING_WIDTH);
+    }
+
+    fn dot_size(&self) -> f64 {
+        self.pitch.abs() * 0.78
+    }
+
+    /// Returns the dots of the cells with a style, and keeps labels off their columns.
+    fn reserve_dots(
+        &self,
+        canvas: &mut Canvas,
+        cells: &[Option<Style>],
+        style: Option<Style>,
+    ) -> Path {
         let mut path = Path::default();
-        cells.for_each(|index| path.add_dot(self.cell_center(index)));
-        canvas.stroke(paint, path, self.pitch.abs() * 0.78);
+        let mut range = None;
+        for (index, _) in (0_u32..).zip(cells).filter(|(_, cell)| **cell == style) {
+            path.add_dot(self.cell_center(index));
+            range = Some((range.map_or(index, |(start, _)| start), index + 1));
+        }
+        if let Some((start, end)) = range {
+            let corners = [start - start % self.rows, end.next_multiple_of(self.rows) - 1];
+            let [first, last] =
+                corners.map(|index| Rect::around(self.cell_center(index), 0.0, 0.0));
+            canvas.contents.push(first.united(last).grown(self.pitch.abs() / 2.0));
+        }
+        path
+    }
+}
+
+/// Moves a dot of each marker's style into the marker's cell. Otherwise one request would seem to hold two threads.
+fn move_dots_under_markers(cells: &mut [Option<Style>], markers: &[(usize, Style)]) {
+    let mut covered = Vec::new();
+    for &(cell, style) in markers {
+        // A thread does not show that its request is a retry.
+        let style = if style == Style::Repeat { Style::Active } else { style };
+        let is_spare = |index: &usize| cells[*index] == Some(style) && !covered.contains(index);
+        let dot = (0..cells.len()).chain([cell]).rfind(is_spare);
+        if let Some(dot) = dot.filter(|_| !covered.contains(&cell)) {
+            cells.swap(cell, dot);
+            covered.push(cell);
+        }
     }
 }
 
@@ -219,11 +271,13 @@ fn full_queue_length(row: &Row) -> u32 {
     (f64::from(queue_length(row)) * f64::from(row.queue_scale)).sqrt() as u32
 }
 
+/// Draws a row. `markers` has the slot and the style of each request that is drawn on top of it.
 pub(super) fn draw(
     canvas: &mut Canvas,
     card: &Card,
     row: &Row,
     places: &RowLayout,
+    markers: &[(usize, Style)],
     longest_log: usize,
 ) {
     let rect = places.rect;
@@ -235,7 +289,8 @@ pub(super) fn draw(
             }
             if row.queue_scale > 0 {
                 canvas.draw_rect(Paint::Class("f-tray"), places.queue_background, canvas.em * 0.5);
-                places.queue.draw_dot_runs(canvas, &row.queue, full_queue_length(row));
+                let cells = places.queue.cell_styles(&row.queue, full_queue_length(row));
+                places.queue.draw_used_cells(canvas, &cells);
             } else if row.places == 0 {
                 canvas.stroke(
                     Paint::Class("f-wire"),
@@ -243,9 +298,11 @@ pub(super) fn draw(
                     canvas.em * 0.4,
                 );
             }
-            let used = places.slots.draw_dot_runs(canvas, &row.slots, row.places);
+            let mut cells = places.slots.cell_styles(&row.slots, row.places);
+            move_dots_under_markers(&mut cells, markers);
+            places.slots.draw_used_cells(canvas, &cells);
             if row.content != Content::Work {
-                places.slots.draw_dots(canvas, Paint::Class("f-free"), used..places.slots.count);
+                places.slots.draw_free_cells(canvas, &cells);
             }
         }
         Content::Outcomes => draw_outcomes(canvas, row, rect),
@@ -335,5 +392,26 @@ fn draw_log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
             &Label { style: entry.style, text },
             cell.grown(-(height * 0.07).min(2.0)),
         );
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_marker_covers_the_dot_of_its_own_thread() {
+        let [busy, wasted] = [Style::Active, Style::Idle].map(Some);
+        for (markers, expected) in [
+            (&[(3, Style::Active)][..], [wasted, busy, None, busy]),
+            (&[(1, Style::Active)], [wasted, busy, busy, None]),
+            (&[(0, Style::Repeat)], [busy, busy, wasted, None]),
+            (&[(2, Style::Active), (3, Style::Active)], [wasted, None, busy, busy]),
+            (&[(3, Style::Idle), (3, Style::Active)], [None, busy, busy, wasted]),
+        ] {
+            let mut cells = [wasted, busy, busy, None];
+            move_dots_under_markers(&mut cells, markers);
+            assert_eq!(cells, expected, "{markers:?}");
+        }
     }
 }
