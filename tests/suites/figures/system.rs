@@ -366,3 +366,20 @@ fn an_earlier_burst_of_successes_hides_no_outage() {
     let (_, replay) = run_lab("retry-jitter", &[("breaker", "true")]);
     assert_eq!(drawing_at(&replay, "system", 2.41).cards[0].notes[0].text, "100 % fail");
 }
+
+#[test]
+fn a_lone_request_is_neither_overdue_nor_a_burst() {
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "6s",
+        "nodes": { "users": { "kind": "client" }, "app": { "kind": "service", "handlers": { "any": [{ "work": "700ms" }] } } },
+        "workload": { "users": { "loop": "open", "to": "app", "rate": "1/s", "arrivals": "constant" } },
+    })).expect("valid");
+    let run = labs::run(&document, 1);
+    let replay = Replay::new(run.plan, run.recording);
+    for seconds in [2.1, 2.5] {
+        let drawing = drawing_at(&replay, "system", seconds);
+        let users = find_card(&drawing, "users");
+        assert_eq!((drawing.tokens.len(), &*users.tag.text), (1, ""));
+        assert!(users.notes.iter().all(|note| note.style == Style::Plain), "{:?}", users.notes);
+    }
+}

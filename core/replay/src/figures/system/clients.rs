@@ -20,6 +20,9 @@ const MIN_WINDOW_REQUESTS: u32 = 8;
 /// A harm is sporadic if fewer requests than this are expected to suffer it within the window of the charts.
 const MIN_EXPECTED_HARMS: u32 = 3;
 
+/// The minimum mean number of requests in the window of the charts from which a card states a rate.
+const MIN_RATE_REQUESTS: f64 = 3.0;
+
 impl SystemSource {
     /// The longest time range over which outcomes are counted. Like a fault, a breaker that closes starts a new range.
     pub(super) fn recent_time_range(&self, cursor: &Cursor<'_>) -> (Instant, Instant) {
@@ -68,6 +71,13 @@ pub(super) fn retry_percent(moment: &RunSnapshot<'_>, client: usize) -> u32 {
     (100.0 - 100.0 * requests.count() as f64 / attempts).round() as u32
 }
 
+/// False if requests are so rare that the window of the charts would make each look like a burst.
+fn is_rate_measurable(moment: &RunSnapshot<'_>) -> bool {
+    let recording = moment.recording;
+    let windows = recording.end.as_secs() / TimeAxis::of(recording).window().as_secs();
+    recording.sampled > 0 || recording.operations.len() as f64 >= MIN_RATE_REQUESTS * windows
+}
+
 impl CardBuilder<'_> {
     pub(super) fn show_client(&mut self) {
         let moment = self.moment;
@@ -86,7 +96,7 @@ impl CardBuilder<'_> {
         if let Some(route) = moment.plan.shape.client_routes[node] {
             let attempts =
                 recent_rate(moment, &moment.recording.routes[usize::from(route)].attempts);
-            if attempts >= 1.0 {
+            if attempts >= 1.0 && is_rate_measurable(moment) {
                 self.card.tag = Style::Plain.label(format!("{attempts:.0}/s"));
             }
         }

@@ -143,7 +143,10 @@ impl RequestIndex {
     /// Records the overdue requests. Otherwise a client would look healthy while all its requests hang.
     fn record_overdue(&mut self, plan: &Plan, recording: &Recording) {
         let overdue_threshold = |client| {
-            let usual_latency = self.initial_mean_latency(client).unwrap_or(0.0);
+            let usual_latency = self
+                .initial_mean_latency(client)
+                .or_else(|| self.first_latency(client))
+                .unwrap_or(0.0);
             Span::from_secs(usual_latency * OVERDUE_FACTOR).max(playback_second(plan).scaled(0.1))
         };
         let overdue_thresholds: Vec<_> =
@@ -164,6 +167,12 @@ impl RequestIndex {
             (Instant::ZERO + self.bin_width * 5, Instant::ZERO + self.bin_width * 10),
         )
         .mean_latency()
+    }
+
+    /// The latency of a client's first successful request, in seconds. Light traffic has no better measure of what is usual.
+    fn first_latency(&self, client: usize) -> Option<f64> {
+        let mut completions = self.completions[client].iter().flatten();
+        completions.find(|completion| completion.latency > 0.0).map(|first| first.latency.into())
     }
 
     pub(super) fn is_traced(&self, request: u32) -> bool {
