@@ -103,15 +103,31 @@ fn a_lab_with_five_changes_has_a_short_link_and_a_short_block() {
         let opened = Link::follow(&url).unwrap();
         let embedded = Link::follow(&as_block(&link).link.address()).unwrap();
         assert!(opened.document.scenario() == link.document.scenario(), "{url}");
-        let metrics = |link: &Link| {
+        let results = |link: &Link| {
             let summary = experiment::summarise(&link.document, 1).unwrap();
-            summary.metrics.iter().map(|metric| metric.value).collect::<Vec<_>>()
+            (summary.metrics.iter().map(|metric| metric.value).collect::<Vec<_>>(), summary.digest)
         };
-        assert_eq!(metrics(&embedded), metrics(&opened), "{url}");
+        assert_eq!(results(&embedded), results(&opened), "{url}");
         for copy in [opened, embedded] {
             let reference = with_sorted_sliders(&reference_run(&copy).unwrap().0);
             assert!(reference.scenario() == with_sorted_sliders(&earlier).scenario(), "{url}");
         }
+    }
+}
+
+#[test]
+fn a_race_with_shared_sliders_and_faults_has_a_short_block() {
+    for edits in
+        [["loss@db=2%", "errors@app=1%"], ["loss@db=2%", "crash db"], ["crash db", "loss@db=2%"]]
+    {
+        let mut link = Link::follow("?lab=start").unwrap();
+        for edit in edits {
+            change(&mut link.document, edit, 0);
+        }
+        let first = link.document.clone();
+        change(&mut link.document, "attempts=2", 0);
+        let text = block_text(&with_short_baseline(link, &first, 1));
+        assert!(text.contains("compare:\n  A: {}\n  B: { attempts: 2 }\n"), "{text}");
     }
 }
 

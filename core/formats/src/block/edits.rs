@@ -49,7 +49,8 @@ pub(super) fn between(original: &Document, document: &Document) -> Option<Change
     let mut sliders = Vec::new();
     let mut added = Vec::new();
     for fault in &faults {
-        match slider_setting(fault, document) {
+        // `set` precedes `faults`, and the digest of a run depends on the index of each timed fault.
+        match slider_setting(fault, document).filter(|_| added.is_empty()) {
             Some(setting) => sliders.push(setting),
             None => added.push(fault.clone()),
         }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
-use netsplit_model::internal::{Changes, View, reference_run, relative_run};
+use netsplit_model::internal::{Changes, View, reference_run, relative_run, with_sorted_sliders};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
@@ -97,8 +97,12 @@ fn compare_yaml(
     let names = if names[0] == names[1] { ["A", "B"] } else { names };
     let mut text = "compare:\n".to_owned();
     for (name, (document, seed)) in names.into_iter().zip(sides) {
-        let changes = edits::between(shared, document)
-            .filter(|changes| changes.added.is_empty() && changes.removed.is_empty());
+        let settings_for = |document: &Document| {
+            edits::between(shared, document)
+                .filter(|changes| changes.added.is_empty() && changes.removed.is_empty())
+        };
+        let changes =
+            settings_for(&with_sorted_sliders(document)).or_else(|| settings_for(document));
         let mut side = changes.as_ref().map_or_else(
             || json!({ "scenario": split_scenario(document, link.lab.is_some()).0 }),
             |changes| set_map(&changes.settings),
