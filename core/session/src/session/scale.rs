@@ -13,18 +13,23 @@ const MAX_STEPS: f64 = 1000.0;
 /// The target number of steps in a coarse scale, where every position is simulated.
 const COARSE_STEPS: u32 = 23;
 
+/// The number of equal steps with which a scale of added latency starts.
+const FINE_STEPS: u32 = 30;
+
 /// A slider's values in ascending order.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Scale {
     values: Vec<f64>,
     logarithmic: bool,
+    /// True if the steps grow from zero. A coarse scale keeps all of them.
+    starts_fine: bool,
 }
 
 impl Scale {
     /// Creates a scale from `min` to `max` for values of `kind`. If `step` is given, the values are that far apart.
     pub fn new(kind: Kind, (min, max): (f64, f64), logarithmic: bool, step: Option<f64>) -> Self {
         let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
-        let starts_fine = logarithmic && min <= 0.0;
+        let starts_fine = logarithmic && min <= 0.0 && step.is_none();
         let logarithmic = logarithmic && min > 0.0 && step.is_none();
         let step = step.map(|step| step.max((max - min) / MAX_STEPS));
         let candidates = if let Some(step) = step.filter(|step| *step > 0.0) {
@@ -32,7 +37,7 @@ impl Scale {
             let value = |index: u32| round_decimal(min + step * f64::from(index));
             (1..=count).map(value).collect()
         } else if starts_fine {
-            values_above_zero(max)
+            values_above_zero(kind, max)
         } else if logarithmic {
             logarithmic_values(min, max, is_integer)
         } else {
@@ -42,7 +47,7 @@ impl Scale {
         let mut values = vec![min];
         values.extend(candidates.into_iter().filter(is_interior));
         values.push(max);
-        Self { values, logarithmic }
+        Self { values, logarithmic, starts_fine }
     }
 
     /// Reduces the scale to about two dozen positions: both ends, the `anchors`, and the roundest value near each evenly spaced position that is not
@@ -59,6 +64,7 @@ impl Scale {
         let strides = [1, 2, 4, 5, 10, 20, 40, 50].into_iter();
         let stride = strides
             .min_by_key(|stride| (last_position / stride).abs_diff(COARSE_STEPS))
+            .filter(|_| !self.starts_fine)
             .unwrap_or(1);
         let has_whole_stride =
             !self.logarithmic || last_position <= COARSE_STEPS + COARSE_STEPS / 4;
@@ -85,7 +91,7 @@ impl Scale {
         }
         sort::by(&mut values, f64::total_cmp);
         values.dedup();
-        Self { values, logarithmic: self.logarithmic }
+        Self { values, ..*self }
     }
 
     /// The distance between the values of a linear scale that are `stride` positions apart.
@@ -160,12 +166,19 @@ fn logarithmic_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
         .collect()
 }
 
-/// The values of a logarithmic scale that starts at zero: the three decades below `max`. They are few enough for a coarse scale to keep them all.
-fn values_above_zero(max: f64) -> Vec<f64> {
+/// The values of a logarithmic scale that starts at zero: the three decades below `max`. A few milliseconds can saturate a thread pool, so
+/// a time also has each thousandth up to [`FINE_STEPS`].
+fn values_above_zero(kind: Kind, max: f64) -> Vec<f64> {
     const MANTISSAS: [f64; 9] = [1.0, 1.5, 2.0, 2.5, 3.0, 4.0, 5.0, 6.0, 8.0];
     let top = libm::exp10(libm::log10(max).ceil());
     let decades = [1e-3, 1e-2, 1e-1];
-    decades.map(|decade| MANTISSAS.map(|mantissa| round_decimal(top * decade * mantissa))).concat()
+    let mut fractions = decades.map(|decade| MANTISSAS.map(|mantissa| decade * mantissa)).concat();
+    if matches!(kind, Kind::Time) {
+        let fine = (1..=FINE_STEPS).chain((FINE_STEPS + 5..=60).step_by(5));
+        let coarse = fractions.into_iter().filter(|fraction| *fraction > 0.07);
+        fractions = fine.map(|step| f64::from(step) / 1e3).chain(coarse).collect();
+    }
+    fractions.into_iter().map(|fraction| round_decimal(top * fraction)).collect()
 }
 
 /// Rounds `size` down to 1, 2 or 5 times a power of ten.
@@ -259,12 +272,20 @@ mod tests {
     #[test]
     fn a_logarithmic_scale_from_zero_gives_half_its_length_to_small_values() {
         for max in [0.5, 1.0] {
-            let scale = Scale::new(Kind::Time, (0.0, max), true, None);
+            let scale = Scale::new(Kind::Share, (0.0, max), true, None);
             assert_eq!(scale.coarse(&[0.0]), scale);
             assert_eq!([0, 1, 13, 14].map(|at| scale.value(at)), [0.0, 0.001, 0.025, 0.03]);
             assert_eq!(scale.position(0.0), 0);
             assert!(scale.last() <= 28);
         }
+    }
+
+    #[test]
+    fn added_latency_has_every_millisecond_up_to_thirty() {
+        let scale = Scale::new(Kind::Time, (0.0, 0.5), true, None).coarse(&[0.0]);
+        let millis: Vec<_> = values(&scale).iter().map(|at| (at * 1e3).round() as u32).collect();
+        let rest = [35, 40, 45, 50, 55, 60, 80, 100, 150, 200, 250, 300, 400, 500];
+        assert_eq!(millis, (0..=30).chain(rest).collect::<Vec<_>>());
     }
 
     #[test]
