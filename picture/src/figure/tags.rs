@@ -63,7 +63,7 @@ fn tag_cards(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, boxes: &[Rect]) 
 }
 
 /// Draws a pill at the first spot where it covers nothing, or else at the last one.
-fn draw_pill(canvas: &mut Canvas, text: &str, spots: &[Point]) {
+pub(super) fn draw_pill(canvas: &mut Canvas, text: &str, spots: &[Point]) {
     let font = Font { is_bold: true, ..canvas.label_font(Style::Active) };
     let sheet = canvas.sheet;
     let width = (font.width(text) + font.size).min(sheet.width - 4.0);

@@ -59,7 +59,7 @@ export const tests = {
     const page = await world.open("?lab=two-phase-commit&embed=1", { reducedMotion: "reduce" });
     await button(page, /^“yes”/).press("Enter");
     await afterRun(page, () => popover(page).getByRole("slider", { name: /↔.* latency$/ }).press("ArrowRight"));
-    await shows(page.locator(".figure"), /↔ [^:]+: \+1 ms/);
+    await page.locator(".figure text", { hasText: /^\+1 ms$/ }).waitFor();
     await page.keyboard.press("Escape");
     await popover(page).waitFor({ state: "detached" });
     await page.getByRole("slider", { name: /↔.* latency$/ }).waitFor();

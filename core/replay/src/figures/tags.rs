@@ -18,6 +18,8 @@ pub struct Tag {
     pub part: String,
     /// The values, such as "+40 ms, 5 % loss".
     pub text: String,
+    /// In a figure with lanes, the indexes of the arrows that travel on the link.
+    pub arrows: Vec<u32>,
 }
 
 /// True if `id` is the node or instance `part`, or an instance of it.
@@ -40,7 +42,12 @@ impl Tag {
             let ends: Vec<_> = slider.ends().map(str::to_owned).collect();
             match tags.iter_mut().find(|tag| tag.ends == ends) {
                 Some(tag) => tag.text = format!("{}, {text}", tag.text),
-                None => tags.push(Self { ends, part: slider.part_label(topology), text }),
+                None => tags.push(Self {
+                    ends,
+                    part: slider.part_label(topology),
+                    text,
+                    arrows: Vec::new(),
+                }),
             }
         }
         tags
@@ -61,6 +68,11 @@ impl Tag {
         self.matches(ids, |id, end| is_within(id, end) || is_within(end, id))
     }
 
+    /// True if the node or instance `id` has a process at either end.
+    pub fn has_end(&self, id: &str) -> bool {
+        self.ends.iter().any(|end| is_within(id, end) || is_within(end, id))
+    }
+
     fn matches(&self, ids: &[&str], fits: fn(&str, &str) -> bool) -> bool {
         let is_pair = |(id, end): (&&str, &String)| fits(id, end);
         ids.len() == self.ends.len()
@@ -69,7 +81,29 @@ impl Tag {
     }
 }
 
-/// Adds the tags of a run, and removes the labels of wires that would repeat them. Lanes have no room for tags, so they are listed below.
+/// A tag goes on a message of its link, or else on the lane of an end. A part with neither is listed below the figure.
+fn add_to_lanes(tags: Vec<Tag>, topology: &Topology, drawing: &mut Drawing) {
+    for mut tag in tags {
+        for (index, arrow) in (0..).zip(&drawing.arrows) {
+            let ids = match &arrow.message {
+                Some(message) => message.ends.map(|end| &*topology.processes[end as usize].name),
+                None => arrow
+                    .lanes
+                    .map(|lane| drawing.lanes.get(lane as usize).map_or("", |lane| &lane.id)),
+            };
+            if tag.covers(&ids) {
+                tag.arrows.push(index);
+            }
+        }
+        if tag.arrows.is_empty() && !drawing.lanes.iter().any(|lane| tag.has_end(&lane.id)) {
+            drawing.latencies.push(tag.full_text());
+        } else {
+            drawing.tags.push(tag);
+        }
+    }
+}
+
+/// Adds the tags of a run, and removes the labels of wires that would repeat them.
 pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     let mut sliders = raised_sliders(moment.plan);
     // The status of a card gives its error rate already.
@@ -83,7 +117,7 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     });
     let tags = Tag::all(sliders, &moment.plan.shape.topology);
     if tags.is_empty() || drawing.cards.is_empty() {
-        return drawing.latencies.extend(tags.iter().map(Tag::full_text));
+        return add_to_lanes(tags, &moment.plan.shape.topology, drawing);
     }
     let has_other_cause = moment.plan.faults.iter().any(|fault| {
         matches!(fault.effect, Some(Effect::Latency(_) | Effect::Loss { .. }))

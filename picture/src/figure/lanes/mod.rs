@@ -4,6 +4,7 @@ mod histogram;
 mod labels;
 mod quorums;
 mod rows;
+mod tags;
 
 use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
 
@@ -109,6 +110,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         area.x,
     );
     draw_marks(canvas, &plot);
+    tags::draw(canvas, drawing, &plot, &tracks);
     labels::draw(canvas, drawing, &plot, &tracks, chart_area);
     draw_playhead(canvas, drawing, &plot, &tracks, chart_area);
 }
