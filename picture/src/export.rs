@@ -4,7 +4,8 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Highlight, set_highlight};
+use netsplit_replay::internal::drawing::{self, TimeMap};
+use netsplit_replay::internal::{Highlight, on_shared_axis, set_highlight};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
@@ -30,6 +31,8 @@ pub struct Renderer<'a> {
     replay: Replay,
     diagram: OnceLock<Diagram>,
     pub(crate) highlight: Highlight,
+    /// The time axes of all sides, if the run is one side of a race.
+    pub(crate) axes: Vec<TimeMap>,
     sheet: Sheet,
     size: (f64, f64),
 }
@@ -56,6 +59,7 @@ impl<'a> Renderer<'a> {
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
+            axes: Vec::new(),
             sheet: if height.is_some() {
                 Sheet::fixed(size, &positions)
             } else {
@@ -77,7 +81,7 @@ impl<'a> Renderer<'a> {
                 let latencies = netsplit_replay::internal::latencies(&self.run.plan, at);
                 let sliders = netsplit_scenario::internal::raised_sliders(&self.run.plan);
                 let mut diagram = Diagram::new(topology.clone(), latencies);
-                diagram.tags = netsplit_replay::internal::drawing::Tag::all(sliders, topology);
+                diagram.tags = drawing::Tag::all(sliders, topology);
                 diagram
             });
             let frame = self.replay.frame(at);
@@ -95,7 +99,13 @@ impl<'a> Renderer<'a> {
                 [DIAGRAM.to_owned()].into_iter().chain(ids),
             )
         })?;
+        let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
         Ok(figure::draw_on(&snapshot, &self.sheet, false).0)
+    }
+
+    /// The time axis of a figure that follows one operation.
+    pub(crate) fn axis(&self, id: &str, at: f64) -> Option<TimeMap> {
+        drawing::of(&self.replay.figure(id, Instant::from_secs(at))?).time_map.clone()
     }
 
     /// A chart with its title and legend. With a cursor, the legend has the values at that time.

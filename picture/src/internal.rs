@@ -10,6 +10,7 @@ use netsplit_replay::internal::drawing::Tag;
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
 pub use crate::poster::Poster;
+pub use crate::svg::collage::Collage;
 
 /// Draws a figure on a sheet, with buttons if `is_interactive`.
 pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Drawn {

@@ -9,6 +9,7 @@ use netsplit_formats::internal::variant_document;
 use netsplit_model::link::Link;
 use netsplit_replay::figures;
 use netsplit_replay::internal::Highlight;
+use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{DIAGRAM, question, value_text};
 use netsplit_scenario::runner::{self, Run};
@@ -147,13 +148,16 @@ impl Poster {
         let mut write_translated = |(x, y): (f64, f64), svg: &str| {
             let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
         };
+        let sides = self.panels.iter().filter(|_| self.panels.len() > 1);
+        let still = self.frame_times[self.still_frame_index];
+        let axes: Vec<_> = sides.filter_map(|side| side.axis(&self.clip, still)).collect();
         for (index, panel) in self.panels.iter().enumerate() {
             let (x, y) =
                 (size.0 * (index % columns) as f64, (top + size.1) * (index / columns) as f64);
             if has_captions {
                 write_translated((x, y), &svg::to_text(&panel.caption(size.0)));
             }
-            let frames = panel.render_frames(size, &self.frame_times, &self.clip)?;
+            let frames = panel.render_frames(size, &self.frame_times, &self.clip, &axes)?;
             let Scene { width, height, .. } = frames[self.still_frame_index];
             let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
             let corner =
@@ -220,14 +224,22 @@ impl Panel {
         }
     }
 
+    fn axis(&self, clip: &Clip, at: f64) -> Option<TimeMap> {
+        let PanelContent::Figure(id) = &self.content else { return None };
+        let renderer = Renderer::new(&self.document, &self.run, None, None).ok()?;
+        renderer.axis(&clip.query(id, at, false), at)
+    }
+
     fn render_frames(
         &self,
         size: (f64, f64),
         instants: &[f64],
         clip: &Clip,
+        axes: &[TimeMap],
     ) -> Result<Vec<Scene>, Issue> {
         let mut renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
         renderer.highlight = self.highlight.clone();
+        renderer.axes = axes.to_vec();
         let frame = |at: &f64| match &self.content {
             PanelContent::Figure(id) => {
                 renderer.figure(&clip.query(id, *at, instants.len() > 1), *at)

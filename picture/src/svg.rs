@@ -1,6 +1,7 @@
 //! Scenes as SVG text.
 
 mod animation;
+pub(crate) mod collage;
 
 use crate::geometry::Rect;
 use crate::number::print;

@@ -10,6 +10,7 @@ pub use crate::figures::episode::{Ending, Episode, FinalState};
 pub use crate::figures::example::{Example, Occurrence, Partner, name_checksum};
 pub use crate::figures::opening::opening_figure;
 pub use crate::figures::system::SYSTEM;
+pub use crate::figures::time_map::on_shared_axis;
 
 /// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
 pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option<Episode> {

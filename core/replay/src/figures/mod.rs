@@ -23,7 +23,7 @@ pub mod request;
 pub mod ring;
 pub(crate) mod system;
 mod tags;
-mod time_map;
+pub(crate) mod time_map;
 mod timeline;
 pub(crate) mod traffic;
 pub mod transaction;

@@ -1,6 +1,9 @@
 //! An increasing map from the elapsed time of an operation to a position on its time axis.
 
+use netsplit_base::sort;
 use serde::{Deserialize, Serialize};
+
+use super::Figure;
 
 /// The position that an endless operation approaches. Marks beyond it belong to the edge of the figure.
 const LIMIT: f64 = 0.98;
@@ -49,11 +52,56 @@ impl TimeMap {
         let elapsed = interpolate(&mut self.knots.iter().map(|&(time, x)| (x, time)), position);
         other.position(elapsed.unwrap_or(last * compression * compression))
     }
+
+    /// One axis for this operation and the `others`. Each interval between two events is weighted by the most room that any of them gives it.
+    fn shared_with(&self, others: &[Self]) -> Self {
+        let maps = || others.iter().chain([self]);
+        let all_knots = || maps().flat_map(|map| &map.knots);
+        let mut times: Vec<f64> = all_knots().map(|(time, _)| *time).collect();
+        sort::by(&mut times, f64::total_cmp);
+        times.dedup();
+        let mut length = 0.0;
+        let mut knots = vec![(times[0], length)];
+        for pair in times.windows(2) {
+            let ongoing = maps().filter(|map| map.knots[map.knots.len() - 1].0 >= pair[1]);
+            let widths = ongoing.map(|map| map.position(pair[1]) - map.position(pair[0]));
+            length += widths.fold(0.0, f64::max);
+            knots.push((pair[1], length));
+        }
+        let left = maps().map(|map| map.knots[0].1).fold(0.0, f64::max);
+        let right = all_knots().map(|(_, position)| *position).fold(0.0, f64::max);
+        for (_, position) in &mut knots {
+            *position = left + (right - left) * *position / length;
+        }
+        Self { knots, duration: self.duration }
+    }
+}
+
+/// Redraws one side of a race on the axis that all sides share, so that the slower operation is longer. `axes` may include the figure's own.
+/// `None` if there is no axis to share.
+pub fn on_shared_axis(figure: &Figure, axes: &[TimeMap]) -> Option<Figure> {
+    let fitted = figure.drawing.time_map.as_ref().filter(|_| !axes.is_empty())?;
+    let shared = fitted.shared_with(axes);
+    let mut aligned = figure.clone();
+    aligned.drawing.map_positions(&|position| fitted.convert(position, &shared));
+    aligned.drawing.time_map = Some(shared);
+    Some(aligned)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_slower_side_ends_later_on_a_shared_axis() {
+        let fast = TimeMap::new(vec![(0.0, 0.1), (0.001, 0.5), (0.02, 0.9)], 0.02).unwrap();
+        let slow = TimeMap::new(vec![(0.0, 0.1), (0.02, 0.3), (3.0, 0.7)], 3.0).unwrap();
+        let shared = fast.shared_with(std::slice::from_ref(&slow));
+        assert_eq!(shared.knots, slow.shared_with(&[fast.clone(), slow.clone()]).knots);
+        // Each of the three intervals has a width of 0.4 on one side, and so gets a third of 0.8.
+        assert!((fast.convert(0.9, &shared) - (0.1 + 1.6 / 3.0)).abs() < 1e-9);
+        assert!((slow.convert(0.7, &shared) - 0.9).abs() < 1e-9);
+    }
 
     #[test]
     fn a_later_time_is_further_right_on_any_map() {
