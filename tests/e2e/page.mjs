@@ -241,10 +241,8 @@ export async function metrics(page) {
   if (!openTab) return stageMetrics(page);
   const press = (target) => target.dispatchEvent("click");
   await explore(page, "Metrics", press);
+  await page.locator(".metrics[aria-busy=true]").waitFor({ state: "detached" });
   const numbers = await values(page, "number");
-  // These need a second run, without faults, which a built-in lab skips and an edited copy of it does not.
-  delete numbers.incident_cost;
-  delete numbers.incidents_per_year;
   await explore(page, openTab, press);
   return numbers;
 }

@@ -91,6 +91,22 @@ export const tests = {
     /Saga .* money in transit/,
   ),
 
+  "a race opens and reaches the address while every frame of playback is slow": async (/** @type {World} */ world) => {
+    world.moves = true;
+    const page = await world.open("?lab=start&attempts=2");
+    await button(page, "Pause").waitFor();
+    await timeline(page).evaluate((track) => {
+      const write = track.setAttribute.bind(track);
+      track.setAttribute = (name, value) => {
+        const until = performance.now() + (name === "aria-valuenow" ? 50 : 0);
+        while (performance.now() < until) write(name, value);
+        write(name, value);
+      };
+    });
+    await button(page, "Compare").press("Enter");
+    await page.waitForURL((url) => url.searchParams.has("baseline"));
+  },
+
   "both sides share the moment, a part's slider and a curve, and a name opens one side's settings": async (/** @type {World} */ world) => {
     world.prefetches = true;
     const page = await world.open("?lab=start&attempts=2&rate=50/s&controls=rate", { viewport: { width: 390, height: 667 } });

@@ -20,6 +20,8 @@ async function saved(page, name) {
 export const tests = {
   "what is drawn is saved as SVG and PNG": async (world) => {
     const page = await world.open(`?lab=${LAB}&figure=diagram`);
+    await page.locator("[data-metric=availability]").click();
+    const label = await page.locator(".large-chart h2").innerText();
     await share(page, "Picture");
     const svg = await saved(page, "SVG");
     assert.equal(svg.name, "diagram.svg");
@@ -28,7 +30,7 @@ export const tests = {
     assert.ok(!text.includes("var("), "no colour is missing elsewhere");
     const png = await saved(page, "PNG");
     assert.deepEqual([...png.bytes.subarray(1, 4)], [..."PNG"].map((letter) => letter.charCodeAt(0)));
-    await dialog(page).getByLabel("Picture", { exact: true }).selectOption({ index: 1 });
+    await dialog(page).getByLabel("Picture", { exact: true }).selectOption({ label });
     assert.notEqual((await saved(page, "SVG")).name, "diagram.svg");
   },
 
@@ -54,6 +56,19 @@ export const tests = {
     }, [...png.bytes]);
     assert.deepEqual(size, ["width", "height"].map((side) => 2 * text.match(` ${side}="([\\d.]+)"`)[1]));
     assert.ok(colours > 100, `the PNG has only ${colours} colours`);
+  },
+
+  "a race is saved with both sides, on one time axis": async (world) => {
+    const page = await world.open("?lab=quorum&r=3&baseline=");
+    await page.locator(".c-design svg text", { hasText: /^Stale read/ }).waitFor();
+    await share(page, "Picture");
+    const text = (await saved(page, "SVG")).bytes.toString();
+    assert.match(text, />R = 2<.*>Stale reads \d.*>R = 3</s);
+    for (const markup of [text, await page.locator(".c-race").innerHTML()]) {
+      // Both sides acknowledge the same write at the same time.
+      const places = [...markup.matchAll(/<text[^>]* x="([\d.]+)"[^>]*>acknowledged</g)].map(([, x]) => Math.round(x));
+      assert.ok(places.length === 2 && places[0] === places[1], places.join());
+    }
   },
 
   "a stretch of the run becomes a film while the page is used": async (world) => {

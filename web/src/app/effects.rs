@@ -3,6 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
+use gloo_timers::callback::Timeout;
 use netsplit_formats::run_export::Format;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::{Request, Response};
@@ -14,6 +15,7 @@ use crate::browser::theme::Theme;
 use crate::browser::{self, address};
 use crate::controls::field;
 use crate::evidence::change::use_explanation;
+use crate::evidence::incidents::use_incident_costs;
 use crate::evidence::requests::{use_latency_breakdown, use_log, use_state_tables, use_time_range};
 use crate::evidence::time_range::zoom_factor;
 use crate::lesson::loading::InitialLink;
@@ -28,6 +30,9 @@ use crate::store::{
 };
 use crate::ui::listener::use_listener;
 use crate::workers::session::{Report, SessionClient};
+
+/// A drag rests after this many milliseconds without a move.
+const DRAG_REST_MS: u32 = 600;
 
 /// Subscribes to the simulation worker and installs the hooks that send it requests.
 #[hook]
@@ -50,7 +55,15 @@ pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visibl
     use_state_tables(state, client);
     use_latency_breakdown(state, client);
     use_explanation(state, client);
-    use_playing(state, client, player, is_visible);
+    use_incident_costs(state);
+    use_playing(state, client, Rc::clone(&player), is_visible);
+    let set_rendering = move |is_rendering| {
+        if let Some(player) = &*player.borrow() {
+            player.set_rendering(is_rendering);
+        }
+    };
+    set_rendering(true);
+    use_effect(move || set_rendering(false));
 }
 
 /// Routes exports to a download, and all other reports to the reducer. During playback, responses pass through the player.
@@ -75,18 +88,30 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
     let last_requested = use_mut_ref(|| 0);
     // Delay the first run until the first lesson step is applied, because the step may change the settings and the playback time.
     let is_opening = state.runs.summary().is_none() && state.edits.is_busy();
-    if !is_opening && last_requested.replace(state.runs.newest_id()) != state.runs.newest_id() {
+    let deferred_request = use_mut_ref(|| None);
+    let run = state.runs.newest_id();
+    if !is_opening && last_requested.replace(run) != run {
         let (design, seed) = match state.comparison.pending_reference() {
             Some(reference) => (&reference.design, reference.seed),
             None => (state.design(), state.seed()),
         };
-        client.request(Request::Run {
-            run: state.runs.newest_id(),
-            scenario: design.text().to_owned(),
-            seed,
-            at: state.playback.cursor(),
-        });
+        let scenario = design.text().to_owned();
+        let at = state.playback.cursor();
+        deferred_request.replace(Some(Request::Run { run, scenario, seed, at }));
     }
+    use_memo((run, is_opening, state.defers_run()), |&(.., is_deferred)| {
+        let client = client.clone();
+        let send = move || {
+            if let Some(request) = deferred_request.take() {
+                client.request(request);
+            }
+        };
+        if is_deferred {
+            return Some(Timeout::new(DRAG_REST_MS, send));
+        }
+        send();
+        None
+    });
     let last_sent_edit = use_mut_ref(|| 0);
     if last_sent_edit.replace(state.edits.sent_count()) != state.edits.sent_count() {
         match (state.pending_edit_and_run(), state.edits.next_request(&state.settings)) {

@@ -3,6 +3,7 @@
 pub(crate) mod change;
 pub(crate) mod charts;
 pub(crate) mod detail;
+pub(crate) mod incidents;
 pub(crate) mod latency_breakdown;
 pub(crate) mod log;
 pub(crate) mod notices;

@@ -6,6 +6,7 @@ use super::rows;
 use crate::controls::state_tables;
 use crate::evidence::state_timelines;
 use crate::store::{Action, DispatchExt, STATE_TIMELINES, Selection, StateHandle, Tab};
+use crate::ui::icon::Icon;
 use crate::ui::labelled_dropdown;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
@@ -45,7 +46,21 @@ fn key_moments(state: &StateHandle) -> Html {
             </button>
         }
     };
-    html! { if !cues.is_empty() { <div class="cues"><h2>{ "Key moments" }</h2>{ for cues.iter().map(row) }</div> } }
+    let jump = |forward, icon: Icon, name: &'static str| {
+        let at = state.playback.next_mark(forward, state.outline(), &state.runs);
+        let onclick = state.dispatcher().callback(move |_| Action::Seek(at));
+        html! { <button type="button" class="quiet square" aria-label={name} title={name} {onclick}>{ icon.draw() }</button> }
+    };
+    html! {
+        <>
+            <div class="cue-steps">
+                <h2>{ "Key moments" }</h2>
+                { jump(false, Icon::Previous, "Previous cue, fault or violation") }
+                { jump(true, Icon::Next, "Next cue, fault or violation") }
+            </div>
+            <div class="cues">{ for cues.iter().map(row) }</div>
+        </>
+    }
 }
 
 /// The choice of a node, and its state tables at the cursor.

@@ -17,12 +17,13 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         return html! { <p class="hint">{ "There are no results yet." }</p> };
     };
     let earlier = finding::comparison_run(state).filter(|_| !state.runs.is_aborted());
+    let complete = |summary| state.runs.incidents().complete(summary).clone();
     let pinned: Vec<_> = state.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
     html! {
         <>
             { checks::draw(state, summary) }
             { notices(state) }
-            <Metrics key={state.runs.first_id()} summary={summary.clone()} earlier={earlier.map(|run| run.summary.clone())} {pinned} tab={state.panel.tab()}
+            <Metrics key={state.runs.first_id()} summary={complete(summary)} earlier={earlier.map(|run| complete(&run.summary))} is_busy={state.unmeasured_incident().is_some()} {pinned} tab={state.panel.tab()}
                 chosen={state.panel.chosen_metric().map(str::to_owned)} chart={state.panel.linked_chart().map(str::to_owned)} dispatch={state.dispatcher()} />
         </>
     }
@@ -33,6 +34,8 @@ struct MetricsProps {
     summary: Shared<Summary>,
     /// The results before the last change.
     earlier: Option<Shared<Summary>>,
+    /// True until the cost of an incident is measured.
+    is_busy: bool,
     /// Ids of the metrics on the stage.
     pinned: Vec<String>,
     /// Id of the metric whose definition is shown.
@@ -69,7 +72,7 @@ fn Metrics(props: &MetricsProps) -> Html {
         Some(rows::fold(title, &preview.unwrap_or_default(), unfolded.contains(&title), content))
     };
     html! {
-        <div class="metrics">
+        <div class="metrics" aria-busy={props.is_busy.to_string()}>
             <h2>{ "Numbers" }</h2>
             <div>{ for distinct(titles).into_iter().filter_map(group) }</div>
             <h2>{ "Charts" }</h2>

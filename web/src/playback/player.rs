@@ -48,6 +48,7 @@ pub(crate) struct PlaybackParams {
 pub(crate) struct Player {
     buffer: Rc<RefCell<FrameBuffer>>,
     held_figure: Rc<HeldFigure>,
+    is_rendering: Rc<Cell<bool>>,
     _timer: Interval,
 }
 
@@ -99,7 +100,12 @@ impl Player {
         let loop_buffer = Rc::clone(&buffer);
         let figure = Rc::new(HeldFigure { response: Cell::default(), dispatch: dispatch.clone() });
         let loop_figure = Rc::clone(&figure);
+        let is_rendering = Rc::new(Cell::new(false));
+        let skips_tick = Rc::clone(&is_rendering);
         let timer = Interval::new((FRAME_INTERVAL * 1000.0).round() as u32, move || {
+            if skips_tick.get() {
+                return;
+            }
             loop_figure.flush();
             let (frame, request) = loop_buffer.borrow_mut().tick(now());
             if let Some(request) = request {
@@ -109,7 +115,13 @@ impl Player {
                 dispatch.dispatch(Action::Tick(Shared::new(frame), seeks));
             }
         });
-        Self { buffer, held_figure: figure, _timer: timer }
+        Self { buffer, held_figure: figure, is_rendering, _timer: timer }
+    }
+
+    /// Holds back ticks between a render and its effects. After a slow render, Yew yields to the browser before it runs the effects, and then
+    /// prefers a new render to them. A tick in every such gap would starve all effects, including the one that stops this player.
+    pub(crate) fn set_rendering(&self, is_rendering: bool) {
+        self.is_rendering.set(is_rendering);
     }
 
     /// Buffers frames and figures, and dispatches any other response.

@@ -6,12 +6,12 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Uint8Array};
 use netsplit_base::summary::Summary;
+use netsplit_model::figures::Figure;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
-use netsplit_picture::internal::{Diagram, Sheet, draw_diagnosed, draw_figure};
+use netsplit_picture::internal::{Collage, Diagram, Sheet, draw_diagnosed, draw_figure, with_tags};
 use netsplit_picture::scene::Scene;
-use netsplit_picture::svg;
-use netsplit_replay::internal::Highlight;
+use netsplit_replay::internal::{Highlight, drawing, on_shared_axis};
 use netsplit_session::internal::{
     Clip, FindingKey, FindingOptions, FindingRequest, Update, region_latencies,
 };
@@ -23,14 +23,15 @@ use super::gif::GifWriter;
 use super::images::{self, Format};
 use crate::browser;
 use crate::browser::theme::Theme;
+use crate::store::FaultList;
 use crate::ui::shared::Shared;
 use crate::workers::session::{Report, SessionClient};
 
-/// The number of the dedicated worker's only run.
-const RUN_ID: u32 = 1;
-
 /// Width and height of an exported figure, in pixels before it is enlarged.
 const FIGURE_SIZE: (f64, f64) = (720.0, 380.0);
+
+/// The same for one side of a race.
+const SIDE_SIZE: (f64, f64) = (560.0, 380.0);
 
 /// Frames per animation.
 const FRAME_COUNT: usize = 80;
@@ -44,12 +45,26 @@ const LAST_FRAME_DELAY: u16 = 150;
 /// Target width in pixels, and the maximum scale used to reach it.
 const WIDTH_AND_MAX_SCALE: (f64, f64) = (960.0, 1.5);
 
-#[derive(Clone, Properties, PartialEq)]
-pub(crate) struct AnimationProps {
+/// A run to export.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Side {
     pub design: Shared<Design>,
     pub seed: u32,
-    /// The results of the run to export.
     pub summary: Shared<Summary>,
+    /// In a race, the side's name and its numbers.
+    pub caption: [String; 2],
+}
+
+/// One side at one instant. A figure is drawn only when the time axes of all sides are known.
+enum Snapshot {
+    Diagram(Scene),
+    Figure(Box<Figure>),
+}
+
+#[derive(Clone, Properties, PartialEq)]
+pub(crate) struct AnimationProps {
+    /// The page's run, or the sides of its race.
+    pub sides: Vec<Side>,
     /// The playback speed, which slows down around the run's notable events.
     pub profile: SpeedProfile,
     /// The playback loop, which selects the event that figures show.
@@ -83,9 +98,11 @@ struct ExportJob {
     props: AnimationProps,
     client: SessionClient,
     frame_times: Vec<f64>,
-    scenes: RefCell<Vec<Scene>>,
+    /// All frames of the first side, then those of the second, and so on.
+    snapshots: RefCell<Vec<Snapshot>>,
     status: UseStateSetter<ExportStatus>,
     highlight: RefCell<Highlight>,
+    awaits_picture: Cell<bool>,
     cancelled: Cell<bool>,
 }
 
@@ -126,8 +143,9 @@ impl ExportJob {
         let job = Rc::new(Self {
             client: SessionClient::start(None, Callback::noop()),
             frame_times: frame_times(&props),
-            scenes: RefCell::default(),
+            snapshots: RefCell::default(),
             highlight: RefCell::default(),
+            awaits_picture: Cell::new(false),
             cancelled: Cell::new(false),
             props,
             status,
@@ -138,56 +156,66 @@ impl ExportJob {
             Report::Response(response) => listening_job.receive(*response),
             Report::Update(Update::Found(found)) => {
                 listening_job.highlight.replace(found.1.highlight().clone());
-                listening_job.request_next_or_save(Vec::new());
+                listening_job.request_picture(listening_job.props.figure.as_deref());
             }
             Report::Update(_) => {}
         }));
-        job.client.request(Request::Run {
-            run: RUN_ID,
-            scenario: job.props.design.text().to_owned(),
-            seed: job.props.seed,
-            at: 0.0,
-        });
+        job.proceed();
         job
     }
 
-    /// Handles a worker response: draws any frames it contains and continues the export.
+    /// The index of the side in progress, and that of its next frame.
+    fn position(&self) -> (usize, usize) {
+        let count = self.snapshots.borrow().len();
+        (count / self.frame_times.len(), count % self.frame_times.len())
+    }
+
+    fn run_id(&self) -> u32 {
+        self.position().0 as u32 + 1
+    }
+
+    fn sheet(&self, side: &Side) -> Sheet {
+        let size = if self.props.sides.len() > 1 { SIDE_SIZE } else { FIGURE_SIZE };
+        Sheet::document(size, &side.summary.topology, side.design.positions())
+    }
+
+    /// Handles a worker response: keeps any frames it contains and continues the export.
     fn receive(self: &Rc<Self>, response: Response) {
-        let mut scenes = self.scenes.take();
-        let sheet = Sheet::document(
-            FIGURE_SIZE,
-            &self.props.summary.topology,
-            self.props.design.positions(),
-        );
+        let Some(side) = self.props.sides.get(self.position().0) else { return };
+        let wanted_figure = self.props.figure.as_deref().unwrap_or_default();
         match response {
             // A picture shows causes, so request the run's analysis (its finding) before drawing.
-            Response::Ran { .. } => {
+            Response::Ran { run, .. } => {
+                let brief = FindingOptions::default();
                 return self.client.find(&FindingRequest {
-                    key: FindingKey {
-                        run: RUN_ID,
-                        before: None,
-                        variant: None,
-                        brief: FindingOptions::default(),
-                    },
-                    run: (self.props.design.text().to_owned(), self.props.seed),
+                    key: FindingKey { run, before: None, variant: None, brief },
+                    run: (side.design.text().to_owned(), side.seed),
                     before: None,
                 });
             }
+            // A later run comes with the last requested figure, which lacks its causes.
+            _ if !self.awaits_picture.take() => return,
             Response::Frames { frames, .. } => {
-                let latencies = region_latencies(&self.props.design).to_vec();
-                let diagram = Diagram::new(self.props.summary.topology.clone(), latencies);
-                scenes.extend(frames.iter().map(|frame| {
-                    draw_diagnosed(
-                        &diagram,
-                        &sheet,
-                        (frame, &self.highlight.borrow()),
-                        &Marks::default(),
-                    )
-                    .scene
-                }));
+                let topology = &side.summary.topology;
+                let diagram =
+                    Diagram::new(topology.clone(), region_latencies(&side.design).to_vec());
+                let diagram = with_tags(diagram, FaultList::of(&side.design).tags(topology));
+                let sheet = self.sheet(side);
+                let highlight = self.highlight.borrow();
+                for frame in &frames {
+                    let drawn =
+                        draw_diagnosed(&diagram, &sheet, (frame, &highlight), &Marks::default());
+                    self.snapshots.borrow_mut().push(Snapshot::Diagram(drawn.scene));
+                }
             }
             Response::Figure { figure: Some(figure), .. } => {
-                scenes.push(draw_figure(&figure, &sheet, false).scene);
+                self.snapshots.borrow_mut().push(Snapshot::Figure(figure));
+            }
+            // As on the stage, a side that lacks the figure shows its most specific one.
+            Response::Figure { names, .. }
+                if !names.iter().any(|name| name.matches(wanted_figure)) =>
+            {
+                return self.request_picture(names.first().map(|name| name.id.as_str()));
             }
             _ => {
                 return self.status.set(ExportStatus::Failed(
@@ -195,53 +223,84 @@ impl ExportJob {
                 ));
             }
         }
-        self.request_next_or_save(scenes);
+        self.proceed();
     }
 
-    /// Requests the next scene, or saves the file.
-    fn request_next_or_save(self: &Rc<Self>, scenes: Vec<Scene>) {
-        let Some(&at) = self.frame_times.get(scenes.len()) else {
-            let job = Rc::clone(self);
-            return spawn_local(async move {
-                let render_failure = || {
-                    ExportStatus::Failed(
-                        "This browser could not render the animation frames.".to_owned(),
-                    )
-                };
-                job.status.set(job.save(scenes).await.unwrap_or_else(render_failure));
-            });
-        };
-        self.scenes.replace(scenes);
-        self.client.request(match self.props.figure.clone() {
-            Some(id) => Request::Figure {
-                run: RUN_ID,
-                at,
-                id: self.props.clip.query(&id, at, self.frame_times.len() > 1),
-            },
-            None => Request::Frames { run: RUN_ID, at: self.frame_times.clone() },
+    /// Requests the next run or picture, or saves the file.
+    fn proceed(self: &Rc<Self>) {
+        let (side, frame) = self.position();
+        match self.props.sides.get(side) {
+            Some(side) if frame == 0 => self.client.request(Request::Run {
+                run: self.run_id(),
+                scenario: side.design.text().to_owned(),
+                seed: side.seed,
+                at: 0.0,
+            }),
+            Some(_) => self.request_picture(self.props.figure.as_deref()),
+            None => {
+                let job = Rc::clone(self);
+                spawn_local(async move {
+                    let reason = "This browser could not render the animation frames.";
+                    let failure = || ExportStatus::Failed(reason.to_owned());
+                    job.status.set(job.save().await.unwrap_or_else(failure));
+                });
+            }
+        }
+    }
+
+    /// Requests the next frame of a figure, or all frames of the diagram.
+    fn request_picture(&self, figure: Option<&str>) {
+        let run = self.run_id();
+        let at = self.frame_times[self.position().1];
+        let is_playing = self.frame_times.len() > 1;
+        self.awaits_picture.set(true);
+        self.client.request(match figure {
+            Some(id) => Request::Figure { run, at, id: self.props.clip.query(id, at, is_playing) },
+            None => Request::Frames { run, at: self.frame_times.clone() },
         });
     }
 
+    /// Draws all sides in the frame with this index.
+    fn draw(&self, frame: usize) -> Collage {
+        let snapshots = self.snapshots.borrow();
+        let snapshots = snapshots[frame..].iter().step_by(self.frame_times.len());
+        let mut axes = Vec::new();
+        for snapshot in snapshots.clone().filter(|_| self.props.sides.len() > 1) {
+            if let Snapshot::Figure(figure) = snapshot {
+                axes.extend(drawing::of(figure).time_map.clone());
+            }
+        }
+        let sides = self.props.sides.iter().zip(snapshots).map(|(side, snapshot)| {
+            let scene = match snapshot {
+                Snapshot::Diagram(scene) => scene.clone(),
+                Snapshot::Figure(figure) => {
+                    let aligned = on_shared_axis(figure, &axes);
+                    draw_figure(aligned.as_ref().unwrap_or(figure), &self.sheet(side), false).scene
+                }
+            };
+            (side.caption.each_ref().map(String::as_str), scene)
+        });
+        Collage::of(sides.collect())
+    }
+
     /// Saves the file. Returns `None` if rendering fails or the export is cancelled.
-    async fn save(&self, scenes: Vec<Scene>) -> Option<ExportStatus> {
+    async fn save(&self) -> Option<ExportStatus> {
         let props = &self.props;
-        let first_scene = scenes.first()?;
+        let first = self.draw(0);
+        let Scene { width, height, .. } = first.base;
         let colours = images::resolve_theme(props.theme);
         if props.format != Format::Gif {
-            let text = svg::standalone(first_scene, colours);
-            images::save_svg_or_png(
-                &props.title,
-                text,
-                (first_scene.width, first_scene.height),
-                props.format,
-            );
+            let text = first.to_svg(colours);
+            images::save_svg_or_png(&props.title, text, (width, height), props.format);
             return Some(ExportStatus::SavedStill);
         }
-        let scale = (WIDTH_AND_MAX_SCALE.0 / first_scene.width).min(WIDTH_AND_MAX_SCALE.1);
-        let size = (first_scene.width * scale, (first_scene.height + FOOTER_HEIGHT) * scale);
+        let scale = (WIDTH_AND_MAX_SCALE.0 / width).min(WIDTH_AND_MAX_SCALE.1);
+        let size = (width * scale, (height + FOOTER_HEIGHT) * scale);
         let mut writer = GifWriter::new(size.0.round() as u16, size.1.round() as u16).ok()?;
-        for (index, (scene, at)) in scenes.into_iter().zip(&self.frame_times).enumerate() {
-            let text = svg::standalone(&with_timestamp(scene, *at), colours);
+        for (index, at) in self.frame_times.iter().enumerate() {
+            let mut picture = self.draw(index);
+            picture.base = with_timestamp(picture.base, *at);
+            let text = picture.to_svg(colours);
             let pixels = images::read_pixels(&images::rasterize(&text, size).await?)?;
             let is_last = index + 1 == FRAME_COUNT;
             writer.add_frame(pixels, if is_last { LAST_FRAME_DELAY } else { FRAME_DELAY }).ok()?;

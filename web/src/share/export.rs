@@ -1,11 +1,13 @@
 //! Exports of the page: figures, the diagram and charts as SVG or PNG, and a time range as a GIF.
 
 use netsplit_picture::number::trimmed;
+use netsplit_scenario::internal::value_text;
 use yew::prelude::*;
 
-use super::animation::{Animation, AnimationProps};
+use super::animation::{Animation, AnimationProps, Side};
 use super::images::{self, DIAGRAM_TITLE, Format, Picture};
 use crate::store::State;
+use crate::store::race::Variant;
 use crate::ui::{input_value, labelled_dropdown};
 
 #[derive(Properties, PartialEq)]
@@ -33,7 +35,9 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
         figure,
         page_picture: drawn,
     };
-    let pictures = images::exportable_pictures();
+    let mut pictures = images::exportable_pictures();
+    // The diagrams of a race are exported together.
+    pictures.retain(|picture| !(picture.is_diagram() && state.race.is_active()));
     let mut targets = Vec::new();
     if !pictures.iter().any(Picture::is_diagram) {
         targets.push(new_target(DIAGRAM_TITLE, None, None));
@@ -49,6 +53,34 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
     targets
 }
 
+/// The runs on the stage; `None` until all have their results.
+fn sides(state: &State) -> Option<Vec<Side>> {
+    if !state.race.is_active() {
+        let summary = state.runs.summary().filter(|_| state.runs.is_current())?.clone();
+        let design = state.design().clone();
+        return Some(vec![Side {
+            design,
+            seed: state.seed(),
+            summary,
+            caption: Default::default(),
+        }]);
+    }
+    let metrics = state.shown_metrics();
+    let side = |variant: &Variant| {
+        let run = variant.run()?;
+        let summary = state.runs.incidents().complete(&run.summary).clone();
+        let numbers = metrics.iter().filter_map(|shown| {
+            Some(format!("{} {}", shown.name, value_text(summary.metric(&shown.id)?)?))
+        });
+        let caption = [variant.name.clone(), numbers.collect::<Vec<_>>().join(" \u{b7} ")];
+        Some(Side { design: run.design.clone(), seed: run.seed, summary, caption })
+    };
+    if state.race.is_pending(&state.settings) {
+        return None;
+    }
+    state.race.variants().iter().map(side).collect()
+}
+
 /// The form that exports images and animations.
 #[component]
 pub(crate) fn Export(props: &ExportProps) -> Html {
@@ -60,22 +92,21 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     let animation = use_state(|| None::<(u32, AnimationProps)>);
     let start = if cursor < duration { cursor } else { 0.0 };
     let time_range = use_state(|| [start, (start + duration / 4.0).min(duration)]);
-    let (Some(subject), Some(summary)) = (targets.get(*index), state.runs.summary()) else {
+    let Some(subject) = targets.get(*index) else {
         return Html::default();
     };
     let [from, to] = *time_range;
     let is_valid_range =
         from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
+    let sides = sides(state).unwrap_or_default();
     let can_run =
-        state.runs.is_current() && subject.page_picture.as_ref().is_none_or(Picture::is_diagram);
+        !sides.is_empty() && subject.page_picture.as_ref().is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
         let page_picture = subject.page_picture.clone().filter(|_| !is_gif);
         let enabled = page_picture.is_some() || can_run && (is_valid_range || !is_gif);
         let job = AnimationProps {
-            design: state.design().clone(),
-            seed: state.seed(),
-            summary: summary.clone(),
+            sides: sides.clone(),
             profile: state.playback.clip().speed(state.outline()),
             clip: state.playback.clip().clone(),
             stretch: if is_gif { (from, to) } else { (cursor, cursor) },

@@ -56,8 +56,8 @@ pub(crate) fn resolve_theme(page_theme: Theme) -> theme::Theme {
 
 /// All exportable drawings on the page.
 pub(crate) fn exportable_pictures() -> Vec<Picture> {
-    /// Excludes small drawings such as sparklines.
-    const EXPORTABLE_SELECTOR: &str = "svg[data-diagram], .panel svg.p-scene, .study svg.p-scene";
+    /// Excludes the figures, which are drawn again for export.
+    const EXPORTABLE_SELECTOR: &str = "svg[data-diagram], :is(.chart, .detail, .study) svg.p-scene";
     let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
         return Vec::new();
     };
@@ -75,18 +75,14 @@ pub(crate) fn exportable_pictures() -> Vec<Picture> {
     pictures
 }
 
-/// The picture's heading, or else the name of its tab.
+/// The picture's heading, or else that of the view around it.
 fn title(element: &Element) -> String {
     if is_diagram(element) {
         return DIAGRAM_TITLE.to_owned();
     }
-    let figure = element.closest("figure, .study").ok().flatten();
-    let heading = figure.and_then(|figure| figure.query_selector("h2, h3").ok()?);
-    let tab = || {
-        let selected_tab = browser::document().query_selector("[role=tab][aria-selected=true]");
-        selected_tab.ok().flatten()
-    };
-    let text = heading.or_else(tab).and_then(|label| label.text_content());
+    let heading = |container| element.closest(container).ok()??.query_selector("h2, h3").ok()?;
+    let label = heading("figure").or_else(|| heading(".detail, .study"));
+    let text = label.and_then(|label| label.text_content());
     text.unwrap_or_else(|| "Picture".to_owned())
 }
 

@@ -77,7 +77,7 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
     let old_summary = if begins_gesture {
         Some(summary)
     } else {
-        reference.map(|reference_run| &*reference_run.summary)
+        reference.map(|reference_run| &**state.runs.incidents().complete(&reference_run.summary))
     };
     let tiles = metrics.iter().map(|metric| {
         let value = curve_point

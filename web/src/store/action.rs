@@ -3,6 +3,7 @@
 use netsplit_analysis::views::RequestQuery;
 use netsplit_base::frame::Frame;
 use netsplit_base::panel::LogFilter;
+use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_replay::internal::Focus;
 use netsplit_session::editor::Edit;
@@ -110,6 +111,8 @@ pub enum Action {
     Curves(String, DefaultCurves),
     /// Delivers the controls of parameters, with their values in this design.
     PathControls(Shared<Design>, Vec<ControlState>),
+    /// Delivers the incident metrics that a summary lacks.
+    Incident(Shared<Summary>, Vec<Metric>),
     /// Reports a worker failure.
     WorkerFailed(String),
     /// Runs the current settings again.

@@ -183,7 +183,8 @@ impl State {
             wanted_key(self).is_none_or(|key| key.brief.metrics == opening)
         };
         let ids = || self.drawn_metrics().iter().map(|metric| metric.id.clone()).collect();
-        (self.has_chosen_numbers() || !is_default).then(ids)
+        // The numbers of a race are chosen from its first results.
+        ((self.has_chosen_numbers() || !is_default) && !self.race.is_starting()).then(ids)
     }
 
     /// True for a lab as it opens.
@@ -199,7 +200,7 @@ impl State {
         self.address.encodes(self.runs.newest_id(), &self.linked_runs())
             && self.comparison.pending_reference().is_none()
             && !self.edits.is_busy()
-            && !self.race.is_pending(&self.settings)
+            && self.race.is_lined_up(&self.settings)
     }
 
     /// The worker request that encodes the linked runs.

@@ -17,6 +17,7 @@ pub mod faults;
 mod figure;
 pub(crate) mod finding;
 mod history;
+mod incidents;
 mod inspector;
 mod introduction;
 mod lesson;

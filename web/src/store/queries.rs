@@ -63,10 +63,18 @@ impl State {
         let shows_details = matches!(self.panel.tab(), Tab::Log | Tab::Operations | Tab::SpaceTime)
             || self.inspector.selected_node_index(runs).is_some();
         let is_behind = self.edits.is_busy()
-            || runs.shown_id() != runs.newest_id()
+            || runs.shown_id() != runs.newest_id() && !self.defers_run()
             || self.race.is_pending(&self.settings)
             || shows_details && !runs.has_details();
         is_behind && runs.summary().is_some() && runs.issues().0.is_empty() && !runs.is_broken()
+    }
+
+    /// True while a drag shows only the sides of a race. They have their own workers, so the page's run waits until the drag rests.
+    pub(crate) fn defers_run(&self) -> bool {
+        self.race.is_active()
+            && self.settings.is_dragging()
+            && self.view.section().is_none()
+            && !self.is_inspecting()
     }
 
     /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
@@ -120,7 +128,8 @@ impl State {
     pub(crate) fn shown_summaries(&self) -> Vec<&Shared<Summary>> {
         let race_runs = self.race.variants().iter().filter_map(Variant::run);
         let main_summary = self.runs.summary().filter(|_| !self.race.is_active());
-        race_runs.map(|run| &run.summary).chain(main_summary).collect()
+        let summaries = race_runs.map(|run| &run.summary).chain(main_summary);
+        summaries.map(|summary| self.runs.incidents().complete(summary)).collect()
     }
 
     /// The last typed text, and whether it is a draft: invalid, or not checked yet.

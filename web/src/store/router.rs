@@ -163,6 +163,7 @@ impl State {
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
+            Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => enqueue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],

@@ -3,11 +3,12 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
-use netsplit_base::summary::Summary;
+use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::topology::Topology;
 use netsplit_model::figures::Figure;
 use netsplit_session::session::EarlyFrame;
 
+use super::incidents::Incidents;
 use super::message::{
     Effects, ErrorsMessage, LessonMessage, PanelMessage, PlaybackMessage, effects,
 };
@@ -31,6 +32,7 @@ pub(crate) struct Runs {
     early_picture: Option<Shared<EarlyPicture>>,
     /// Results of the run that is shown.
     summary: Option<Shared<Summary>>,
+    incidents: Incidents,
     /// Warnings and notices of the run that is shown.
     caveats: Shared<Vec<Caveat>>,
     /// The caveats that the worker sent last. They precede their summary, which may belong to a comparison run.
@@ -60,6 +62,7 @@ pub(super) enum RunsMessage {
     EarlyFrame(Box<EarlyFrame>),
     Caveats(Shared<Vec<Caveat>>),
     Completed(u32, Shared<Summary>, Shared<Frame>),
+    Incident(Shared<Summary>, Vec<Metric>),
     /// The settings are invalid. The previous run stays on screen, and the worker can still be queried about it.
     Refused(Issues),
     WorkerFailed(String),
@@ -95,6 +98,7 @@ impl Runs {
             RunsMessage::Completed(run, summary, frame) => {
                 return self.show_results(run, summary, frame);
             }
+            RunsMessage::Incident(summary, metrics) => self.incidents.add(summary, &metrics),
             RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
             RunsMessage::WorkerFailed(reason) => {
                 self.failure = Some(reason.clone());
@@ -144,6 +148,10 @@ impl Runs {
 
     pub(crate) fn summary(&self) -> Option<&Shared<Summary>> {
         self.summary.as_ref()
+    }
+
+    pub(crate) fn incidents(&self) -> &Incidents {
+        &self.incidents
     }
 
     pub(crate) fn caveats(&self) -> &Shared<Vec<Caveat>> {

@@ -52,7 +52,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
                 <div class="c-side">
                     { buttons::side_name(state, index) }
                     if let Some(run) = variant.run() {
-                        { numbers(state, &metrics, &run.summary) }
+                        { numbers(state, &metrics, state.runs.incidents().complete(&run.summary)) }
                         { results::check_summary(state, &run.summary, &run.caveats, false) }
                     }
                     if variant.skipped_count > 0 {

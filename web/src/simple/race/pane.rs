@@ -1,7 +1,8 @@
 //! The picture of one side, whose parts open the same popover as a single design's.
 
 use netsplit_model::internal::Pictures;
-use netsplit_replay::internal::Gesture;
+use netsplit_replay::internal::drawing::{self, TimeMap};
+use netsplit_replay::internal::{Gesture, on_shared_axis};
 use netsplit_session::internal::CurveQuery;
 use yew::prelude::*;
 
@@ -11,9 +12,10 @@ use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
 use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, Wanted, use_variant};
 use crate::simple::stage::{FittedChart, menu_target};
-use crate::store::race::{RaceCommand, SideId, Variant};
+use crate::store::race::{RaceCommand, RaceReport, SideId, Variant};
 use crate::store::{Action, Dispatch, State, StateHandle, finding};
 use crate::ui::quantize_cursor;
+use crate::ui::shared::Shared;
 
 /// True if each side shows a chart in place of its figure.
 pub(super) fn shows_charts(state: &State) -> bool {
@@ -45,7 +47,8 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     });
     let mut gesture = state.gesture();
     gesture.is_active |= state.race.is_pending(&state.settings);
-    html! { <Pane {variant} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+    let rival_axes = state.race.rival_axes(variant.id);
+    html! { <Pane {variant} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
 }
 
 fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
@@ -60,6 +63,7 @@ fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
 #[derive(Properties, PartialEq)]
 struct PaneProps {
     variant: Variant,
+    rival_axes: Vec<TimeMap>,
     wanted: Wanted,
     gesture: Gesture,
     /// The chart that stands in place of the figure.
@@ -74,6 +78,14 @@ fn Pane(props: &PaneProps) -> Html {
     let variant = &props.variant;
     let attempt = use_state(|| 0);
     let Picture { figure, frame } = use_variant(variant, *attempt, &props.wanted, &props.dispatch);
+    use_memo(figure.as_ref().and_then(|figure| drawing::of(figure).time_map.clone()), |axis| {
+        props.dispatch.dispatch(Action::Raced(RaceReport::Axis(variant.id, axis.clone())));
+    });
+    let aligned = use_memo((figure, props.rival_axes.clone()), |(figure, axes)| {
+        let figure = figure.as_ref()?;
+        Some(on_shared_axis(figure, axes).map_or_else(|| figure.clone(), Shared::new))
+    });
+    let figure = (*aligned).clone();
     let displayed = props.page_run.clone().zip(variant.run()).map(|(mut displayed, run)| {
         let current_frame = frame.as_ref().filter(|(drawn, _)| drawn == run);
         displayed.frame = current_frame.map_or(&run.frame, |(_, frame)| frame).clone();

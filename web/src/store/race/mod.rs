@@ -4,6 +4,7 @@ mod commands;
 mod curves;
 mod setup;
 
+use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_session::internal::{
     Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, TradeOff, race_metrics,
 };
@@ -85,6 +86,8 @@ pub enum RaceReport {
     Finished(SideId, Shared<VariantResult>),
     /// Points of a side's curve, with the version of the settings that they start from.
     Points(SideId, u32, Curve),
+    /// The figure of a side has another time axis, or none.
+    Axis(SideId, Option<TimeMap>),
     /// The statement.
     Weighed(TradeOffKey, TradeOff),
 }
@@ -117,6 +120,8 @@ pub(crate) struct Race {
     /// True while `metrics` were chosen for these differences, so that no shared slider swaps them.
     keeps_metrics: bool,
     curves: SideCurves,
+    /// The time axis that each side's figure would have alone.
+    axes: Shared<Vec<(SideId, TimeMap)>>,
     trade_off: Option<Shared<(TradeOffKey, TradeOff)>>,
 }
 
@@ -157,6 +162,11 @@ impl Race {
             }
             RaceMessage::Report(RaceReport::Points(side, version, curve)) => {
                 self.curves.add(side, version, curve);
+            }
+            RaceMessage::Report(RaceReport::Axis(side, axis)) => {
+                let axes = self.axes.change();
+                axes.retain(|(other, _)| *other != side);
+                axes.extend(axis.map(|axis| (side, axis)));
             }
             RaceMessage::Report(RaceReport::Weighed(key, trade_off)) => {
                 self.trade_off = Some(Shared::new((key, trade_off)));
@@ -225,9 +235,7 @@ impl Race {
     }
 
     pub(super) fn can_proceed(&self, settings: &Settings) -> bool {
-        !self.commands.is_empty()
-            && self.opening.is_none()
-            && self.wanted_lineup(settings).is_none()
+        !self.commands.is_empty() && self.is_lined_up(settings)
     }
 
     pub(crate) fn is_active(&self) -> bool {
@@ -241,9 +249,12 @@ impl Race {
 
     /// True if a side has no result for the current settings yet.
     pub(crate) fn is_pending(&self, settings: &Settings) -> bool {
-        self.opening.is_some()
-            || self.wanted_lineup(settings).is_some()
-            || self.variants.iter().any(Variant::is_pending)
+        !self.is_lined_up(settings) || self.variants.iter().any(Variant::is_pending)
+    }
+
+    /// True if every side has its design for the current settings.
+    pub(super) fn is_lined_up(&self, settings: &Settings) -> bool {
+        self.opening.is_none() && self.wanted_lineup(settings).is_none()
     }
 
     /// True until every side has a first result.
@@ -320,6 +331,11 @@ impl Race {
 
     pub(super) fn metrics(&self) -> &[String] {
         &self.metrics
+    }
+
+    /// The time axes of all sides but this one.
+    pub(crate) fn rival_axes(&self, side: SideId) -> Vec<TimeMap> {
+        self.axes.iter().filter(|(other, _)| *other != side).map(|(_, axis)| axis.clone()).collect()
     }
 
     pub(crate) fn curves(&self) -> &SideCurves {

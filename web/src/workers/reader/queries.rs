@@ -1,10 +1,13 @@
 //! The queries that the reader worker evaluates. Each query carries its scenarios as text.
 
-use netsplit_analysis::experiment::applicable_faults;
+use netsplit_analysis::experiment::{applicable_faults, summarise};
 use netsplit_base::params::{Field, Issues, capitalize};
+use netsplit_base::summary::Metric;
 use netsplit_model::internal::path_control;
 use netsplit_model::scenario::{ControlState, Document, apply, parameters};
-use netsplit_scenario::internal::{PartSetting, PartSlider, inactive_parameters, part_controls};
+use netsplit_scenario::internal::{
+    PartSetting, PartSlider, inactive_parameters, is_incident_metric, part_controls,
+};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     Lineup, LineupRequest, OperationChoice, Pair, SplitRequest, TradeOff, TradeOffRequest,
@@ -66,6 +69,7 @@ queries!(
     SplitRequest,
     LineupRequest,
     TradeOffRequest,
+    IncidentCost,
     EqualExcept,
     Addresses,
     Variables
@@ -327,6 +331,25 @@ impl Query for TradeOffRequest {
 
     fn answer(&self, documents: &Documents) -> Result<TradeOff, Issues> {
         self.trade_off(documents)
+    }
+}
+
+/// Requests the metrics of a run that need a second run without faults.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct IncidentCost {
+    /// The scenario.
+    pub scenario: String,
+    /// The seed.
+    pub seed: u32,
+}
+
+impl Query for IncidentCost {
+    type Answer = Vec<Metric>;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        let mut metrics = summarise(&*documents.read(&self.scenario)?, self.seed)?.metrics;
+        metrics.retain(|metric| is_incident_metric(&metric.id));
+        Ok(metrics)
     }
 }
 
