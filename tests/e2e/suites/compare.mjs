@@ -70,6 +70,30 @@ const comparison = (lab, control, sides, statement) => async (/** @type {World} 
   }
 };
 
+/**
+ * Makes each frame outlast the player's interval, clicks Compare, and counts the frames until the page requests the designs.
+ * @param {Element} track
+ * @returns {Promise<number>}
+ */
+const slowFramesBeforeRequest = (track) =>
+  new Promise((resolve) => {
+    const write = track.setAttribute.bind(track);
+    let frames = -3;
+    track.setAttribute = (name, value) => {
+      write(name, value);
+      if (name !== "aria-valuenow") return;
+      const until = performance.now() + 60;
+      while (performance.now() < until) write(name, value);
+      frames += 1;
+      if (frames === 0) queueMicrotask(() => document.querySelector(".top .compare")?.dispatchEvent(new MouseEvent("click", { bubbles: true })));
+    };
+    new MutationObserver(() => {
+      if (frames < 0) return;
+      track.setAttribute = write;
+      resolve(frames);
+    }).observe(document.documentElement, { attributeFilter: ["data-reading"] });
+  });
+
 export const tests = {
   "a race of CP and AP has the CLI's numbers": comparison(
     "cap",
@@ -91,19 +115,11 @@ export const tests = {
     /Saga .* money in transit/,
   ),
 
-  "a race opens and reaches the address while every frame of playback is slow": async (/** @type {World} */ world) => {
+  "slow frames of playback do not hold up a race": async (/** @type {World} */ world) => {
     world.moves = true;
     const page = await world.open("?lab=start&attempts=2");
-    await button(page, "Pause").waitFor();
-    await timeline(page).evaluate((track) => {
-      const write = track.setAttribute.bind(track);
-      track.setAttribute = (name, value) => {
-        const until = performance.now() + (name === "aria-valuenow" ? 50 : 0);
-        while (performance.now() < until) write(name, value);
-        write(name, value);
-      };
-    });
-    await button(page, "Compare").press("Enter");
+    const frames = await timeline(page).evaluate(slowFramesBeforeRequest);
+    assert.ok(frames <= 1, `the request waited for ${frames} frames`);
     await page.waitForURL((url) => url.searchParams.has("baseline"));
   },
 
