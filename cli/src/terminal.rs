@@ -41,11 +41,15 @@ impl Tone {
 }
 
 /// Builds the text. Every argument is sanitized, so only this type emits escape sequences.
+#[derive(Default)]
 pub(crate) struct Terminal {
     /// `None` for a file or a pipe, where a paragraph stays on one line.
     width: Option<usize>,
     has_colour: bool,
     text: String,
+    /// The lines that wrapping has added.
+    continuation_count: usize,
+    is_dense: bool,
 }
 
 impl Terminal {
@@ -56,8 +60,18 @@ impl Terminal {
         Self {
             width: is_terminal.then(|| usize::from(stdout.size().1).min(MAX_WIDTH)),
             has_colour: is_terminal && !forbids_colour && console::colors_enabled(),
-            text: String::new(),
+            ..Self::default()
         }
+    }
+
+    /// Leaves out the blank lines between groups, if `is_dense`.
+    pub(crate) fn dense(self, is_dense: bool) -> Self {
+        Self { is_dense, ..self }
+    }
+
+    /// The number of lines before wrapping, which is the same for every terminal.
+    pub(crate) fn line_count(&self) -> usize {
+        self.text.lines().count() - self.continuation_count
     }
 
     /// Adds a label and its text. Further lines are indented to the start of the text.
@@ -90,7 +104,9 @@ impl Terminal {
             .word_separator(WordSeparator::AsciiSpace)
             .word_splitter(WordSplitter::NoHyphenation)
             .break_words(false);
-        self.text += &textwrap::fill(text, options);
+        let lines = textwrap::fill(text, options);
+        self.continuation_count += lines.matches('\n').count();
+        self.text += &lines;
         self.text.push('\n');
     }
 
@@ -107,7 +123,7 @@ impl Terminal {
 
     /// Ends a group of lines, if there is one.
     pub(crate) fn blank_line(&mut self) {
-        if !self.text.is_empty() {
+        if !self.text.is_empty() && !self.is_dense {
             self.verbatim("\n");
         }
     }
@@ -122,7 +138,7 @@ mod tests {
     use super::*;
 
     fn paragraph(width: Option<usize>, has_colour: bool, text: &str) -> String {
-        let mut out = Terminal { width, has_colour, text: String::new() };
+        let mut out = Terminal { width, has_colour, ..Terminal::default() };
         out.paragraph("  ", Tone::Bad, "failed  ", text);
         out.finish()
     }

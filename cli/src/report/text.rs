@@ -14,17 +14,65 @@ use crate::terminal::{Terminal, Tone};
 /// The key metrics to show if the scenario's `story.tiles` is empty.
 const DEFAULT_KEY_METRICS: [&str; 4] = ["availability", "goodput", "p50", "p99"];
 
+/// The most lines of a report without `--verbose`, before wrapping.
+const MAX_LINES: usize = 30;
+
+/// The notices that even the shortest report prints.
+const MIN_NOTICES: usize = 3;
+
+/// How much of a report is spelled out.
+#[derive(Clone, Copy)]
+struct Layout {
+    is_dense: bool,
+    /// True if the passed SLOs without a warning share one line.
+    folds_passes: bool,
+    max_notices: usize,
+    /// The most SLOs that get their result and answer. The others are only named.
+    max_slos: usize,
+}
+
+impl Layout {
+    const FULL: Self = Self {
+        is_dense: false,
+        folds_passes: false,
+        max_notices: usize::MAX,
+        max_slos: usize::MAX,
+    };
+
+    /// Ever shorter layouts.
+    fn shorter() -> impl Iterator<Item = Self> {
+        let dense = Self { is_dense: true, ..Self::FULL };
+        let fewer_notices = move |max_notices| Self { folds_passes: true, max_notices, ..dense };
+        let fewer_slos = move |max_slos| Self { max_slos, ..fewer_notices(MIN_NOTICES) };
+        [dense]
+            .into_iter()
+            .chain((MIN_NOTICES..MAX_LINES).rev().map(fewer_notices))
+            .chain((1..MAX_LINES).rev().map(fewer_slos))
+    }
+}
+
 /// Formats a run's report. `tables` is the text that `--verbose` adds before the result.
 pub(crate) fn text_report(report: &Report, tables: Option<&str>) -> String {
+    let mut out = lay_out(report, tables, Layout::FULL);
+    for layout in Layout::shorter() {
+        if tables.is_some() || out.line_count() <= MAX_LINES {
+            break;
+        }
+        out = lay_out(report, None, layout);
+    }
+    out.finish()
+}
+
+fn lay_out(report: &Report, tables: Option<&str>, layout: Layout) -> Terminal {
     let summary = &report.summary;
-    let mut out = Terminal::for_stdout();
+    let mut out = Terminal::for_stdout().dense(layout.is_dense);
     if !report.title.is_empty() {
         out.paragraph("", Tone::Strong, &report.title, "");
         out.blank_line();
     }
     out.items("  ", &key_metrics(report));
     out.blank_line();
-    write_slos(&mut out, report, &summary.objectives.iter().collect::<Vec<_>>());
+    write_all_slos(&mut out, report, layout);
     for verdict in other_verdicts(summary).filter(|verdict| verdict.holds == CheckOutcome::No) {
         let text = format!("{} (not an SLO)  {}", verdict.id, verdict.says);
         out.paragraph("  ", Tone::Bad, "failed  ", &text);
@@ -32,7 +80,7 @@ pub(crate) fn text_report(report: &Report, tables: Option<&str>) -> String {
     for answer in report.answers.iter().filter(|answer| answer.slo.is_none()) {
         write_answer(&mut out, answer);
     }
-    let omitted_count = write_notices(&mut out, report, tables.is_some());
+    let omitted_count = write_notices(&mut out, report, tables.is_some(), layout.max_notices);
     out.verbatim(tables.unwrap_or_default());
     out.blank_line();
     let hint = match (tables, omitted_count) {
@@ -49,7 +97,7 @@ pub(crate) fn text_report(report: &Report, tables: Option<&str>) -> String {
     let provenance = format!("Digest {digest}, seed {seed}, engine {}.{hint}", summary.engine);
     out.paragraph("", Tone::Plain, "", &provenance);
     out.paragraph("", Tone::of(summary.outcome()), &slo_result(summary), &verdict_result(summary));
-    out.finish()
+    out
 }
 
 /// Formats only the failed SLOs and their answers; empty if none failed.
@@ -76,6 +124,34 @@ fn key_metrics(report: &Report) -> Vec<String> {
         Some(format!("{id} {bound}{}", format_value(metric.unit, metric.value)))
     };
     ids.into_iter().filter_map(format_metric).collect()
+}
+
+/// Writes the SLOs for which the layout has room, and names the others. Failures get room first, and a pass never loses its warning.
+fn write_all_slos(out: &mut Terminal, report: &Report, layout: Layout) {
+    let slos = &report.summary.objectives;
+    let unmet = [CheckOutcome::No, CheckOutcome::Undecided]
+        .into_iter()
+        .flat_map(|holds| slos.iter().filter(move |slo| slo.holds == holds));
+    let with_room: Vec<_> = unmet.take(layout.max_slos).map(|slo| &slo.want).collect();
+    let (detailed, named): (Vec<_>, Vec<_>) = slos.iter().partition(|slo| match slo.holds {
+        CheckOutcome::Yes => {
+            !layout.folds_passes || report.caveats_of(Some(&slo.want)).next().is_some()
+        }
+        CheckOutcome::No | CheckOutcome::Undecided => with_room.contains(&&slo.want),
+    });
+    write_slos(out, report, &detailed);
+    for holds in [CheckOutcome::No, CheckOutcome::Undecided, CheckOutcome::Yes] {
+        let names: Vec<_> =
+            named.iter().filter(|slo| slo.holds == holds).map(|slo| slo.want.as_str()).collect();
+        if !names.is_empty() {
+            out.paragraph(
+                "  ",
+                Tone::of(holds),
+                &format!("{}  ", outcome_word(holds)),
+                &names.join(", "),
+            );
+        }
+    }
 }
 
 /// Writes the SLOs without an answer, and then each answer below all the SLOs that it covers.
@@ -149,8 +225,8 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
     out.blank_line();
 }
 
-/// Writes the notices that bear on the SLOs, or all of them. Returns the number of the others.
-fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool) -> usize {
+/// Writes up to `max` of the notices that bear on the SLOs, or of all. Returns the number of the others.
+fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool, max: usize) -> usize {
     let warns = |notice: &Caveat| {
         report.caveats.iter().any(|other| other.slo.is_some() && other.text == notice.text)
     };
@@ -158,10 +234,10 @@ fn write_notices(out: &mut Terminal, report: &Report, is_verbose: bool) -> usize
     let (printed, omitted): (Vec<_>, Vec<_>) =
         notices.partition(|notice| is_verbose || bears_on_result(notice, report));
     out.blank_line();
-    for notice in printed {
+    for notice in printed.iter().take(max) {
         out.paragraph("  ", Tone::Warning, "notice: ", &notice.to_string());
     }
-    omitted.len()
+    omitted.len() + printed.len().saturating_sub(max)
 }
 
 /// True if a notice may change how the SLOs, or the metrics of a run without SLOs, should be read.
