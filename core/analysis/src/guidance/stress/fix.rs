@@ -22,8 +22,8 @@ const MIN_EVENT_BUDGET: f64 = 5e5;
 impl Finding {
     /// Searches for a fix for this weakness by simulating candidate changes.
     ///
-    /// Returns `(fix, true)` if the fix removes the degradation, or `(fix, false)` for the best partial fix, whose warning describes the
-    /// remaining problem. Returns `None` if no change helped.
+    /// Returns `(fix, true)` if the fix removes the degradation except for a brief failover, or `(fix, false)` for the best partial fix, whose
+    /// warning describes the remaining problem. Returns `None` if no change helped.
     pub fn fix(&self, simulator: &Simulator<'_>) -> Option<(Assessment, bool)> {
         let baseline = simulator.run_all_seeds(&self.baseline).ok()?;
         let sample = simulator.run_all_seeds(&self.document).ok()?;
@@ -48,7 +48,8 @@ impl Finding {
                 degradation.severity + 0.01 * degradation.inconclusive_slos.len() as f64
             }
         };
-        let (mut fix, passes) = self.search([&baseline, &sample], &degradation_score, simulator)?;
+        let (mut fix, mut passes) =
+            self.search([&baseline, &sample], &degradation_score, simulator)?;
         if !passes {
             let fixed_sample =
                 simulator.run_all_seeds(&fix.advice.mend(&self.document).ok()?).ok()?;
@@ -57,8 +58,20 @@ impl Finding {
                 .iter()
                 .map(|run| compare(comparison, run).violated_slos)
                 .find(|broken| !broken.is_empty());
+            // No number of replicas avoids the election after the loss of a leader.
+            let runs = &fixed_sample.runs;
+            passes = runs.iter().zip(&baseline.runs).any(|(fixed, healthy)| {
+                fixed.metric_or_zero("leaderless") > healthy.metric_or_zero("leaderless")
+            }) && runs.iter().zip(&sample.runs).all(|(fixed, unfixed)| {
+                compare(comparison, fixed).is_remnant_of(&compare(comparison, unfixed))
+            });
+            let remainder = if passes {
+                "a failover still interrupts requests briefly"
+            } else {
+                "some harm remains"
+            };
             let shortfall = remaining_slos.map_or_else(
-                || "some harm remains".to_owned(),
+                || remainder.to_owned(),
                 |slos| format!("the design still does not pass {}", slos.join(", ")),
             );
             let warnings: Vec<_> = [shortfall].into_iter().chain(fix.warning).collect();

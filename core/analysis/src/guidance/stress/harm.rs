@@ -21,6 +21,9 @@ const MIN_LOST_WRITE_RATIO: f64 = 0.05;
 /// An endpoint counts as degraded only if its latency rises by more than this factor.
 const MIN_SLOWDOWN: f64 = 2.0;
 
+/// The fraction of the harm that a failover may leave after a complete fix.
+const MAX_REMNANT_RATIO: f64 = 0.1;
+
 /// The maximum number of endpoints or calls listed in the evidence.
 const MAX_LISTED: usize = 3;
 
@@ -47,6 +50,8 @@ pub(super) struct Degradation {
     pub(super) max_availability_drop: f64,
     /// A severity score, which the search for a fix minimizes.
     pub(super) severity: f64,
+    /// The part of that score for failed and slow requests.
+    request_severity: f64,
 }
 
 impl ComparisonMode {
@@ -139,6 +144,13 @@ impl Degradation {
         self.severity > 0.0
     }
 
+    /// True if every SLO and all data are intact, and only a small part of the harm to requests in `unfixed` remains.
+    pub(super) fn is_remnant_of(&self, unfixed: &Self) -> bool {
+        self.inconclusive_slos.is_empty()
+            && self.severity
+                <= self.request_severity.min(MAX_REMNANT_RATIO * unfixed.request_severity)
+    }
+
     fn add_lost_writes(&mut self, document: &Document, before: &Run, after: &Run) {
         // Match routes by name, because a fix may add routes and shift their indices.
         let route_pair = |route: u16| {
@@ -196,7 +208,8 @@ impl Degradation {
             }
         }
         degradations.sort_by(|(left, ..), (right, ..)| right.total_cmp(left));
-        self.severity += degradations.iter().map(|(size, _)| size).sum::<f64>();
+        self.request_severity = degradations.iter().map(|(size, _)| size).sum();
+        self.severity += self.request_severity;
         let worst_cases = degradations.iter().take(MAX_LISTED);
         self.evidence.extend(
             worst_cases.map(|(_, text)| format!("{}, {text}.", comparison.period_phrase())),
