@@ -98,3 +98,105 @@ fn one_request_type_is_not_saved_by_failing_another_all_the_time() {
     let fix = &fixes(&design(nodes, "requests: [a, b]", rest))[0];
     assert_eq!(fix["set"], json!(["calls.app->back.bulkhead.permits=5"]));
 }
+
+#[track_caller]
+fn assert_sets(design: &str, setting: &str) {
+    let fix = &fixes(design)[0];
+    assert!(fix["set"].to_string().contains(setting), "{fix}");
+}
+
+#[test]
+fn a_replica_that_is_killed_gets_the_cure_of_its_killer() {
+    let startup =
+        |boot: &str| format!("startup: {{ boot_time: {boot}, period: 200ms, backoff: 200ms }}");
+    let crash = |target: &str| {
+        format!(
+            "faults: [{{ fault: crash, target: {target}, at: 1s, duration: 2s }}]\nslos: [no-crash-loop]"
+        )
+    };
+    assert_sets(
+        &design(&app(&startup("1s"), "{ work: 1ms }"), "", &crash("app")),
+        "startup.failures=15",
+    );
+    let small = format!("threads: 1, out_of_memory: {{ requests: 15 }}, {}", startup("100ms"));
+    assert_sets(
+        &design(&app(&small, "{ work: 50ms }"), "", "slos: [no-crash-loop]"),
+        "app.queue=5",
+    );
+    let probed = format!(
+        "db: {{ kind: store }}, app: {{ kind: service, {}, liveness: {{ endpoint: a.b, period: 200ms, timeout: 100ms, failures: 1 }}, \
+         handlers: {{ any: [{{ work: 1ms }}], a.b: [{{ call: db }}] }} }}",
+        startup("100ms")
+    );
+    assert_sets(&design(&probed, "", &crash("db")), "liveness.check=tcp");
+}
+
+#[test]
+fn a_pinned_connection_gets_balancing_instead_of_capacity() {
+    let rest =
+        "calls: { users->app: { connections: { size: 1, streams: 500 } } }\nslos: [p99 <= 200ms]";
+    assert_sets(
+        &design(&app("replicas: 4, threads: 1", "{ work: 40ms }"), "", rest),
+        "per_instance=true",
+    );
+}
+
+#[test]
+fn a_noisy_neighbour_gets_isolation_or_no_fix() {
+    let slo = "requests: { a: { weight: 29 }, b: {} }\nslos: [p95 of a <= 50ms]";
+    let flood = "app: { kind: service, threads: 100, handlers: { a: [{ call: db }], b: [{ async: [job] }] } }, \
+                 job: { kind: service, handlers: { any: [{ fan_out: db, calls: 60 }] } }, db: { kind: store, threads: 1, read: 5ms }";
+    assert_sets(&design(flood, "requests: [a, b]", slo), "db.queueing.order");
+    let shared =
+        "app: { kind: service, threads: 1, handlers: { a: [{ work: 5ms }], b: [{ work: 5ms }] } }";
+    let rest = format!(
+        "{slo}\nfaults: [{{ fault: set, at: 1s, path: nodes.app.handlers.b.0.work, value: 600ms }}]"
+    );
+    assert_eq!(fixes(&design(shared, "requests: [a, b]", &rest)), [Value::Null]);
+}
+
+#[test]
+fn lint_extends_the_fix_of_the_slos_to_the_other_verdicts() {
+    let nodes = app("threads: 1", "{ work: 50ms }, { call: db }")
+        + ", db: { kind: store, replication: { mode: leader-follower, reads: any, lag: 300ms } }";
+    let text = design(&nodes, "keys: 3", "slos: [p99 <= 200ms]");
+    let report = run_with_stdin(&["lint", "-", "--seeds", "1"], text.as_bytes()).stdout;
+    let fixes: Vec<_> = report.lines().filter(|line| line.starts_with("  Fix: ")).collect();
+    assert!(fixes[0].contains("threads") && !fixes[0].contains("leader"), "{report}");
+    assert_eq!(fixes[1], format!("{} Read from the leader of db.", fixes[0]));
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_third_voter_is_a_complete_fix_although_an_election_remains() {
+    let nodes = "app: { kind: store, replication: { mode: raft, replicas: 2 } }";
+    let rest = "calls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\nslos: [availability >= 95%]";
+    let text = design(nodes, "", rest).replace("duration: 10s", "duration: 30s");
+    let report = run_with_stdin(&["report", "-", "--fixes", "1"], text.as_bytes()).stdout;
+    assert!(
+        report.contains("  Fix: Run 3 replicas of app.\n  Caution: a failover still"),
+        "{report}"
+    );
+}
+
+#[test]
+fn a_report_names_every_slo_within_thirty_lines() {
+    for count in [4, 7, 16] {
+        let list =
+            |item: &dyn Fn(u32) -> String| (0..count).map(item).collect::<Vec<_>>().join(", ");
+        let nodes = format!(
+            "app: {{ kind: service, handlers: {{ {} }} }}, {}",
+            list(&|index| format!("r{index}: [{{ call: s{index} }}]")),
+            list(&|index| format!("s{index}: {{ kind: store, read: 20ms }}")),
+        );
+        let slos = list(&|index| format!("p50 of r{index} <= 9ms, p50 of r{index} <= 1s"));
+        let rest =
+            format!("requests: {{ {} }}\nslos: [{slos}]", list(&|index| format!("r{index}: {{}}")));
+        let text =
+            design(&nodes, &format!("requests: [{}]", list(&|index| format!("r{index}"))), &rest);
+        let report = run_with_stdin(&["run", "-"], text.as_bytes()).stdout;
+        assert!(report.lines().count() <= 30, "{report}");
+        assert!(slos.split(", ").all(|slo| report.contains(slo)), "{report}");
+        assert!(report.matches("Cause:").count() >= count.min(10) as usize, "{report}");
+    }
+}

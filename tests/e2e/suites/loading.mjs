@@ -1,7 +1,7 @@
 // Downloads on a cold link, and the progress bar.
 
 import assert from "node:assert/strict";
-import { readdirSync, statSync } from "node:fs";
+import { readFileSync, readdirSync, statSync } from "node:fs";
 import path from "node:path";
 import { SITE } from "../harness.mjs";
 import { CONTROL, LAB, afterRun, settled, slider } from "../page.mjs";
@@ -44,6 +44,15 @@ export const tests = {
     await afterRun(page, () => slider(page, CONTROL.name).press("ArrowRight"));
     assert.deepEqual(requested.filter((name) => name.endsWith(".wasm")), [MAIN]);
     assert.deepEqual(requested.filter((name) => name.startsWith("netsplit-tools") || name === "labs.json"), []);
+  },
+
+  "only the second binary holds the fix search": async () => {
+    const tools = readdirSync(SITE).find((name) => /^netsplit-tools-\w+_bg\.wasm$/.test(name));
+    const binaries = [MAIN, tools].map((name) => readFileSync(path.join(SITE, name)));
+    // A cure's name, a cure's sentence, a lint rule and the result of a trial.
+    for (const text of ["Quicker breaker reset", "Coalesce concurrent misses", "fragile-liveness", "lasts three times as long"]) {
+      assert.deepEqual(binaries.map((binary) => binary.includes(text)), [false, true], text);
+    }
   },
 
   "the page shows download progress": (world) => showsProgress(world, ""),

@@ -13,9 +13,6 @@ use crate::experiment;
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Sample, Simulator};
 
-/// The fraction of the budget for the failed verdicts that are no SLOs.
-const VERDICT_BUDGET_RATIO: f64 = 0.25;
-
 /// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
 #[non_exhaustive]
@@ -80,9 +77,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
     let baseline = simulator.run_all_seeds(document)?;
     let checks = Check::unmet_in(&baseline);
     let names: Vec<_> = checks.iter().map(|check| check.name.clone()).collect();
-    // A design may miss a verdict on purpose, so the fix of the SLOs does not include the verdicts' cures.
-    let mut slos = Goal::default();
-    let mut verdicts = Goal::default();
+    let mut goal = Goal::default();
     let mut failures = Vec::new();
     for target in checks.into_iter().map(Target::of) {
         let failure = Failure::of(&target, &baseline);
@@ -94,17 +89,13 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
                 failures.push(unfixed("Supply the assumed values to decide this SLO"));
             }
             _ if baseline.is_truncated() => failures.push(unfixed(TRUNCATED)),
-            Some(_) => slos.targets.push(target),
             None if is_inconclusive => failures.push(unfixed(NOT_AN_SLO)),
-            None => verdicts.targets.push(target),
+            _ => goal.targets.push(target),
         }
     }
-    for (goal, ratio) in [(slos, 1.0), (verdicts, VERDICT_BUDGET_RATIO)] {
-        if !goal.targets.is_empty() {
-            let reruns =
-                Reruns::new(simulator, Budget::of(ratio * simulator.event_budget()), &baseline);
-            failures.extend(with_fixes(&goal, &baseline, &reruns));
-        }
+    if !goal.targets.is_empty() {
+        let reruns = Reruns::new(simulator, Budget::of(simulator.event_budget()), &baseline);
+        failures.extend(with_fixes(&goal, &baseline, &reruns));
     }
     let in_order =
         names.iter().filter_map(|name| failures.iter().find(|failure| failure.check == *name));

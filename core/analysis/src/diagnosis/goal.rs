@@ -10,6 +10,7 @@ use crate::guidance::simulator::{Run, Sample};
 /// The failures to explain and to fix together.
 #[derive(Default)]
 pub(crate) struct Goal<'a> {
+    /// The optional ones come last.
     pub(crate) targets: Vec<Target<'a>>,
     /// The paths of the triggers, if they are known.
     pub(crate) triggers: Option<Vec<String>>,
@@ -54,6 +55,11 @@ impl<'a> Target<'a> {
         let check =
             Check { name: String::new(), slo_index: None, goal: Slo::Verdict(id.to_owned()) };
         Self { check, measure: Measure::Harm(size) }
+    }
+
+    /// True for a verdict that is no SLO. A design may miss it on purpose, so the fix of the other targets omits its cure.
+    pub(super) fn is_optional(&self) -> bool {
+        self.is_check() && self.check.slo_index.is_none()
     }
 
     /// True if the target means the same in a run with other faults.

@@ -1,4 +1,4 @@
-//! The candidates for one failing run: the cures of its measured cause, of the failed result, and of its triggers.
+//! The candidates for one failing run: the cures of its measured cause, of its result's suspects, and of its triggers.
 
 use std::cell::OnceCell;
 
@@ -10,7 +10,8 @@ use serde_json::Value;
 
 use super::Candidate;
 use super::cures::{Class, Context, Cure, Site};
-use super::mechanisms::{cures_of, cures_of_result};
+use super::mechanisms::cures_of;
+use super::suspects::cures_of_suspects;
 use super::trials::Trials;
 use crate::diagnosis::check::Check;
 use crate::guidance::advisor::resources::Resource;
@@ -59,12 +60,16 @@ pub(super) fn candidates(
     for cause in &causes {
         leads.extend(cures_of(cause.mechanism).map(|cure| (cure, Site::of(&system, cause.place))));
     }
-    leads.extend(cures_of_result(result).iter().map(|cure| (*cure, Site::everywhere(&system))));
+    leads.extend(cures_of_suspects(result).map(|cure| (cure, Site::everywhere(&system))));
     if check.is_about_data() {
         leads.retain(|(cure, _)| cure.definition().class == Class::Guarantee);
         return with_combination(build(&context, &leads));
     }
     leads.extend(of_triggers(trials, &context));
+    // A noisy neighbour grows into any capacity, so only isolation or a redesign cures it.
+    leads.retain(|(cure, site)| {
+        cure.definition().class != Class::Capacity || !site.has_noisy_neighbour(&context)
+    });
     leads.sort_by_key(|(cure, _)| cure.definition().class.max(Class::Policy));
     build(&context, &leads)
 }
@@ -74,7 +79,7 @@ fn causes(trials: &Trials<'_>, check: &Check, result: &str, sample: &Sample) -> 
     use Mechanism::{
         BlindBalancing, HeldThreads, RetryDenied, RetryLoad, RevisitedHost, SkewedBalancing,
     };
-    let has_own_cures = check.is_about_data() || !cures_of_result(result).is_empty();
+    let has_own_cures = check.is_about_data() || cures_of_suspects(result).next().is_some();
     let chain = trials.reruns.cause(sample, check.id(), &[]);
     let chain = chain.or_else(|| (!has_own_cures).then(|| trials.reruns.cause_of_harm(sample))?);
     let (policies, others): (Vec<_>, Vec<_>) =

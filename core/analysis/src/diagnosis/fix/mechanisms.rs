@@ -29,6 +29,35 @@ enum Setting {
 /// A mechanism's cures, the most conventional first, and its settings, the most relevant first.
 type Row = (&'static [Cure], &'static [Setting]);
 
+/// One half of the tables. Each half is compiled separately, so the page, which reads only the settings, does not download the cures.
+trait Column: Sized + 'static {
+    fn of(row: Row) -> &'static [Self];
+
+    /// The half of a row that has the cures of `delay` and these settings.
+    fn with_settings(delay: Delay, settings: &'static [Setting]) -> &'static [Self];
+}
+
+impl Column for Cure {
+    fn of((cures, _): Row) -> &'static [Self] {
+        cures
+    }
+
+    fn with_settings(delay: Delay, _: &'static [Setting]) -> &'static [Self] {
+        of_delay(delay)
+    }
+}
+
+impl Column for Setting {
+    #[inline]
+    fn of((_, settings): Row) -> &'static [Self] {
+        settings
+    }
+
+    fn with_settings(_: Delay, settings: &'static [Setting]) -> &'static [Self] {
+        settings
+    }
+}
+
 const READ_QUORUM: Setting = Relevant(Replication, "read");
 const WRITE_QUORUM: Setting = Relevant(Replication, "write");
 const ELECTION_TIMEOUT: Setting = Relevant(Replication, "election_timeout");
@@ -49,8 +78,8 @@ const FAILOVER_SETTINGS: &[Setting] = &[
 
 #[rustfmt::skip]
 const OVERLOAD: &[Cure] = &[
-    Coalescing, TtlJitter, SmallerBurst, Priorities, CallerQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst, LeastOutstanding,
-    LongerQueue, ReadReplicas, Cores, Threads, Replicas, Partitions,
+    Coalescing, TtlJitter, SmallerBurst, Priorities, FairQueueing, CallerQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst,
+    LeastOutstanding, PerRequestBalancing, LongerQueue, LargerCache, ReadReplicas, Cores, Threads, Replicas, Partitions,
 ];
 
 /// The cures for a replica that does not answer.
@@ -68,7 +97,7 @@ pub(super) fn cures_of(mechanism: Mechanism) -> impl Iterator<Item = Cure> {
             Delay::Work | Delay::Network | Delay::Disk | Delay::Replica | Delay::Replication
         )
     );
-    of_mechanism(mechanism).0.iter().copied().chain(is_impatient.then_some(LongerTimeout))
+    of_mechanism::<Cure>(mechanism).iter().copied().chain(is_impatient.then_some(LongerTimeout))
 }
 
 /// The paths of a mechanism's settings at a node and a call, the most relevant first, each with true if its default can decide a result.
@@ -83,24 +112,25 @@ pub fn mechanism_settings(mechanism: Mechanism, node: &str, call: &str) -> Vec<(
         };
         (path, matches!(setting, Decisive(..)))
     };
-    of_mechanism(mechanism).1.iter().map(resolve).collect()
+    of_mechanism::<Setting>(mechanism).iter().map(resolve).collect()
 }
 
 #[rustfmt::skip]
-fn of_mechanism(mechanism: Mechanism) -> Row {
+fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
     use Mechanism as M;
-    match mechanism {
-        M::Spent(delay @ (Delay::Timer | Delay::CompensationRetry | Delay::StepRetry)) => (of_delay(delay).0, &[Decisive(Node, "timeout"), Decisive(Replication, "timeout")]),
-        M::Spent(delay) | M::Unfinished(delay) | M::Compensating(delay) => of_delay(delay),
-        M::TimedOut(delay) => of_timeout(delay),
-        M::Failed(outcome) => of_failure(outcome),
-        M::NoLeader(vacancy) => of_vacancy(vacancy),
-        M::Minority | M::ReplicaDown => of_delay(Delay::NoQuorum),
-        M::NoInstance => (&[ShallowReadiness, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
+    T::of(match mechanism {
+        M::Spent(delay @ (Delay::Timer | Delay::CompensationRetry | Delay::StepRetry)) => return T::with_settings(delay, &[Decisive(Node, "timeout"), Decisive(Replication, "timeout")]),
+        M::Spent(delay) | M::Unfinished(delay) | M::Compensating(delay) => return of_delay(delay),
+        M::TimedOut(delay) => return of_timeout(delay),
+        M::Failed(outcome) => return of_failure(outcome),
+        M::NoLeader(vacancy) => return of_vacancy(vacancy),
+        M::Minority | M::ReplicaDown => return of_delay(Delay::NoQuorum),
+        M::NoInstance => (&[ShallowReadiness, StartupProbe, BoundedMemory, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
         M::Down | M::Crashed => (&[
-            ReplicatedLog, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread, SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, Fallback, PatientRetry,
+            ReplicatedLog, StartupProbe, BoundedMemory, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread,
+            SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, Fallback, PatientRetry,
         ], FAILOVER_SETTINGS),
-        M::Killed => (&[ShallowLiveness], &[]),
+        M::Killed => (&[StartupProbe, ShallowLiveness], &[]),
         M::Shed | M::Burst | M::BusyThreads => (OVERLOAD, &[THREADS, REPLICAS]),
         M::CpuSaturated => (&[LateScaleDown, NoCpuLimit, Cores, Replicas], &[Relevant(Node, "cpu.cores"), REPLICAS]),
         M::HeldThreads => (&[Bulkhead, AttemptTimeout, Deadlines, Breaker, Events, Fallback], &[CALL_TIMEOUT]),
@@ -108,7 +138,7 @@ fn of_mechanism(mechanism: Mechanism) -> Row {
         M::RetryLoad => (&[RetryBudget, OneRetryLayer, Cancellation, Jitter, Breaker], &[Relevant(Call, "retry.attempts"), Relevant(Call, "retry.budget")]),
         M::RetryDenied => (&[LargerRetryBudget], &[Relevant(Call, "retry.active"), Relevant(Call, "retry.budget"), Relevant(Call, "retry.tokens")]),
         M::RevisitedHost => (&[UntriedHost], &[Relevant(Call, "retry.host")]),
-        M::SkewedBalancing => (&[BoundedLoad, LeastOutstanding, Ejection], &[]),
+        M::SkewedBalancing => (&[PerRequestBalancing, BoundedLoad, LeastOutstanding, Ejection], &[]),
         M::BlindBalancing => (&[LeastOutstanding, Ejection], &[]),
         M::SmallBurst => (&[LargerBurst], &[Relevant(Node, "limit.burst"), Relevant(Call, "limit.burst")]),
         M::Hedged => (&[IdempotencyKeys, SafeRetries, HedgeBudget], &[Relevant(Call, "hedge.after")]),
@@ -125,7 +155,7 @@ fn of_mechanism(mechanism: Mechanism) -> Row {
         M::IsolatedReplica => (&[SessionReads, LeaderReads, OverlappingQuorums], &[READS, READ_QUORUM, WRITE_QUORUM]),
         M::DeposedLeader => (&[LeaderReads, LeaderLease], &[Decisive(Replication, "fencing")]),
         M::CachedCopy => (&[Invalidation, SharedCache], &[Decisive(Node, "ttl"), Decisive(Node, "hit_ratio")]),
-        M::LaggingProjection => of_delay(Delay::ProjectionLag),
+        M::LaggingProjection => return of_delay(Delay::ProjectionLag),
         M::UnreplicatedTail => (&[ReplicatedAcks, LeaderLease, CleanElection, SyncReplication], &[LAG, BATCH, Decisive(Replication, "acknowledge")]),
         M::Overwritten => (&[KeepConflicts], &[Decisive(Replication, "conflicts")]),
         M::ConcurrentWrite | M::PartitionedWrite | M::Merged => (&[KeepConflicts], &[]),
@@ -141,7 +171,7 @@ fn of_mechanism(mechanism: Mechanism) -> Row {
         M::AtMostOnce => (&[AtLeastOnce], &[]),
         M::Redelivered | M::DuplicatedMessage | M::Resent | M::AppliedTwice => (&[IdempotencyKeys, TransactionalPublish, CheckedEvents, IdempotentSteps], &[]),
         M::Reordered => (&[CheckedEvents, OrderedDelivery], &[]),
-        M::Rebalancing => (&[CooperativeRebalance, StaticMembership, ShortSession], &[]),
+        M::Rebalancing => (&[CooperativeRebalance, StaticMembership, ShortSession, LongerPollInterval], &[]),
         M::PollInterval => (&[FasterPolling], &[]),
         M::FailingEvent => (&[DeadLetterQueue], &[]),
         M::FaultyHandler => (&[FreshSnapshots], &[]),
@@ -149,24 +179,25 @@ fn of_mechanism(mechanism: Mechanism) -> Row {
         M::UncompensatedStep => (&[CompensateUnknown, PersistentCompensation], &[]),
         M::LateStep => (&[AwaitSteps, IdempotentSteps], &[]),
         M::Unknown => (&[], &[]),
-    }
+    })
 }
 
 #[rustfmt::skip]
-fn of_timeout(delay: Delay) -> Row {
-    match (delay, of_delay(delay)) {
-        (Delay::Work, (cures, _)) => (cures, &[
+fn of_timeout<T: Column>(delay: Delay) -> &'static [T] {
+    let settings: &[Setting] = match (delay, of_delay::<Setting>(delay)) {
+        (Delay::Work, _) => &[
             NODE_TIMEOUT, CALL_TIMEOUT, Decisive(Node, "handlers"), Decisive(Node, "work"), Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
-        ]),
-        (_, (cures, [])) => (cures, &[NODE_TIMEOUT, CALL_TIMEOUT]),
-        (_, row) => row,
-    }
+        ],
+        (_, []) => &[NODE_TIMEOUT, CALL_TIMEOUT],
+        (_, settings) => settings,
+    };
+    T::with_settings(delay, settings)
 }
 
 #[rustfmt::skip]
-fn of_delay(delay: Delay) -> Row {
+fn of_delay<T: Column>(delay: Delay) -> &'static [T] {
     use Delay as D;
-    match delay {
+    T::of(match delay {
         D::Queue => (OVERLOAD, &[Decisive(Node, "concurrency"), REPLICAS]),
         D::Work => (&[ParallelCalls, EarlyRefresh, LeastOutstanding, Hedging, Events, Fallback], &[
             THREADS, REPLICAS, Decisive(Node, "handlers"), Decisive(Node, "work"), Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
@@ -184,7 +215,7 @@ fn of_delay(delay: Delay) -> Row {
             READ_QUORUM, REPLICATION_FACTOR, WRITE_QUORUM, Relevant(Node, "read"), Relevant(Node, "write"),
         ]),
         D::NoQuorum => (&[Spread, MajorityQuorums, SpeculativeReads, CheckQuorum, Voters, SecondAttempt, Ejection], &[WRITE_QUORUM, REPLICATION_FACTOR, READ_QUORUM]),
-        D::Leaderless(vacancy) => of_vacancy(vacancy),
+        D::Leaderless(vacancy) => return of_vacancy(vacancy),
         D::Preempted | D::BallotBackoff => (&[SingleProposer], &[Decisive(Replication, "proposers"), Relevant(Replication, "backoff")]),
         D::Lock => (&[DeadlockDetection, OptimisticLocking, ReplicatedLog], &[]),
         D::InDoubtLock => (&[ReplicatedLog], &[]),
@@ -195,14 +226,14 @@ fn of_delay(delay: Delay) -> Row {
         D::CompensationRetry | D::StepRetry | D::Timer => (&[ReplicatedLog, SpeculativeReads, StepTimeout], &[]),
         D::Permit => (&[LargerBurst, RateLimit], &[Relevant(Node, "limit.wait"), Relevant(Node, "limit.rate")]),
         D::Unknown => (&[], &[]),
-    }
+    })
 }
 
 #[rustfmt::skip]
-fn of_vacancy(vacancy: Vacancy) -> Row {
+fn of_vacancy<T: Column>(vacancy: Vacancy) -> &'static [T] {
     use Vacancy as V;
     const TIMERS: &[Setting] = &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT];
-    match vacancy {
+    T::of(match vacancy {
         V::NoMajority | V::NoCommitQuorum => (&[Spread, MajorityQuorums, Voters], &[
             REPLICATION_FACTOR, Relevant(Replication, "election_quorum"), Relevant(Replication, "commit_quorum"),
         ]),
@@ -213,17 +244,17 @@ fn of_vacancy(vacancy: Vacancy) -> Row {
         V::SlowVotes => (&[SlowerElections], &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT, Relevant(Node, "fsync")]),
         V::Deposed => (&[PreVote, StickyLeader, SlowerElections], &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT, Decisive(Replication, "pre_vote")]),
         V::RareHeartbeats => (&[Heartbeats, SlowerElections], &[ELECTION_TIMEOUT, Relevant(Replication, "heartbeat")]),
-    }
+    })
 }
 
 #[rustfmt::skip]
-fn of_failure(outcome: Outcome) -> Row {
+fn of_failure<T: Column>(outcome: Outcome) -> &'static [T] {
     use Outcome as O;
-    match outcome {
-        O::Rejected => of_delay(Delay::Queue),
-        O::Unavailable => of_delay(Delay::NoQuorum),
-        O::NoConnection => of_delay(Delay::Connection),
-        O::Refused => of_mechanism(Mechanism::Down),
+    T::of(match outcome {
+        O::Rejected => return of_delay(Delay::Queue),
+        O::Unavailable => return of_delay(Delay::NoQuorum),
+        O::NoConnection => return of_delay(Delay::Connection),
+        O::Refused => return of_mechanism(Mechanism::Down),
         O::Timeout => (SILENCE, FAILOVER_SETTINGS),
         O::BreakerOpen => (&[QuickReset, Ejection, TolerantBreaker, Fallback], &[Relevant(Call, "breaker.failures"), Decisive(Call, "breaker.open")]),
         O::BulkheadFull => (&[AttemptTimeout, Fallback, Permits], &[Decisive(Call, "bulkhead.permits")]),
@@ -234,53 +265,51 @@ fn of_failure(outcome: Outcome) -> Row {
         O::NotLeader | O::Deposed => (&[Retry, FreshEndpoints, FastFailover, PatientRetry], FAILOVER_SETTINGS),
         O::Conflict | O::Aborted => (&[RetryConflicts, RetryWholeRequest, Jitter], FAILOVER_SETTINGS),
         O::Success | O::Fallback | O::Compensated | O::Miss | O::Cancelled | O::Declined | O::BadRequest | O::Unauthorized | O::Forbidden | O::NotFound => (&[], FAILOVER_SETTINGS),
-    }
+    })
 }
 
-/// The cures that a failed result suggests by itself. A measured cause names only the largest part of a harm, and often only the fault that
-/// exposes a missing guarantee.
+/// A mechanism that no trace measures. Only the rerun of its cure confirms it.
+#[derive(Clone, Copy)]
+pub(super) enum Untraced {
+    AbandonedWork,
+    AbruptShutdown,
+    CacheStampede,
+    CrashLoop,
+    DualWrite,
+    EarlyEviction,
+    ExcessAttempts,
+    Flapping,
+    ForeignShard,
+    ForgedRequest,
+    IdleReplicas,
+    MissedWrite,
+    MissingDependency,
+    SerialDelivery,
+    StaleEndpoints,
+    UnconfirmedPublish,
+    UnevenPlacement,
+}
+
 #[rustfmt::skip]
-pub(super) fn cures_of_result(id: &str) -> &'static [Cure] {
-    match id {
-        "duplicates" | "no-event-twice" | "events_twice" | "published_twice" | "exactly-once" => &[
-            IdempotencyKeys, IdempotentSteps, TransactionalPublish, CheckedEvents, SafeRetries, AtLeastOnce,
-        ],
-        "linearizable" | "sequential" => &[OverlappingQuorums, StrictQuorum, LeaderReads, WriteBack, OrderedWrites, ReplicatedAcks, LeaderLease, Durability, IdempotencyKeys, SafeRetries],
-        "stale_reads" | "stale_answers" | "stale_cost" | "outdated" | "bounded-staleness" => &[OverlappingQuorums, StrictQuorum, LeaderReads, Invalidation, ReplicatedAcks, LeaderLease],
-        "read-your-writes" | "monotonic-reads" => &[SessionReads, LeaderReads, Invalidation, ReplicatedAcks, OrderedWrites],
-        "causal" | "causal-reads" | "monotonic-writes" | "writes-follow-reads" => &[CausalOrder, SessionReads, OrderedWrites, LeaderReads],
-        "nothing-lost" | "writes_lost" => &[Durability, WriteThrough, ReplicatedAcks, LeaderLease, KeepConflicts, OrderedWrites],
-        "updates-kept" | "updates_lost" | "items_back" | "conflicts_found" => &[KeepConflicts],
-        "election-safety" | "leader-completeness" | "state-machine-safety" | "log-matching" | "one-majority" | "one-value" => &[JointConsensus, OverlappingQuorums, Durability, LeaderLease],
-        "complete" | "converges" | "lacking" => &[AntiEntropy],
-        "all-or-compensated" | "nothing-stuck" => &[IdempotentSteps, CompensateUnknown, AwaitSteps, PersistentCompensation, ReplicatedLog, ReplicatedAcks],
-        "atomic" | "money-conserved" => &[BlockingCommit, CompensateUnknown, PersistentCompensation, AtLeastOnce, CheckedEvents, ReplicatedAcks, Durability],
-        "nobody-in-doubt" | "in_doubt" | "left_in_doubt" | "locked" => &[ReplicatedLog],
-        "serializable" | "anomalies" | "rules-hold" | "adds-up" => &[Isolation, Fencing, IdempotentSteps, CompensateUnknown],
-        "mutual-exclusion" => &[Fencing, ReplicatedLog],
-        "no-event-lost" | "events_lost" | "dead_letters" => &[AtLeastOnce, Durability, ReplicatedAcks, CleanElection, ConfirmedPublish, KeepEvents],
-        "events-in-order" => &[OrderedDelivery, IdempotencyKeys],
-        "rows-and-events" | "rows_untold" | "events_phantom" => &[Outbox, ReplicatedAcks, Durability],
-        "orders-whole" | "orders_torn" | "phantoms" => &[CheckedEvents, AtLeastOnce],
-        "replay-equals-state" | "wrong_states" => &[FreshSnapshots],
-        "no-forgery" | "forgeries_accepted" => &[Authentication],
-        "data-at-home" => &[GeoPartitioning],
-        "amplification" | "peak" | "finished" => &[Jitter, TransientRetries, OneRetryLayer, RetryBudget, HedgeBudget],
-        "wasted" => &[Deadlines, Cancellation],
-        "store_peak" => &[Coalescing, TtlJitter],
-        "ballots" | "contested" | "longest_decree" => &[SingleProposer],
-        "keys_moved" | "largest_shard" | "busiest_shard" => &[ConsistentHashing],
-        "backlog" | "event_p99" | "event_mean" | "drained" | "partition_lag" | "chain_p99" | "chain_mean" => &[DeadLetterQueue, Partitions],
-        "rebalances" | "ownerless" => &[CooperativeRebalance, StaticMembership, ShortSession],
-        "outbox_p99" | "projection_lag" | "projection_mean" | "projection_behind" => &[FasterPolling],
-        "replay_time" | "replayed" | "rebuilt" => &[Snapshots, Durability],
-        "no-crash-loop" | "restarts" | "liveness_restarts" | "serving" | "longest_start" | "connections_refused" => &[ShallowLiveness, SmallerPools],
-        "aborted_at_shutdown" => &[GracefulShutdown],
-        "scaling_reversals" => &[LateScaleDown],
-        "throttled_periods" => &[NoCpuLimit],
-        "oom_kills" => &[LoadShedding],
-        "misdirected" | "forgotten" => &[FreshEndpoints],
-        "cost" | "cost_per_million" => &[ScaleIn],
-        _ => &[],
+pub(super) fn cures_of_untraced(mechanism: Untraced) -> &'static [Cure] {
+    use Untraced as U;
+    match mechanism {
+        U::AbandonedWork => &[Deadlines, Cancellation],
+        U::AbruptShutdown => &[GracefulShutdown],
+        U::CacheStampede => &[Coalescing, TtlJitter],
+        U::CrashLoop => &[ShallowLiveness, SmallerPools, StartupProbe, BoundedMemory, DeadLetterQueue],
+        U::DualWrite => &[Outbox],
+        U::EarlyEviction => &[LongerTtl, LargerCache],
+        U::ExcessAttempts => &[Jitter, TransientRetries, OneRetryLayer, RetryBudget, HedgeBudget],
+        U::Flapping => &[LateScaleDown],
+        U::ForeignShard => &[GeoPartitioning],
+        U::ForgedRequest => &[Authentication],
+        U::IdleReplicas => &[ScaleIn],
+        U::MissedWrite => &[AntiEntropy],
+        U::MissingDependency => &[CausalOrder],
+        U::SerialDelivery => &[LongerPollInterval, Partitions],
+        U::StaleEndpoints => &[FreshEndpoints],
+        U::UnconfirmedPublish => &[ConfirmedPublish],
+        U::UnevenPlacement => &[ConsistentHashing],
     }
 }

@@ -28,7 +28,8 @@ const PASSES: [(Class, Grade); 3] = [
 
 #[derive(Default)]
 pub(crate) struct SearchResult {
-    fix: Option<TestedFix>,
+    /// The fix of the required targets, and the same fix extended to the optional ones.
+    fixes: [TestedFix; 2],
     /// The candidates that came closest, each with the index of its target.
     partial_fixes: Vec<(usize, Candidate)>,
     pub(crate) tried_count: usize,
@@ -39,7 +40,9 @@ pub(crate) struct SearchResult {
 impl SearchResult {
     /// The fix, if it meets the target at `index` on every seed.
     pub(crate) fn fix_of(&self, index: usize) -> Option<&TestedFix> {
-        self.fix.as_ref().filter(|fix| fix.marks[index].grade > Grade::Missed)
+        self.fixes
+            .iter()
+            .find(|fix| fix.marks.get(index).is_some_and(|mark| mark.grade > Grade::Missed))
     }
 
     pub(crate) fn partial_fix_of(&self, index: usize) -> Option<&Candidate> {
@@ -52,21 +55,11 @@ impl SearchResult {
 
 pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
     let targets = &trials.goal.targets;
-    // Guarantees come first, because they change what the other targets need.
-    let (correctness, others): (Vec<_>, Vec<_>) =
-        (0..targets.len()).partition(|index| targets[*index].check.is_about_data());
+    let required_count = targets.partition_point(|target| !target.is_optional());
     let mut search =
-        Search { trials, best: trials.unchanged(), tried: Vec::new(), partial_fixes: Vec::new() };
-    for (max_class, enough) in PASSES {
-        for index in correctness.iter().chain(&others) {
-            if search.best.marks[*index].grade < enough {
-                search.improve(*index, max_class);
-            }
-        }
-    }
-    search.prune();
+        Search { trials, best: TestedFix::default(), tried: Vec::new(), partial_fixes: Vec::new() };
     SearchResult {
-        fix: Some(search.best),
+        fixes: [required_count, targets.len()].map(|count| search.extend_to(count)),
         partial_fixes: search.partial_fixes,
         tried_count: search.tried.len(),
         trigger_setting: trials.incident.slider_path(),
@@ -93,6 +86,33 @@ struct Climb {
 }
 
 impl Search<'_> {
+    /// Adds to the best fix, so that it meets as many of the first `count` targets as possible.
+    fn extend_to(&mut self, count: usize) -> TestedFix {
+        let trials = self.trials;
+        let added = self.best.marks.len()..count;
+        if added.is_empty() {
+            return self.best.clone();
+        }
+        self.best.marks.extend(&trials.unchanged().marks[added.clone()]);
+        if !self.best.candidate.steps.is_empty()
+            && let Some(tested) = trials.test(&self.best.candidate, count)
+        {
+            self.best = tested;
+        }
+        // Guarantees come first, because they change what the other targets need.
+        let (correctness, others): (Vec<_>, Vec<_>) =
+            added.partition(|index| trials.goal.targets[*index].check.is_about_data());
+        for (max_class, enough) in PASSES {
+            for index in correctness.iter().chain(&others) {
+                if self.best.marks[*index].grade < enough {
+                    self.improve(*index, max_class);
+                }
+            }
+        }
+        self.prune();
+        self.best.clone()
+    }
+
     fn improve(&mut self, index: usize, max_class: Class) {
         let climb = Climb { index, max_class };
         let mut attempt = Attempt {
@@ -203,7 +223,7 @@ impl Search<'_> {
 
     /// Keeps a candidate that is better for the target at `index`, and returns its weakness; `None` if it gives up another target.
     fn grade(&mut self, candidate: &Candidate, index: usize) -> Option<Trial> {
-        let tested = self.trials.test(candidate)?;
+        let tested = self.trials.test(candidate, self.best.marks.len())?;
         let mark = tested.marks[index];
         if mark.grade > self.best.marks[index].grade {
             self.best = self.keeps_grades(&tested, Grade::Lasting).then_some(tested)?;
@@ -233,7 +253,7 @@ impl Search<'_> {
                 })
             };
             let fewer = self.best.candidate.without(index).filter(still_passes);
-            let tested = fewer.and_then(|fewer| self.trials.test(&fewer));
+            let tested = fewer.and_then(|fewer| self.trials.test(&fewer, self.best.marks.len()));
             if let Some(tested) = tested.filter(|tested| self.keeps_grades(tested, Grade::Robust)) {
                 // The safeguards of a retry go with it.
                 if self.best.candidate.adds_retries() && !tested.candidate.adds_retries() {

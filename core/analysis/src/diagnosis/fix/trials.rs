@@ -67,8 +67,8 @@ pub(super) struct Mark {
     pub(super) weakness: Trial,
 }
 
-/// A candidate with a mark for each target.
-#[derive(Clone)]
+/// A candidate with a mark for each target that the search has reached.
+#[derive(Clone, Default)]
 pub(crate) struct TestedFix {
     pub(crate) candidate: Candidate,
     pub(super) marks: Vec<Mark>,
@@ -162,8 +162,8 @@ impl<'a> Trials<'a> {
         checks
     }
 
-    /// `None` if the candidate is invalid, gives up a guarantee, or harms normal operation.
-    pub(super) fn test(&self, candidate: &Candidate) -> Option<TestedFix> {
+    /// Marks the first `target_count` targets; `None` if the candidate is invalid, gives up a guarantee, or harms normal operation.
+    pub(super) fn test(&self, candidate: &Candidate, target_count: usize) -> Option<TestedFix> {
         let design = candidate.apply_to(&self.failing.document)?;
         if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
             || candidate.may_refuse() && self.harms_healthy_run(&design)
@@ -172,7 +172,9 @@ impl<'a> Trials<'a> {
         }
         self.reruns.simulator.run_all_seeds(&self.failing.document).ok()?;
         let sample = self.reruns.simulator.run_all_seeds(&design).ok()?;
-        let marks = self.goal.targets.iter().map(|target| self.mark(target, candidate, &sample));
+        let marks = self.goal.targets[..target_count]
+            .iter()
+            .map(|target| self.mark(target, candidate, &sample));
         Some(TestedFix { candidate: candidate.clone(), marks: marks.collect::<Option<_>>()? })
     }
 

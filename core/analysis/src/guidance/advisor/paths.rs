@@ -20,17 +20,27 @@ pub(crate) fn addressable(
             Some(index) => result.remove(index).1,
             None => document.get(&map_path).cloned().unwrap_or_default(),
         };
-        let slot = keys[dotted..].iter().try_fold(&mut map, |parent, key| match parent {
-            Value::Array(items) => items.get_mut(key.parse::<usize>().ok()?),
-            Value::Object(_) | Value::Null => Some(&mut parent[*key]),
-            _ => None,
-        });
-        if let Some(slot) = slot {
-            *slot = value;
-        }
+        set_at(&mut map, &keys[dotted..], value);
         result.push((map_path, map));
     }
     result
+}
+
+/// Sets the value at `keys`, if their parents exist or can be created. Null removes an entry.
+fn set_at(parent: &mut Value, keys: &[&str], value: Value) {
+    match (parent, keys) {
+        (slot, []) => *slot = value,
+        (Value::Object(entries), [key]) if value.is_null() => drop(entries.remove(*key)),
+        (Value::Array(items), [key, rest @ ..]) => {
+            if let Some(item) = key.parse().ok().and_then(|index: usize| items.get_mut(index)) {
+                set_at(item, rest, value);
+            }
+        }
+        (map @ (Value::Object(_) | Value::Null), [key, rest @ ..]) => {
+            set_at(&mut map[*key], rest, value)
+        }
+        _ => {}
+    }
 }
 
 /// Splits a path into keys, and prefers the longest that exist.

@@ -42,6 +42,21 @@ pub(super) fn early_refresh(node: &Node<'_>) -> Alternatives {
     only_if(applies, node.set("eagerness", 1, "Refresh the entries of {} before they expire"))
 }
 
+pub(super) fn longer_ttl(node: &Node<'_>) -> Alternatives {
+    only_if(
+        node.get("kind") == "cache" && has_expiring_entries(node),
+        node.scale("ttl", &[10.0, 60.0], "Raise the TTL of {} to #"),
+    )
+}
+
+pub(super) fn larger_cache(node: &Node<'_>) -> Alternatives {
+    let workloads = node.system.expanded_json["workload"].as_object().into_iter().flatten();
+    let key_count = workloads.filter_map(|(_, workload)| workload["mix"]["keys"].as_u64()).max();
+    let evicts =
+        node.get("kind") == "cache" && !node.has("hit_ratio") && node.count("capacity") < key_count;
+    only_if(evicts, node.scale("capacity", &[2.0, 10.0], "Let {} hold # entries"))
+}
+
 fn has_expiring_entries(node: &Node<'_>) -> bool {
     !node.has("hit_ratio") && node.span("ttl").is_some_and(|ttl| ttl < node.system.plan.duration)
 }

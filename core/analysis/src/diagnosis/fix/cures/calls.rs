@@ -2,7 +2,7 @@
 
 use serde_json::json;
 
-use super::part::{Alternatives, Route, only_if, together};
+use super::part::{Alternatives, Route, only_if, span_text, together};
 use crate::guidance::advisor::calls::{allows_fallback, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
 use crate::guidance::advisor::words::is_database;
@@ -10,6 +10,17 @@ use crate::guidance::advisor::words::is_database;
 pub(super) fn least_outstanding(route: &Route<'_>) -> Alternatives {
     let text = "Send each call of {} to the replica with the fewest requests in flight";
     only_if(route.has_choice(), route.set("balance", "least-outstanding", text))
+}
+
+pub(super) fn per_request_balancing(route: &Route<'_>) -> Alternatives {
+    let text = "Balance {} per request instead of per connection, with a pool for each replica";
+    let is_multiplexed = route.count("connections.streams") > Some(1);
+    let replicas = route.system.node(route.call.to).members();
+    let scales_out = replicas > route.callee().replicas();
+    only_if(
+        route.callee().is_service() && (scales_out || is_multiplexed && replicas > 1),
+        route.switch("connections.per_instance", true, text),
+    )
 }
 
 pub(super) fn bounded_load(route: &Route<'_>) -> Alternatives {
@@ -69,7 +80,18 @@ pub(super) fn fresh_endpoints(route: &Route<'_>) -> Alternatives {
     together([
         route.scale("dns.ttl", &[0.1], "Lower the DNS TTL of {} to #"),
         route.scale("discovery.refresh", &[0.2], "Refresh the endpoints of {} every #"),
+        shorter_registration(route).unwrap_or_default(),
     ])
+}
+
+/// Lets the callee's entry in its registry expire after three missed heartbeats.
+fn shorter_registration(route: &Route<'_>) -> Option<Alternatives> {
+    let name = route.get("discovery.registry").as_str()?;
+    let (index, ..) = route.system.nodes().find(|(_, node, _)| node.name == name)?;
+    let registry = route.context.node(index);
+    let ttl = route.callee().span("registers.every")? * 3;
+    let text = format!("Lower the TTL of {{}} to {}", span_text(ttl));
+    (ttl < registry.span("ttl")?).then(|| registry.set("ttl", ttl.to_string(), &text))
 }
 
 /// A bulkhead helps only a caller that has other requests to serve.

@@ -59,7 +59,11 @@ pub(super) fn ordered_writes(node: &Node<'_>) -> Alternatives {
 
 /// Sessions help only the checks that concern one user's view.
 pub(super) fn session_reads(node: &Node<'_>) -> Alternatives {
-    let reads = |mode: &str, text: &str| node.replace("replication.reads", ["any", mode], text);
+    let reads = |mode: &str, text: &str| {
+        ["any", "read-your-writes"]
+            .map(|old| node.replace("replication.reads", [old, mode], text))
+            .concat()
+    };
     let is_about_sessions = [
         "read-your-writes",
         "monotonic-reads",

@@ -56,6 +56,16 @@ pub(super) fn short_session(node: &Node<'_>) -> Alternatives {
     })
 }
 
+pub(super) fn longer_poll_interval(node: &Node<'_>) -> Alternatives {
+    for_topics(node, |topic| {
+        topic.scale(
+            "group.max_poll_interval",
+            &[10.0],
+            "Raise the maximum poll interval of the consumers of {} to #",
+        )
+    })
+}
+
 pub(super) fn dead_letter_queue(node: &Node<'_>) -> Alternatives {
     // During an outage, a limit on deliveries would only discard good events.
     if node

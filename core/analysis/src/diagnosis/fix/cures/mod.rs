@@ -45,7 +45,7 @@ pub(super) struct Definition {
 
 macro_rules! cures {
     ($($cure:ident: $class:ident, $name:literal, $lab:literal, $scope:ident($build:expr);)*) => {
-        /// A pattern that removes or contains a mechanism. It holds no function, so the page can read the table of mechanisms without the search.
+        /// A pattern that removes or contains a mechanism.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub(super) enum Cure { $($cure),* }
 
@@ -113,6 +113,7 @@ cures! {
     OneRetryLayer: Policy, "Retry in one layer", "metastable-retry", Rule("retry-storm");
     HedgeBudget: Policy, "Hedge budget", "hedged-requests", Rule("hedge-unlimited");
     LeastOutstanding: Policy, "Least outstanding requests", "load-balancing", Call(calls::least_outstanding);
+    PerRequestBalancing: Policy, "Per-request balancing", "load-balancing", Call(calls::per_request_balancing);
     BoundedLoad: Policy, "Bounded loads", "load-balancing", Call(calls::bounded_load);
     NearestReplica: Policy, "Nearest replica", "load-balancing", Call(calls::nearest_replica);
     Ejection: Policy, "Outlier detection", "load-balancing", Call(calls::ejection);
@@ -135,6 +136,7 @@ cures! {
     ShallowReadiness: Policy, "Shallow readiness probe", "liveness-cascade", Rule("deep-readiness");
     Readiness: Policy, "Readiness probe", "rolling-deployment", Rule("no-readiness");
     GracefulShutdown: Policy, "Graceful shutdown", "rolling-deployment", Rule("no-graceful-shutdown");
+    StartupProbe: Policy, "Startup probe", "", Node(services::startup_probe);
     SurgeRollout: Policy, "Rolling update", "rolling-deployment", Node(services::surge_rollout);
     Canary: Policy, "Canary release", "rolling-deployment", Node(services::canary);
     LargerBurst: Policy, "Larger burst", "rate-limiting", Limit(services::larger_burst);
@@ -142,6 +144,8 @@ cures! {
     PerUserLimit: Policy, "Per-user limit", "rate-limiting", Limit(services::per_user_limit);
     Priorities: Policy, "Priority queue", "backpressure", Node(services::priorities);
     LoadShedding: Policy, "Load shedding", "backpressure", Node(services::load_shedding);
+    BoundedMemory: Policy, "Load shedding", "backpressure", Node(services::bounded_memory);
+    FairQueueing: Policy, "Fair queueing", "backpressure", Node(services::fair_queueing);
     NewestFirst: Policy, "Adaptive LIFO", "backpressure", Node(services::newest_first);
     CallerQuota: Policy, "Bulkhead", "shared-database", Node(services::caller_quota);
     LateScaleDown: Policy, "Later scale-down", "autoscaling", Node(services::late_scale_down);
@@ -181,11 +185,14 @@ cures! {
     PatientRetry: Headroom, "Retries with backoff", "retry-rules", Call(retries::patient_retry);
     SlowerElections: Headroom, "Longer election timeout", "raft-election", Node(stores::slower_elections);
     LongerLease: Headroom, "Longer lease", "shard-coordinator", AnyNode(transactions::longer_lease);
+    LongerPollInterval: Headroom, "Longer poll interval", "", AnyNode(events::longer_poll_interval);
+    LongerTtl: Headroom, "Longer TTL", "caching", AnyNode(caches::longer_ttl);
     LongerQueue: Headroom, "Longer queue", "backpressure", Node(capacity::longer_queue);
     RateLimit: Headroom, "Higher rate limit", "rate-limiting", Limit(capacity::rate_limit);
     Permits: Headroom, "Larger bulkhead", "bulkhead", Call(capacity::permits);
     Connections: Headroom, "Larger pool", "connection-stampede", Call(capacity::connections);
     Partitions: Headroom, "More partitions", "sync-or-events", AnyNode(capacity::partitions);
+    LargerCache: Capacity, "Larger cache", "caching", AnyNode(caches::larger_cache);
     ReadReplicas: Capacity, "Read replicas", "read-replicas", Node(capacity::read_replicas);
     Cores: Capacity, "More CPU", "cpu-throttling", Node(capacity::cores);
     Threads: Capacity, "More threads", "scaling-cost", Node(capacity::threads);

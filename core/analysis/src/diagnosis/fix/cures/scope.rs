@@ -3,6 +3,7 @@
 use netsplit_scenario::internal::cause::Place;
 
 use super::part::{Alternatives, Context, Node, Part, Route, together, upstream_routes};
+use super::services::has_noisy_neighbour;
 use crate::distinct::distinct;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
@@ -29,6 +30,10 @@ impl Site {
     pub(crate) fn at(system: &System<'_>, nodes: &[u16]) -> Self {
         let calls = system.calls().filter(|call| nodes.contains(&call.to));
         Self { nodes: nodes.to_vec(), routes: calls.map(|call| call.route).collect() }
+    }
+
+    pub(crate) fn has_noisy_neighbour(&self, context: &Context<'_>) -> bool {
+        self.nodes.iter().any(|node| has_noisy_neighbour(&context.node(*node)))
     }
 
     pub(crate) fn everywhere(system: &System<'_>) -> Self {

@@ -1,9 +1,14 @@
 //! Cures for overload and deployments that need no more machines.
 
+use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, Part, Route, only_if, together};
+use crate::guidance::advisor::system::parse_parameter;
+
+/// A fan-out floods its callee if one request makes this many calls for each thread.
+const FLOOD_CALLS_PER_THREAD: u64 = 20;
 
 pub(super) fn authentication(node: &Node<'_>) -> Alternatives {
     only_if(
@@ -26,6 +31,23 @@ pub(super) fn surge_rollout(node: &Node<'_>) -> Alternatives {
         is_rolled_out(node),
         node.set_all(&settings, "Roll out {} by starting each new replica before an old one stops"),
     )
+}
+
+/// Gives a replica three times its mean boot time before a probe kills it.
+pub(super) fn startup_probe(node: &Node<'_>) -> Alternatives {
+    let boot = parse_parameter::<Distribution>(node.get("startup.takes"));
+    let Some((boot, period)) = boot.and_then(|boot| boot.mean()).zip(node.span("startup.period"))
+    else {
+        return Vec::new();
+    };
+    let periods = boot / period.as_secs();
+    let is_tight = node.count("startup.failures").is_some_and(|old| (old as f64) < 1.5 * periods);
+    let failures = (3.0 * periods).ceil() as u64;
+    let text = format!("Give {{}} time to boot: let its startup probe fail {failures} times");
+    together([
+        node.switch("startup.probe", true, "Add a startup probe to {}"),
+        only_if(is_tight, node.set("startup.failures", failures, &text)),
+    ])
 }
 
 pub(super) fn canary(node: &Node<'_>) -> Alternatives {
@@ -75,6 +97,35 @@ pub(super) fn load_shedding(node: &Node<'_>) -> Alternatives {
             node.set("queue", limit, &format!("Shed load at {{}}: limit its queue to {limit}"))
         })
         .collect()
+}
+
+pub(super) fn bounded_memory(node: &Node<'_>) -> Alternatives {
+    only_if(node.has("out_of_memory"), load_shedding(node))
+}
+
+pub(super) fn fair_queueing(node: &Node<'_>) -> Alternatives {
+    let text = "Isolate the request types at {} with weighted fair queueing";
+    only_if(has_noisy_neighbour(node), node.set("queueing.order", "shares", text))
+}
+
+/// True if one kind of work can take the threads that it shares with others: a fault changes only its handler, or it arrives as a huge fan-out.
+pub(super) fn has_noisy_neighbour(node: &Node<'_>) -> bool {
+    let is_changed = |handler: &&Part<'_>| {
+        let prefix = format!("{}.", handler.path);
+        let mut paths = node.faults().into_iter().filter_map(|(_, fault)| fault["path"].as_str());
+        paths.any(|path| path == handler.path || path.starts_with(&prefix))
+    };
+    let handlers = node.children("handlers");
+    let threads = node.count("concurrency").unwrap_or(1) * u64::from(node.replicas());
+    let floods = |step: &Part<'_>| {
+        step.get("fan_out") == node.name
+            && step.count("calls") >= Some(FLOOD_CALLS_PER_THREAD * threads)
+    };
+    let callers: Vec<_> =
+        node.system.calls_to(node.index).map(|call| node.context.node(call.from)).collect();
+    (1..handlers.len()).contains(&handlers.iter().filter(is_changed).count())
+        || callers.len() > 1
+            && callers.iter().any(|caller| caller.descendants_with("fan_out").iter().any(floods))
 }
 
 pub(super) fn newest_first(node: &Node<'_>) -> Alternatives {
