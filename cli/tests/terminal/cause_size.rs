@@ -54,6 +54,75 @@ fn faults_that_do_equal_harm_are_one_trigger() {
 }
 
 #[test]
+fn a_harmless_member_of_a_series_is_no_trigger() {
+    // The backup `app/3` gets no request. The members of a long series are tested by target.
+    for (count, kind, slo) in [
+        (6, "crash", "availability >= 99.9%"),
+        (6, "pause", "p99 <= 50ms"),
+        (14, "crash", "availability >= 99.9%"),
+    ] {
+        let fault = |index: u32| {
+            let replica = if index == 1 { 3 } else { index % 2 + 1 };
+            json!({ "fault": kind, "target": format!("app/{replica}"), "at": format!("{}ms", 500 * (index + 1)), "duration": "300ms" })
+        };
+        let mut design = design(&(0..count).map(fault).collect());
+        design["calls"]["users->app"]["backups"] = json!(1);
+        design["slos"] = json!([slo]);
+        let paths: Value =
+            (0..count).filter(|index| *index != 1).map(|index| format!("faults.{index}")).collect();
+        assert_eq!(answer(&design)["triggers"], paths, "{slo}");
+    }
+}
+
+#[test]
+fn a_system_that_does_not_recover_gets_the_cause_that_outlasts_the_fault() {
+    let mut design =
+        design(&json!([{ "fault": "pause", "target": "app", "at": "2s", "duration": "1s" }]));
+    design["duration"] = json!("15s");
+    design["nodes"]["app"]["replicas"] = json!(1);
+    design["nodes"]["app"]["threads"] = json!(1);
+    design["calls"]["users->app"]["retry"] = json!({ "attempts": 4 });
+    design["slos"] = json!(["recovers"]);
+    assert_cause(&design, "Retries make up most of the load");
+}
+
+#[test]
+fn a_notice_blames_no_cleared_fault() {
+    // The default service time exceeds the timeout, so every request fails anyway.
+    let mut design = design(&json!([crash("app", 1, 5000)]));
+    design["nodes"]["app"] = json!({ "kind": "service" });
+    design["calls"]["users->app"]["timeout"] = json!("4ms");
+    let text = run_with_stdin(&["run", "-"], design.to_string().as_bytes()).stdout;
+    let notice = text.lines().find(|line| line.ends_with("[unset-default]"));
+    assert!(notice.is_some_and(|notice| notice.contains("app is too slow")), "{text}");
+}
+
+#[test]
+fn the_fix_of_a_lost_message_claims_only_the_seeds_that_lose_it() {
+    // The first call to `db` arrives at 20 ms, on the seeds on which the first request makes it.
+    let mut design = design(
+        &json!([{ "fault": "cut", "from": ["app"], "to": ["db"], "one_way": true, "at": "20ms", "duration": "2us" }]),
+    );
+    design["nodes"]["db"] = json!({ "kind": "store" });
+    design["nodes"]["app"]["handlers"]["any"] = json!([{ "branch": [{ "weight": 1, "do": [{ "call": "db" }] }, { "weight": 1, "do": [] }] }]);
+    design["network"] = json!({ "links": { "users->app": { "latency": "10ms" }, "app->db": { "latency": "10ms" } } });
+    design["workload"]["users"] = json!({ "loop": "closed", "to": "app", "users": 1, "think_time": "0s", "mix": { "reads": "100%" } });
+    design["calls"] = json!({ "app->db": { "timeout": "100ms" } });
+    let run = |seed: u32| {
+        run_with_stdin(&["run", "-", "--seed", &seed.to_string()], design.to_string().as_bytes())
+    };
+    let runs: Vec<_> = (1..=8).map(run).collect();
+    let mut counts = Vec::new();
+    for seeds in runs.windows(3).filter(|seeds| seeds[0].exit_code == 1) {
+        let count = seeds.iter().filter(|run| run.exit_code == 1).count();
+        let claim = ["the only one of 3", "on the 2 of 3 seeds", "on 3 of 3 seeds"][count - 1];
+        assert!(seeds[0].stdout.contains(claim), "{}", seeds[0].stdout);
+        counts.push(count);
+    }
+    assert!(counts.iter().any(|count| *count < 3), "{counts:?}");
+}
+
+#[test]
 fn equal_hops_are_one_cause() {
     let mut design = design(&json!([]));
     design["nodes"]["app"]["handlers"]["any"] = json!([{ "call": "db" }]);

@@ -1,5 +1,7 @@
 //! The diagnosis of one run: for each failed SLO, its trigger, its cause and a tested fix. Any of the three may be unknown.
 
+use std::rc::Rc;
+
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
@@ -17,7 +19,8 @@ use super::fix::mechanisms::mechanism_settings;
 use super::fix::words::Fix;
 use super::goal::Goal;
 use super::reruns::{Budget, Reruns};
-use super::trigger::Triggers;
+use super::sliced::RunDiagnosis;
+use super::trigger::{ClearedFaults, Triggers};
 use super::{Findings, diagnose};
 use crate::experiment;
 use crate::guidance::simulator::{Job, Simulator};
@@ -91,13 +94,7 @@ impl Diagnosis {
             answers.extend(cause.map(|cause| Answer { cause: Some(cause), ..Answer::default() }));
         }
         let caveats = if has_symptoms {
-            default_notices(
-                &facts,
-                &run.summary,
-                &|id| profile.as_ref()?.diagnose(id),
-                replan,
-                mechanism_settings,
-            )
+            notices(&facts, &run.summary, profile.as_ref(), &ClearedFaults::default())
         } else {
             Vec::new()
         };
@@ -127,8 +124,11 @@ impl Diagnosis {
             is_cancelled,
         };
         let reruns = Reruns::new(&simulator, budget, &failing);
-        reruns.add_profile(&failing, self.profile.take());
+        let profile = self.profile.take().map(Rc::new);
+        reruns.add_profile(&failing, profile.clone());
         let Findings { explanations, search } = diagnose(&goal, &failing, &reruns);
+        let mut cleared = ClearedFaults::default();
+        let mut has_new_cause = false;
         for (index, (answer, explanation)) in self.answers.iter_mut().zip(explanations).enumerate()
         {
             answer.fix =
@@ -136,7 +136,15 @@ impl Diagnosis {
             answer.stopped_early |=
                 explanation.triggers.is_none() || answer.fix.is_none() && reruns.is_exhausted();
             answer.triggers = explanation.triggers.unwrap_or_default();
+            cleared
+                .0
+                .push((goal.targets[index].check.id().to_owned(), answer.triggers.cleared.clone()));
+            has_new_cause |= answer.cause != explanation.cause;
             answer.cause = explanation.cause;
+        }
+        if has_new_cause {
+            let facts = EvaluationContext::new(&run.plan, &run.recording);
+            self.caveats = notices(&facts, &run.summary, profile.as_deref(), &cleared);
         }
     }
 }
@@ -196,12 +204,32 @@ pub fn default_caveats(run: &Run, seed: u32) -> Vec<Caveat> {
     if is_custom_design(&run.plan) { Diagnosis::of(run, seed).caveats } else { Vec::new() }
 }
 
-/// Like [`default_caveats`], for a run that has been traced.
-pub fn unset_defaults(profile: &Profile, recording: &Recording) -> Vec<Caveat> {
-    default_notices(
+/// Like [`default_caveats`], for a run that has been traced. No notice blames a fault that `diagnosis` has cleared.
+pub fn unset_defaults(
+    profile: &Profile,
+    recording: &Recording,
+    diagnosis: Option<&RunDiagnosis>,
+) -> Vec<Caveat> {
+    let none = ClearedFaults::default();
+    let cleared = diagnosis.map_or(&none, |diagnosis| &diagnosis.cleared);
+    notices(
         &EvaluationContext::new(profile.plan(), recording),
         profile.summary(),
-        &|id| profile.diagnose(id),
+        Some(profile),
+        cleared,
+    )
+}
+
+fn notices(
+    facts: &EvaluationContext<'_>,
+    summary: &Summary,
+    profile: Option<&Profile>,
+    cleared: &ClearedFaults,
+) -> Vec<Caveat> {
+    default_notices(
+        facts,
+        summary,
+        &|id| profile?.diagnose(id, cleared.of(id)),
         replan,
         mechanism_settings,
     )

@@ -65,6 +65,17 @@ impl Check {
         id
     }
 
+    /// The same check, but on the mean for a latency. A small harm adds to the mean, and may leave a percentile as it is.
+    pub(super) fn additive(&self) -> Self {
+        let mut goal = self.goal.clone();
+        if let Slo::Metric { id, .. } = &mut goal
+            && Family::of(id) == Family::Latency
+        {
+            *id = id.replacen(split_metric_id(id).0, "mean", 1);
+        }
+        Self { name: self.name.clone(), slo_index: self.slo_index, goal }
+    }
+
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         Declaration::of(self.id()).is_some_and(Declaration::checks_correctness)

@@ -86,12 +86,8 @@ impl<'a> Reruns<'a> {
     }
 
     /// Supplies the causes of the symptoms of a sample's first run.
-    pub(super) fn add_profile(&self, sample: &Sample, profile: Option<Profile>) {
-        self.traces.borrow_mut().push(Trace {
-            run: sample.key(),
-            result: None,
-            profile: profile.map(Rc::new),
-        });
+    pub(super) fn add_profile(&self, sample: &Sample, profile: Option<Rc<Profile>>) {
+        self.traces.borrow_mut().push(Trace { run: sample.key(), result: None, profile });
     }
 
     /// The cause of a bad result of a sample's first run, apart from the faults with the indices `cleared`.

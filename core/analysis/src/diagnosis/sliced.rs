@@ -14,7 +14,7 @@ use netsplit_scenario::scenario::Document;
 use super::TRIGGER_BUDGET_RATIO;
 use super::cause::change::{CauseChain, FocusedProfiler};
 use super::check::Check;
-use super::trigger::{TriggerSearch, Triggers};
+use super::trigger::{ClearedFaults, TriggerSearch, Triggers};
 use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
 use crate::guidance::simulator::planning_events;
 use crate::internal::{EXPERIMENT_EVENT_BUDGET, MAX_EVENTS_TO_TRACE};
@@ -30,6 +30,7 @@ pub struct RunDiagnosis {
     pub cause: Option<CauseChain>,
     /// The indices of the scenario's faults that the reruns have cleared for every failed SLO.
     pub harmless_faults: Vec<u32>,
+    pub(super) cleared: ClearedFaults,
 }
 
 /// A [`RunDiagnosis`] in progress.
@@ -121,6 +122,15 @@ impl DiagnosisJob {
         harmless_faults
             .retain(|fault| failures.iter().all(|(_, other)| other.cleared.contains(fault)));
         let subject = cause.as_ref().map_or(&subjects[0], |chain| &chain.subject).clone();
-        RunDiagnosis { subject, triggers, cause, harmless_faults }
+        let cleared = failures
+            .iter()
+            .map(|(check, triggers)| (check.id().to_owned(), triggers.cleared.clone()));
+        RunDiagnosis {
+            subject,
+            triggers,
+            cause,
+            harmless_faults,
+            cleared: ClearedFaults(cleared.collect()),
+        }
     }
 }

@@ -3,6 +3,7 @@
 mod suspects;
 
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::internal::cause::Family;
 use netsplit_scenario::scenario::Document;
 
 use super::check::Check;
@@ -18,6 +19,12 @@ const MIN_SHARE: f64 = 0.3;
 
 /// A larger group of suspects is removed as a whole first, which clears all its members in one run.
 const MAX_UNGROUPED: usize = 3;
+
+/// The members of a longer series of equal faults are tested by target, instead of one by one.
+const MAX_TESTED_MEMBERS: usize = 12;
+
+/// A member of a series is harmless if it does less than this fraction of an equal share of the harm.
+const MAX_HARMLESS_SHARE: f64 = 0.1;
 
 /// The number of following seeds on which a trigger may be confirmed.
 const CONFIRMATION_SEEDS: u32 = 2;
@@ -36,6 +43,23 @@ pub struct Triggers {
     pub periods: Vec<(f64, f64)>,
     /// The indices of the scenario's faults that the reruns have shown to be no trigger.
     pub cleared: Vec<u32>,
+}
+
+/// The [`Triggers::cleared`] of each failed SLO, by the id of its metric or verdict.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ClearedFaults(pub(super) Vec<(String, Vec<u32>)>);
+
+impl ClearedFaults {
+    /// The faults that are cleared for a result, or for an SLO that it explains, as availability explains goodput.
+    pub(super) fn of(&self, id: &str) -> &[u32] {
+        let family = Family::of(id);
+        let is_explained = |slo: &str| {
+            matches!(family, Family::Failures | Family::Backlog) && Family::of(slo) == family
+        };
+        let own = self.0.iter().find(|(slo, _)| slo == id);
+        own.or_else(|| self.0.iter().find(|(slo, _)| is_explained(slo)))
+            .map_or(&[], |(_, faults)| faults)
+    }
 }
 
 /// Suspects that are only removed together.
@@ -70,6 +94,11 @@ impl TriggerSearch<'_> {
         if units.len() > 1 && removals.is_empty() {
             removals = self.remove_jointly(&units, &[])?;
             removals.retain(|(removed, _)| self.is_reproducible(removed));
+        }
+        for removal in &mut removals {
+            if let Some(fewer) = self.without_harmless_members(removal, &units) {
+                *removal = fewer;
+            }
         }
         let sentences: Vec<_> = removals.iter().map(|removal| self.describe(removal)).collect();
         let text = (!sentences.is_empty()).then(|| sentences.join(" "));
@@ -108,6 +137,44 @@ impl TriggerSearch<'_> {
             Some(self.is_as_good(&self.run_without(half, self.seed)?, &without_all, 2))
         };
         Some(!(self.helps(&without_all) && (suffices(left)? || suffices(right)?)))
+    }
+
+    /// Narrows a removal to the members of each series that do harm; `None` unless the reruns show that some do none.
+    fn without_harmless_members<'s>(
+        &self,
+        (removed, best): &Removal<'s>,
+        units: &[Unit<'s>],
+    ) -> Option<Removal<'s>> {
+        let additive = self.check.additive();
+        let min_ratio = 1.0 - MAX_HARMLESS_SHARE / removed.len() as f64;
+        let mut harmful = removed.clone();
+        for series in units.iter().filter(|unit| unit.len() > 1 && contains(removed, unit[0])) {
+            let mut untested = series.clone();
+            while let Some(member) = untested.first().copied() {
+                let is_elsewhere = |other: &&Suspect| {
+                    let shares_target = other.equals(member) && other.target == member.target;
+                    other.path != member.path
+                        && !(shares_target && series.len() > MAX_TESTED_MEMBERS)
+                };
+                untested.retain(is_elsewhere);
+                let mut others = removed.clone();
+                others.retain(is_elsewhere);
+                let rerun = self.run_without(&others, self.seed)?;
+                let [gain, best_gain] = [&rerun, best].map(|run| additive.gain(run, self.summary));
+                if self.helps(&rerun)
+                    && gain.zip(best_gain).is_none_or(|(gain, best)| gain >= min_ratio * best)
+                {
+                    harmful.retain(is_elsewhere);
+                }
+            }
+        }
+        if harmful.is_empty() || harmful.len() == removed.len() {
+            return None;
+        }
+        // Faults that are harmless alone may do harm together, or on another seed.
+        let rerun = self.run_without(&harmful, self.seed)?;
+        (self.is_as_good(&rerun, best, removed.len()) && self.is_reproducible(&harmful))
+            .then_some((harmful, rerun))
     }
 
     /// Adds each unit whose removal alone helps.
@@ -205,5 +272,9 @@ impl TriggerSearch<'_> {
 }
 
 fn includes(removals: &[Removal<'_>], suspect: &Suspect) -> bool {
-    removals.iter().flat_map(|(removed, _)| removed).any(|other| other.path == suspect.path)
+    removals.iter().any(|(removed, _)| contains(removed, suspect))
+}
+
+fn contains(suspects: &[&Suspect], suspect: &Suspect) -> bool {
+    suspects.iter().any(|other| other.path == suspect.path)
 }

@@ -135,9 +135,13 @@ impl<'a> FindingSearch<'a> {
             metrics,
             says,
             topic,
-            defaults: self
-                .shown_profile
-                .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
+            defaults: self.shown_profile.map_or_else(Vec::new, |profile| {
+                unset_defaults(
+                    profile,
+                    self.replay.recording(),
+                    self.diagnosed.map(|run| run.diagnosis),
+                )
+            }),
             diagnosis: self.diagnosed.map(DiagnosedRun::shown),
             is_better,
             cause: selected

@@ -49,6 +49,11 @@ impl TracedRun<'_> {
             return None;
         }
         let (route, share) = self.share_of_calls(process, from, times.max()?)?;
+        let shape = &self.plan.shape;
+        // A broker assigns events by partition or to a free consumer.
+        if shape.traits[usize::from(shape.routes[usize::from(route)].from)].calls_later {
+            return None;
+        }
         let factor = share * replica_count as f64;
         let settings = &settings_at(self.plan, from).routes[usize::from(route)];
         let (name, link, reason) = match (&settings.selection, settings.policy) {
@@ -61,6 +66,11 @@ impl TracedRun<'_> {
             (None, Policy::TwoChoices) if fails_fast => {
                 ("two-choices", Mechanism::SkewedBalancing, ", because it fails fast")
             }
+            (None, Policy::RoundRobin)
+                if is_slow && settings.has_pool && factor >= FAVOURED_FACTOR =>
+            {
+                ("per-connection", Mechanism::SkewedBalancing, "")
+            }
             (None, Policy::RoundRobin) if is_slow => {
                 ("round-robin", Mechanism::BlindBalancing, ", whatever its load")
             }
@@ -72,9 +82,8 @@ impl TracedRun<'_> {
         let min = if link == Mechanism::SkewedBalancing { FAVOURED_FACTOR } else { SPARED_FACTOR };
         let phrase =
             format!("{name} balancing sends {:.0} % of the calls to #{reason}", 100.0 * share);
-        (factor >= min).then(|| {
-            (link.on(route), words::sentence(&phrase, cause.place, true, &self.plan.shape))
-        })
+        (factor >= min)
+            .then(|| (link.on(route), words::sentence(&phrase, cause.place, true, shape)))
     }
 
     fn is_running(&self, process: u32, at: Instant) -> bool {

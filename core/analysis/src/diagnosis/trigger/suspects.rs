@@ -20,6 +20,8 @@ pub(super) struct Suspect {
     pub(super) fault: Option<u32>,
     /// The time ranges in which it is active, in seconds.
     pub(super) periods: Vec<(f64, f64)>,
+    /// The target of a fault, as written.
+    pub(super) target: Value,
     /// The settings that equal faults share.
     signature: Option<Value>,
 }
@@ -47,6 +49,7 @@ pub(super) fn of(document: &Document, summary: &Summary) -> Option<Vec<Suspect>>
                 removal: (format!("faults.{index}.enabled"), false.into()),
                 fault: Some(index as u32),
                 periods,
+                target: document.value()["faults"][index]["target"].clone(),
                 signature: signature(document.value(), index).filter(|_| is_measured),
             });
         }
@@ -89,6 +92,7 @@ fn load_changes(client: &str, open: &Open, end: f64) -> impl Iterator<Item = Sus
             path,
             fault: None,
             periods: vec![(at, end.min(at + duration))],
+            target: Value::Null,
             signature: None,
         }
     })

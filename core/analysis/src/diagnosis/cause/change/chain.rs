@@ -3,6 +3,7 @@
 mod text;
 
 use netsplit_base::internal::{SortedMap, split_metric_id};
+use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Factor, Harm, Mechanism, Witness};
@@ -28,6 +29,9 @@ const MIN_WITNESSES: usize = 10;
 
 /// The number of occurrences of a main cause that are followed to their roots.
 const MAX_FOLLOWED: usize = 21;
+
+/// The verdict whose cause is that of the requests that keep failing.
+pub(super) const RECOVERY_VERDICT: &str = "recovers";
 
 /// Why a metric is bad, or why a verdict fails.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -115,8 +119,12 @@ impl Profile {
     }
 
     /// The main cause of a metric or verdict, a factor that contributes to it, and their text without its final full stop.
-    pub(crate) fn diagnose(&self, id: &str) -> Option<(Cause, Option<Factor>, String)> {
-        let CauseChain { causes, mut text, main, .. } = self.explain(id)?;
+    pub(crate) fn diagnose(
+        &self,
+        id: &str,
+        cleared: &[u32],
+    ) -> Option<(Cause, Option<Factor>, String)> {
+        let CauseChain { causes, mut text, main, .. } = self.explain_without(id, cleared)?;
         text.pop();
         let factor = causes.windows(2).find_map(|pair| match (pair[1].mechanism, pair[1].place) {
             (Mechanism::HeldThreads, _) => Some(Factor::HeldThreads(pair[0])),
@@ -139,7 +147,8 @@ impl Profile {
     /// The largest part of a result that blames no `cleared` fault.
     fn largest_part(&self, id: &str, cleared: &[u32]) -> Option<MainCause> {
         let (base, kind) = split_metric_id(id);
-        let harm = self.harm_of(id);
+        let is_recovery = id == RECOVERY_VERDICT;
+        let harm = if is_recovery { Some(Harm::Failures) } else { self.harm_of(id) };
         let traces = match harm {
             Some(_) => Vec::new(),
             None => {
@@ -163,7 +172,9 @@ impl Profile {
             let part = main_growth(&CauseTotals::default(), &totals)?
                 .with_retries(&self.retries, &self.plan.shape);
             let witnesses = witnesses_of(part.cause);
-            if !self.is_cleared(part.cause, &witnesses, cleared) {
+            if !self.is_cleared(part.cause, &witnesses, cleared)
+                && (!is_recovery || self.prevents_recovery(&witnesses))
+            {
                 let mut equals = totals.elsewhere(&part, EQUAL_SHARE);
                 // A request is harmed at the first of several equal places, so the later ones have smaller parts.
                 if harm.is_some() && !equals.is_empty() {
@@ -176,6 +187,19 @@ impl Profile {
             totals.remove(&part);
         }
         None
+    }
+
+    /// True if the run does not recover, and these failures start with its faults and go on until near its end.
+    fn prevents_recovery(&self, witnesses: &[Witness]) -> bool {
+        let faults = self.summary.faults.iter().filter(|fault| fault.is_ever_active());
+        let start = faults.clone().map(|fault| fault.from).fold(f64::INFINITY, f64::min);
+        let end = faults.map(|fault| fault.to).fold(0.0, f64::max);
+        let late = f64::midpoint(end, self.summary.window.1);
+        self.summary
+            .verdict(RECOVERY_VERDICT)
+            .is_some_and(|verdict| verdict.holds == CheckOutcome::No)
+            && witnesses.iter().all(|witness| witness.at.as_secs() >= start)
+            && witnesses.iter().any(|witness| witness.at.as_secs() > late)
     }
 
     /// Follows the main cause of a result, and the cause that takes its place if the reruns clear its faults.

@@ -1,5 +1,6 @@
 //! Counts the replicas that a cause involves, so that its words blame neither more nor fewer.
 
+use netsplit_base::params::capitalize;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::ProcessSeries;
 use netsplit_engine::vocabulary::Status;
@@ -29,12 +30,12 @@ impl Profile {
     ) -> String {
         let shape = &self.plan.shape;
         if let Some((count, busiest)) = self.saturated_replicas(cause) {
-            return words::locate(
-                &words::of_replicas(phrase, count),
-                Place::Process(busiest),
-                true,
-                shape,
-            );
+            let mut counted = words::of_replicas(phrase, count);
+            // A sentence that started with the node's name now starts with a word.
+            if phrase.starts_with('@') {
+                counted = capitalize(&counted);
+            }
+            return words::locate(&counted, Place::Process(busiest), true, shape);
         }
         let is_outage =
             matches!(cause.mechanism, Mechanism::Down | Mechanism::Crashed | Mechanism::Killed)
@@ -90,9 +91,12 @@ impl Profile {
         let busiest = node.member_processes().max_by_key(|process| time_of(*process))?;
         let min = Some(time_of(busiest)? / IDLE_FACTOR);
         let count = node.member_processes().filter(|process| time_of(*process) > min).count();
-        // A replica that exists throughout counts even if it gets no request.
+        // A replica that is up at the end counts even if it gets no request.
         let replicas = node.member_processes().filter(|process| {
-            time_of(*process).is_some() || self.outages[*process as usize].is_empty()
+            time_of(*process).is_some()
+                || self.outages[*process as usize]
+                    .iter()
+                    .all(|outage| outage.to.0 < self.plan.duration.0)
         });
         (is_saturation && time_of(blamed) > min && 2 * count <= replicas.count())
             .then_some((count, busiest))

@@ -13,6 +13,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::runner::Run;
 
+use super::super::chain::RECOVERY_VERDICT;
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
 use super::{
     MAX_WITNESSES, Profile, Profiler, sample_parts, stalled_request, stratified_sample,
@@ -168,7 +169,11 @@ impl Profiler {
 /// The harms that a metric measures or results from.
 fn harms_of(id: &str) -> Vec<Harm> {
     let (base, _) = split_metric_id(id);
-    Harm::behind(base).iter().copied().chain(Harm::of(base)).collect()
+    Harm::behind(base)
+        .iter()
+        .copied()
+        .chain(Harm::of(base).or((id == RECOVERY_VERDICT).then_some(Harm::Failures)))
+        .collect()
 }
 
 /// True if a cause may need a sample of all requests, which shows how threads spend their time and why attempts are repeated.
