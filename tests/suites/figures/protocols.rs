@@ -327,6 +327,33 @@ fn a_saga_that_keeps_a_duplicate_reservation_is_not_undone() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
+fn events_that_a_service_publishes_together_keep_their_names() {
+    let run = run_lab(
+        "saga-choreography",
+        &[("declined", "50%"), ("duration", "12s"), ("faults.down.enabled", "false")],
+    );
+    let mut released = still_frames(&run, "transaction");
+    released.retain(|drawing| has_bar_label(&drawing.lanes[1], "released"));
+    assert!(released.len() > 10);
+    for drawing in released {
+        let reports = drawing.all_messages().filter(|message| message.name == "inventory-reserved");
+        assert!(reports.count() <= 1, "{:?}", drawing.focus);
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_restarted_coordinator_is_not_in_its_prepare_phase() {
+    let (run, replay) = run_lab("two-phase-commit", &[]);
+    let mut requests = run.recording.operations.iter();
+    let blocked = requests.position(|request| request.arrived.as_secs() >= 7.901).unwrap();
+    let focus = Focus::request(&run.recording, blocked as u32);
+    let query = Query { id: "transaction:transfer", is_playing: false, focus, example: None };
+    assert_eq!(drawing_at(&replay, &query.to_string(), 16.01).callout.text, "Recovery");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_snapshot_overwrites_no_entry() {
     let document = netsplit_core::presets::find("raft-replication").unwrap().document();
     let mut snapshots = 0;

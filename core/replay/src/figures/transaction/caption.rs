@@ -8,7 +8,7 @@ use netsplit_scenario::internal::StepDefect;
 use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
 use super::{Lane, Protocol, torn};
-use crate::figures::consensus::{Caption, join_names};
+use crate::figures::consensus::{Caption, join_names, outage_label};
 
 /// A transaction at an instant.
 struct TransactionView<'a> {
@@ -16,6 +16,8 @@ struct TransactionView<'a> {
     lanes: &'a [Lane],
     at: Instant,
     outcome: Tone,
+    /// True if the coordinator has been down or paused since the transaction began.
+    was_interrupted: bool,
 }
 
 /// The stage that a transaction has reached.
@@ -75,7 +77,12 @@ pub(super) fn stage_and_caption(
     lanes: &[Lane],
     at: Instant,
 ) -> (Stage, Caption) {
-    let view = TransactionView { record, lanes, at, outcome: index.outcome_tone(record, at) };
+    let was_interrupted =
+        index.status_history[record.lane_processes[0] as usize].iter().any(|state| {
+            (record.started..=at).contains(&state.since) && outage_label(state.status).is_some()
+        });
+    let outcome = index.outcome_tone(record, at);
+    let view = TransactionView { record, lanes, at, outcome, was_interrupted };
     let (tone, stage, reason) = match index.protocol {
         Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit_caption(phases),
         Protocol::Commit(_) => view.ended_commit_caption(),
@@ -147,7 +154,7 @@ impl TransactionView<'_> {
                     "The coordinator has aborted the transaction. The locks stay held until the abort decision reaches {lock_holders}."
                 ),
             )
-        } else if !coordinator.outages.is_empty() {
+        } else if self.was_interrupted {
             (Stage::Recovering, "The coordinator was interrupted before it logged a decision. In-doubt participants voted yes but do not know the outcome, so they must request the decision before they can commit or abort.".to_owned())
         } else if self.has_reached(State::PreCommitted) {
             (

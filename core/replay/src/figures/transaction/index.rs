@@ -513,7 +513,7 @@ impl TransactionRecord {
             lost.is_dropped = is_dropped;
             return;
         }
-        let topic = self.event_topic(from == self.lane_processes[0], sent, arrives);
+        let topic = self.event_topic(from, sent, arrives);
         self.limit_retries(&|message| {
             is_same(message) && message.topic == topic && !message.is_dropped
         });
@@ -551,15 +551,25 @@ impl TransactionRecord {
     }
 
     /// The topic of an event that the broker delivers at `sent`, or publishes once it has arrived.
-    fn event_topic(
-        &self,
-        is_delivery: bool,
-        sent: Instant,
-        arrives: Instant,
-    ) -> Option<RequestKind> {
-        let event = self.events.iter().find(|(at, _, is_published)| {
+    fn event_topic(&self, from: u32, sent: Instant, arrives: Instant) -> Option<RequestKind> {
+        let is_delivery = from == self.lane_processes[0];
+        let start = self.previous_event(from, sent).map_or(0, |position| position + 1);
+        let event = self.events[start..].iter().find(|(at, _, is_published)| {
             if is_delivery { !is_published && *at == sent } else { *is_published && *at >= arrives }
         });
         event.map(|(_, topic, _)| *topic)
+    }
+
+    /// The position of the event in a participant's previous message, if it has another change to report. Both messages may
+    /// arrive before the broker has published either.
+    fn previous_event(&self, from: u32, sent: Instant) -> Option<usize> {
+        let mut earlier = self.messages.iter().filter(|message| message.from == from);
+        let changes =
+            self.changes.iter().filter(|change| change.process == from && change.at <= sent);
+        let has_news = earlier.clone().count() < changes.count();
+        let previous = earlier.next_back().filter(|message| has_news && !message.is_lost)?;
+        self.events.iter().position(|(at, topic, is_published)| {
+            *is_published && *at >= previous.arrives && Some(*topic) == previous.topic
+        })
     }
 }
