@@ -379,12 +379,8 @@ impl<'a> QuorumDiagram<'a> {
     ) -> Label {
         self.add_quorum(cursor, axis, Some(example), drawing);
         let read = example.read.attempt;
-        let readers = quorum_exchanges(&example.readers);
         let returned = self.version_label(read.call.value);
         let replied = axis.x_at(read.replied);
-        let overlaps = quorum_exchanges(&self.write_exchanges)
-            .iter()
-            .any(|writer| readers.iter().any(|reader| reader.replica == writer.replica));
         let (mark, callout) = match (read.succeeded, example.read.is_stale) {
             (false, _) => {
                 (Style::Bad.label("no quorum"), "The read reaches too few replicas".to_owned())
@@ -409,14 +405,9 @@ impl<'a> QuorumDiagram<'a> {
                 Style::Good.label(&returned),
                 format!("The write is not yet acknowledged, so the read may return {returned}"),
             ),
-            (true, false) if overlaps => (
-                Style::Good.label(returned),
-                "The read sees the write: the sets overlap".to_owned(),
-            ),
-            (true, false) => (
-                Style::Good.label(returned),
-                "The read sees the write, although the sets do not overlap".to_owned(),
-            ),
+            (true, false) => {
+                (Style::Good.label(returned), self.fresh_read_callout(cursor, example).to_owned())
+            }
         };
         let callout = mark.style.label(callout);
         let read_end = example.write_back.first().map_or(replied, |first| axis.x_at(first.sent));
@@ -429,6 +420,22 @@ impl<'a> QuorumDiagram<'a> {
         bars.push(mark.marker_at(replied));
         self.add_write_back(cursor, example, axis, drawing);
         callout
+    }
+
+    /// Says whether a read has seen the write by design or by chance.
+    fn fresh_read_callout(&self, cursor: &Cursor<'_>, example: &ReadExample) -> &'static str {
+        let readers = quorum_exchanges(&example.readers);
+        let overlaps = quorum_exchanges(&self.write_exchanges)
+            .iter()
+            .any(|writer| readers.iter().any(|reader| reader.replica == writer.replica));
+        let at = example.read.attempt.received;
+        let must_overlap = settings_at::<QuorumSettings>(cursor.plan, self.index.store.node, at)
+            .is_some_and(|settings| settings.read + settings.write > settings.replicas);
+        match (overlaps, must_overlap) {
+            (true, true) => "The read sees the write: the sets overlap",
+            (true, false) => "The read sees the write: the sets overlap this time",
+            (false, _) => "The read sees the write, although the sets do not overlap",
+        }
     }
 
     fn add_write_back(
