@@ -112,6 +112,16 @@ fn last_write_wins_draws_no_version_vectors() {
 }
 
 #[test]
+fn an_overlap_by_chance_is_not_presented_as_a_rule() {
+    for (read, is_chance) in [(1, true), (2, false)] {
+        let store = json!({ "mode": "quorum", "replicas": 3, "write": 2, "read": read });
+        let stills = still_frames(&run_store(&store, "2ms", "50%", &json!([])), "replicas");
+        let says = |end: &str| stills.iter().any(|still| still.callout.text.ends_with(end));
+        assert_eq!((says("overlap this time"), says("the sets overlap")), (is_chance, !is_chance));
+    }
+}
+
+#[test]
 fn servers_keep_their_places_in_a_partition() {
     let partition = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
     let (_, replay) = run_store(&json!({ "mode": "raft", "replicas": 5 }), "2ms", "0%", &partition);
