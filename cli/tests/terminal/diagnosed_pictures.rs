@@ -74,6 +74,15 @@ fn a_partition_marks_only_the_side_that_is_cut_off() {
 }
 
 #[test]
+fn a_majority_that_no_client_reaches_is_the_side_that_is_cut_off() {
+    let mut design = design(&json!([{ "fault": "cut", "from": ["app/1", "app/2"], "at": "1s" }]));
+    design["nodes"]["app"] = json!({ "kind": "store", "replication": { "mode": "quorum" } });
+    let svg = render(&design, &["--figure", "system", "--at", "4s"]);
+    let red = red_texts(&svg);
+    assert_eq!(["app/1", "app/2", "app/3"].map(|name| red.contains(&name)), [true, true, false]);
+}
+
+#[test]
 fn a_failed_zone_is_named_among_compact_cards() {
     let mut design = design(&json!([crash("zone:eu/b", 2, 3000)]));
     design["nodes"]["users"]["zone"] = json!("eu/a");

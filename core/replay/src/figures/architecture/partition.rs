@@ -14,7 +14,8 @@ pub(in crate::figures) struct Partition {
 impl Partition {
     /// Finds the sides from the links that are cut.
     ///
-    /// A replica that has lost peers is cut off unless it still reaches a majority. Another server is cut off if no client reaches it any more,
+    /// If clients reach only one side of a partition between replicas, the other side is cut off. Otherwise each side without a majority is.
+    /// Another server is cut off if no client reaches it any more,
     /// unless the partition only separates its whole node from the clients.
     pub(in crate::figures) fn of(topology: &Topology, is_cut: &dyn Fn(u32) -> bool) -> Self {
         let count = topology.processes.len();
@@ -52,6 +53,8 @@ impl Partition {
             let is_member = |other: &&usize| members.contains(&(**other as u32));
             let has_reached_peer =
                 members.clone().any(|peer| is_reached.get(peer as usize) == Some(&true));
+            let has_lost_reached_peer =
+                neighbours.iter().filter(is_member).any(|peer| is_reached[*peer]);
             is_cut_off[process] = match neighbours.iter().filter(is_member).count() {
                 0 => {
                     !is_reached[process]
@@ -59,6 +62,8 @@ impl Partition {
                             is_reached[*other] && (has_reached_peer || !is_client(*other))
                         })
                 }
+                _ if has_reached_peer && !is_reached[process] => true,
+                _ if is_reached[process] && !has_lost_reached_peer => false,
                 lost_peers => 2 * lost_peers >= members.len(),
             };
         }
