@@ -146,7 +146,9 @@ fn easier_settings(challenge: &Document) -> Vec<(String, Value)> {
         }
         settings[format!("nodes.{name}")] = Value::Null;
         settings[format!("nodes.{name}.price")] = json!("$0");
-        settings[format!("nodes.{name}.concurrency")] = json!(999);
+        let is_participant = challenge.value()["nodes"][name]["kind"] == "participant";
+        let capacity = if is_participant { "accounts" } else { "concurrency" };
+        settings[format!("nodes.{name}.{capacity}")] = json!(999);
         match challenge.get(&format!("nodes.{name}.handlers")) {
             Some(_) => settings[format!("nodes.{name}.handlers.any")] = json!([{ "work": "0ms" }]),
             None => settings[format!("nodes.{name}.fsync")] = json!("0.01ms"),
