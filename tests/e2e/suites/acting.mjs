@@ -150,7 +150,7 @@ export const tests = {
   },
 
   "a click on a lane crashes its server, which holds up a refund and overrides a slider": async (world) => {
-    const reader = new Reader(await world.open("?lab=saga-orchestration", PAUSED));
+    const reader = new Reader(await world.open("?lab=saga-orchestration&intro=0", PAUSED));
     const { page, menu } = reader;
     await reader.figure.locator("[data-lane]", { hasText: "Service B" }).click({ position: { x: 30, y: 10 } });
     await menu.getByLabel("Duration of the new fault").selectOption("until end");

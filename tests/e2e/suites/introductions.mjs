@@ -45,7 +45,6 @@ export const tests = {
     await page.waitForURL(/&step=7/);
     await page.reload();
     await settled(page);
-    // The step's still is the end of the saga, so only the lane and the retries show the crash.
     for (const label of ["$9,900", "down"]) await figure.getByText(label, { exact: true }).first().waitFor();
     await shows(figure, /(“compensate” from Orchestrator to Service A){2}/);
   },
