@@ -51,15 +51,13 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
     let (on_action, on_dismiss) = closing_callbacks(props, &node_ref);
     let label = PartSlider::new(PartSetting::Latency, part).part_label(&run.summary.topology);
     let content = Content { run, part, duration: &duration, on_action: &on_action };
-    let faults = if lock::is_locked(&run.design, "faults") {
-        html! { <p class="hint">{ "This challenge locks latency and faults." }</p> }
-    } else if ends.is_some() {
+    let faults = if ends.is_some() {
         content.message_faults(target, &of_receiver.value, *design == run.design)
     } else {
         let scope = (nodes != clicked).then(|| scope_switch(&is_widened));
         html! { <>{ content.part_faults(&options.value, options.is_current) }{ for scope }</> }
     };
-    let faults = html! { <div class="part-faults">{ faults }</div> };
+    let faults = html! { <div class="part-faults">{ lock::disable_if_locked(&run.design, "faults", faults) }</div> };
     let controls = part::sliders_of(part, &options.value, &run.design, &run.summary.topology);
     let selection = Selection::named(if part.contains("->") { &nodes } else { part });
     let show_settings = on_action.reform(move |_| Action::Select(Some(selection.clone())));
