@@ -71,18 +71,20 @@ const comparison = (lab, control, sides, statement) => async (/** @type {World} 
 };
 
 /**
- * Makes each frame outlast the player's interval, clicks Compare, and counts the frames until the page requests the designs.
+ * Makes Yew yield after each frame until the next is due, as on a slow machine, clicks Compare, and counts the frames until the page requests the designs.
  * @param {Element} track
  * @returns {Promise<number>}
  */
 const slowFramesBeforeRequest = (track) =>
   new Promise((resolve) => {
     const write = track.setAttribute.bind(track);
-    let frames = -3;
+    const schedule = setTimeout;
+    Object.assign(window, { setTimeout: (/** @type {() => void} */ task, delay = 0) => schedule(task, delay || 100) });
+    let frames = -8;
     track.setAttribute = (name, value) => {
       write(name, value);
       if (name !== "aria-valuenow") return;
-      const until = performance.now() + 60;
+      const until = performance.now() + 20;
       while (performance.now() < until) write(name, value);
       frames += 1;
       if (frames === 0) queueMicrotask(() => document.querySelector(".top .compare")?.dispatchEvent(new MouseEvent("click", { bubbles: true })));
@@ -90,6 +92,7 @@ const slowFramesBeforeRequest = (track) =>
     new MutationObserver(() => {
       if (frames < 0) return;
       track.setAttribute = write;
+      Object.assign(window, { setTimeout: schedule });
       resolve(frames);
     }).observe(document.documentElement, { attributeFilter: ["data-reading"] });
   });
@@ -118,6 +121,7 @@ export const tests = {
   "slow frames of playback do not hold up a race": async (/** @type {World} */ world) => {
     world.moves = true;
     const page = await world.open("?lab=start&attempts=2");
+    await page.locator(".because:not(.is-pending)", { hasText: /\w/ }).waitFor();
     const frames = await timeline(page).evaluate(slowFramesBeforeRequest);
     assert.ok(frames <= 1, `the request waited for ${frames} frames`);
     await page.waitForURL((url) => url.searchParams.has("baseline"));
