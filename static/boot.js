@@ -37,6 +37,7 @@
   if (theme === "light" || theme === "dark") root.dataset.theme = theme;
   const lab = asked.get("lab") ?? root.dataset.lab;
   const framed = asked.get("embed") === "1";
+  if (!framed && asked.get("intro") === "1") asked.delete("intro");
   const plain = ![...asked.keys()].some((name) => name !== "lab" && name !== "e");
   const told = lab === root.dataset.lab && !location.hash;
   if (!told || !plain || framed) root.dataset.link = framed ? "embed" : told ? "changed" : "other";
@@ -60,6 +61,14 @@
     if (bar) Object.assign(bar, { max: Number(wasmBytes), value: received });
   };
 
+  /** Adds the lab's opening statement to a shell that was not written for it: that of an embed, or of the home page. */
+  const showOpening = async () => {
+    const { opening } = await (await fetch(address(`./labs/${lab}.json`))).json();
+    const statement = Object.assign(document.createElement("p"), { className: "because is-story" });
+    statement.appendChild(document.createElement("span")).textContent = opening.text;
+    document.querySelector(framed ? "#shell" : "#shell .c-results")?.append(statement);
+  };
+
   /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
   const showPoster = () => {
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles|heading)$/.test(name))) return;
@@ -67,11 +76,16 @@
     const isHome = !String(asked) && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
     const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
     const fragment = [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
-    const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg`);
+    const statement = framed ? null : document.querySelector("#shell .because");
+    const src = address(`./posters/${lab}${isHome ? ".home" : (statement?.dataset.poster ?? "")}${innerWidth <= 540 ? ".narrow" : ""}.svg`);
     src.hash = fragment;
     const poster = Object.assign(document.createElement("img"), { src, className: "c-poster", alt: "A preview of the simulation" });
     poster.style.colorScheme = root.dataset.theme ?? "light dark";
-    poster.onload = () => document.querySelector(framed ? "#shell" : "#shell .c-pane")?.append(poster);
+    poster.onload = () => {
+      const place = document.querySelector(framed ? "#shell" : "#shell .c-pane");
+      place?.append(poster);
+      if (place && !statement && !isHome && !opaque) showOpening().catch(() => {});
+    };
   };
 
   /** Another lab is told as its own page tells it, while the program is on its way. */

@@ -60,9 +60,10 @@ export function writeProvisional(site) {
   save(CHECKER_PAGE, STILL_BUILDING);
 
   const [labs, challenges] = ["presets", "challenges"].map((folder) => modelFiles(folder).map(([, text]) => ({ ...JSON.parse(text), text })));
-  for (const { id, text } of [...labs, ...challenges]) {
+  for (const { id, text, introduction } of [...labs, ...challenges]) {
     save(`labs/${id}.json`, text);
-    for (const name of id === FIRST_LAB ? [id, "home"] : [id]) save(`labs/${name}.curves.json`, JSON.stringify({ events: 0, curves: [] }));
+    const screens = introduction ? [id, `${id}.intro`] : [id];
+    for (const name of id === FIRST_LAB ? [...screens, "home"] : screens) save(`labs/${name}.curves.json`, JSON.stringify({ events: 0, curves: [] }));
     save(`labs/${id}/index.html`, labPage(template, id, "../../"));
     for (const ending of [".svg", ".narrow.svg"]) {
       save(`labs/${id}${ending}`, placeholder("Preview still building"));

@@ -51,7 +51,7 @@ export async function generate(site, template = path.join(site, "index.html")) {
   await run(path.resolve(target, folder, "netsplit-site"), [site, template]);
   const curves = readdirSync(path.join(site, "labs")).filter((name) => name.endsWith(".curves.json"));
   for (const name of curves) copyFileSync(path.join(site, "labs", name), path.join(site, "runtime", "labs", name));
-  const posters = readdirSync(path.join(site, "posters")).filter((name) => !name.includes(".home."));
+  const posters = readdirSync(path.join(site, "posters")).filter((name) => !/\.(home|intro)\./.test(name));
   for (const name of posters) cpSync(path.join(site, "posters", name), path.join(site, "runtime", "posters", name));
   const needed = filesIn(site).filter((name) => !/^runtime\/|^posters\/.*\.narrow\.svg$|^labs\/.*\.png$|\.br$|\.d\.ts$/.test(name));
   writeFileSync(path.join(site, "files.json"), JSON.stringify(needed.map((name) => `./${name.replace(/index\.html$/, "")}`)));

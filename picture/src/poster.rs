@@ -6,12 +6,13 @@ use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::Summary;
 use netsplit_formats::block::Resolved;
 use netsplit_formats::internal::variant_document;
-use netsplit_model::link::Link;
+use netsplit_model::internal::{Pictures, View, starting_design};
+use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
 use netsplit_replay::internal::Highlight;
 use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{DIAGRAM, question, value_text};
+use netsplit_scenario::internal::{DIAGRAM, opening_text, question, value_text};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::{Document, Scenario, Try};
 use netsplit_session::internal::{
@@ -32,6 +33,8 @@ const FRAME_COUNT: usize = 48;
 const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
 const NARROW_SIZE: (f64, f64) = (340.0, 260.0);
 const CAPTION_HEIGHT: f64 = 28.0;
+const MARGIN: f64 = 12.0;
+const LINE_HEIGHT: f64 = 17.0;
 
 /// The largest factor by which a small diagram is enlarged.
 const MAX_SCALE: f64 = 1.15;
@@ -44,6 +47,8 @@ pub struct Poster {
     /// The index in `frame_times` of the frame that is shown when animation is off.
     still_frame_index: usize,
     has_captions: bool,
+    /// The written text above the figure; empty if none describes it.
+    statement: String,
 }
 
 struct Panel {
@@ -85,7 +90,11 @@ impl Poster {
         }
         let design = OpenedLink::of(&Link::to(document))?.first.0;
         let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
-        let brief = requested_brief(link, &design.outline, index, &summaries);
+        let mut brief = requested_brief(link, &design.outline, index, &summaries);
+        let statement = written_statement(block, &brief);
+        brief.is_opening = statement.is_some() && brief.page.is_none();
+        brief.is_answered |= statement.is_some() && brief.page.is_some();
+        let statement = statement.filter(|_| block.hide.iter().all(|part| part != "sentence"));
         let (_, run, worst_design) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
         let baseline = index
             .filter(|_| runs.len() == 1)
@@ -112,13 +121,15 @@ impl Poster {
             frame_times: instants,
             clip: finding.clip,
             has_captions: true,
+            statement: statement.unwrap_or_default(),
         })
     }
 
-    /// Leaves out the names and numbers above the figures.
+    /// Leaves out the names, numbers and statement above the figures.
     #[must_use]
     pub fn without_captions(mut self) -> Self {
         self.has_captions = false;
+        self.statement.clear();
         self
     }
 
@@ -138,7 +149,9 @@ impl Poster {
     fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
         let has_captions = self.has_captions
             && self.panels.iter().any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
-        let top = if has_captions { CAPTION_HEIGHT } else { 0.0 };
+        let statement = paragraph(&self.statement, size.0);
+        let caption_height = if has_captions { CAPTION_HEIGHT } else { 0.0 };
+        let top = caption_height + statement.height;
         let rows = self.panels.len().div_ceil(columns);
         let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
         let mut out = format!(
@@ -151,6 +164,9 @@ impl Poster {
         let sides = self.panels.iter().filter(|_| self.panels.len() > 1);
         let still = self.frame_times[self.still_frame_index];
         let axes: Vec<_> = sides.filter_map(|side| side.axis(&self.clip, still)).collect();
+        if !self.statement.is_empty() {
+            write_translated((0.0, caption_height), &svg::to_text(&statement));
+        }
         for (index, panel) in self.panels.iter().enumerate() {
             let (x, y) =
                 (size.0 * (index % columns) as f64, (top + size.1) * (index / columns) as f64);
@@ -166,6 +182,41 @@ impl Poster {
         }
         Ok(svg::with_fragments(&(out + "</svg>")))
     }
+}
+
+/// The lab's opening statement or the caption of its page, if the block shows the run and the figure that it describes.
+fn written_statement(block: &Resolved, brief: &FindingOptions) -> Option<String> {
+    let link = &block.link;
+    let is_described = link.lab.is_some()
+        && link.seed == DEFAULT_SEED
+        && block.variants.is_empty()
+        && brief.step.is_none()
+        && brief.figure.is_none()
+        && brief.window.is_none()
+        && View::read(&link.view).pictures != Pictures::Charts
+        && link.document.scenario() == starting_design(link).scenario();
+    let page = brief.written_page(&link.document);
+    is_described
+        .then(|| page.map_or_else(|| opening_text(&link.document).to_owned(), |page| page.text))
+}
+
+/// Breaks a text into lines. The scene is as tall as they need.
+fn paragraph(text: &str, width: f64) -> Scene {
+    let mut lines: Vec<String> = Vec::new();
+    for word in text.split_inclusive(' ') {
+        match lines.last_mut() {
+            Some(line) if Face::Detail.width(&[line, word].concat()) <= width - 2.0 * MARGIN => {
+                line.push_str(word)
+            }
+            _ => lines.push(word.to_owned()),
+        }
+    }
+    let mut scene = Scene::new("", width, LINE_HEIGHT * lines.len() as f64);
+    for (index, line) in lines.iter().enumerate() {
+        let at = Point::new(MARGIN, LINE_HEIGHT * (index as f64 + 0.5));
+        scene.push(Element::words("", Face::Detail, at, Anchor::Start, line));
+    }
+    scene
 }
 
 /// The step, figure and metrics that a block asks to show. `summaries` are the results of its designs.
@@ -251,7 +302,6 @@ impl Panel {
 
     /// The caption: the design's name on the left and its headline metric on the right.
     fn caption(&self, width: f64) -> Scene {
-        const MARGIN: f64 = 12.0;
         let mut scene = Scene::new("", width, CAPTION_HEIGHT);
         let at = |x| Point::new(x, CAPTION_HEIGHT / 2.0);
         if self.name.is_empty() {

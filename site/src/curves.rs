@@ -4,11 +4,12 @@ use std::path::Path;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
-use netsplit_core::internal::session::{DefaultCurves, HOME_CURVES};
+use netsplit_core::internal::scenario::ResolvedPage;
+use netsplit_core::internal::session::{DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX};
 use netsplit_core::params::Issues;
 use netsplit_core::presets::{self, Preset};
 
-/// Writes `ID.curves.json` for each lab and the home page. This takes 5,000 runs, so non-release builds write empty curves for every lab but the
+/// Writes `ID.curves.json` for each lab, the first page of its introduction and the home page. This takes 5,000 runs, so non-release builds write empty curves for every lab but the
 /// first.
 pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
@@ -18,6 +19,14 @@ pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
         } else {
             Ok(DefaultCurves::default())
         };
+        if let Some(page) = ResolvedPage::all(&lab.document()).first() {
+            let curves = if is_release {
+                DefaultCurves::of_page(&lab.document(), page)
+            } else {
+                Ok(DefaultCurves::default())
+            };
+            save_curves(folder, &format!("{}{INTRODUCTION_SUFFIX}", lab.id), curves)?;
+        }
         save_curves(folder, lab.id, curves)
     };
     let home_curves = DefaultCurves::of_home(&presets::first().document());

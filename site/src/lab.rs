@@ -2,16 +2,16 @@
 
 use std::sync::Arc;
 
-use netsplit_core::experiment;
+use netsplit_core::experiment::{self, Run};
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
-use netsplit_core::internal::replay::opening_figure;
-use netsplit_core::internal::scenario::question;
-use netsplit_core::internal::session::{Clip, Finding, FindingOptions};
+use netsplit_core::internal::scenario::{ResolvedPage, opening_text, question};
+use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
 use netsplit_core::link::DEFAULT_SEED;
+use netsplit_core::params::Issues;
 use netsplit_core::presets::{GalleryEntry, Preset};
 use netsplit_core::replay::Replay;
-use netsplit_core::scenario::{Scenario, controls};
+use netsplit_core::scenario::{Document, Scenario, controls};
 use netsplit_core::time::Instant;
 use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::Marks;
@@ -34,18 +34,53 @@ pub(crate) struct Lab {
     pub(crate) scenario_json: &'static str,
     pub(crate) question: String,
     pub(crate) scenario: Arc<Scenario>,
-    topology: Topology,
+    /// The statement that the lab opens with.
+    pub(crate) opening: String,
     positions: Vec<(String, [f64; 2])>,
+    still: Still,
+    /// The caption and the picture on the first page of the lab's introduction.
+    introduction: Option<(String, Still)>,
+}
+
+/// The paused picture of a screen.
+#[derive(Serialize, Deserialize)]
+struct Still {
+    topology: Topology,
     frame: Frame,
-    /// The first figure of the lab's story; `None` if that is the architecture diagram.
+    /// `None` for the architecture diagram.
     figure: Option<Figure>,
-    /// The text and figure on the first page of the lab's introduction.
-    introduction: Option<(String, Figure)>,
+}
+
+impl Still {
+    fn of(document: &Document, run: &Run, brief: &FindingOptions) -> Result<Self, Issues> {
+        let Finding { clip, figure, .. } = Finding::of(document, run, brief)?;
+        let at = Instant::from_secs(clip.still);
+        let replay = (figure != DIAGRAM)
+            .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
+            .inspect(|replay| netsplit_core::internal::analysis::measure_causes(replay, run));
+        Ok(Self {
+            topology: run.summary.topology.clone(),
+            frame: Replay::first_frame(&run.plan, &run.recording, at),
+            figure: replay
+                .and_then(|replay| replay.figure(&clip.query(&figure, clip.still, true), at)),
+        })
+    }
+
+    fn of_first_page(lab: &Document) -> Result<Option<(String, Self)>, Issues> {
+        let Some(page) = ResolvedPage::all(lab).into_iter().next() else {
+            return Ok(None);
+        };
+        let document = page_document(lab, &page)?;
+        let run = experiment::run(&document, DEFAULT_SEED)?;
+        let brief =
+            FindingOptions { page: Some(0), is_answered: true, ..FindingOptions::default() };
+        Ok(Some((page.text, Self::of(&document, &run, &brief)?)))
+    }
 }
 
 /// The parts of a [`Lab`] that require running a simulation.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Snapshot(GalleryEntry, Topology, Frame, Option<Figure>, Option<(String, Figure)>);
+pub(crate) struct Snapshot(GalleryEntry, Still, Option<(String, Still)>);
 
 impl Snapshot {
     /// Runs a preset.
@@ -57,29 +92,9 @@ impl Snapshot {
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
         let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
-        let clip =
-            Finding::of(&document, &run, &FindingOptions::default()).map_err(describe_error)?.clip;
-        let at = Instant::from_secs(clip.still);
-        let frame = Replay::first_frame(&run.plan, &run.recording, at);
-        let figure_id = opening_figure(&document);
-        let replay = (figure_id != DIAGRAM)
-            .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
-            .inspect(|replay| netsplit_core::internal::analysis::measure_causes(replay, &run));
-        let still_figure = |clip: &Clip| {
-            replay
-                .as_ref()?
-                .figure(&clip.query(figure_id, clip.still, true), Instant::from_secs(clip.still))
-        };
-        let figure = still_figure(&clip);
-        let introduction = Clip::introduction(&document)
-            .first()
-            .and_then(|(text, clip)| Some((text.clone(), still_figure(clip)?)));
-        if figure.is_none() && figure_id != DIAGRAM {
-            eprintln!(
-                "warning: lab {} has no figure \"{figure_id}\"; using its architecture diagram",
-                preset.id
-            );
-        }
+        let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+        let still = Still::of(&document, &run, &brief).map_err(describe_error)?;
+        let introduction = Still::of_first_page(&document).map_err(describe_error)?;
         let measured_metrics = run.summary.metrics.iter().filter(|metric| metric.value.is_some());
         let gallery_entry = GalleryEntry {
             id: preset.id.to_owned(),
@@ -92,7 +107,7 @@ impl Snapshot {
                 .collect(),
             metrics: measured_metrics.map(|metric| metric.name.clone()).collect(),
         };
-        Ok(Self(gallery_entry, run.summary.topology, frame, figure, introduction))
+        Ok(Self(gallery_entry, still, introduction))
     }
 }
 
@@ -103,7 +118,7 @@ impl Lab {
     }
 
     pub(crate) fn new(preset: &Preset, snapshot: Snapshot) -> Result<Self, String> {
-        let Snapshot(listed, topology, frame, figure, introduction) = snapshot;
+        let Snapshot(listed, still, introduction) = snapshot;
         let document = preset.document();
         let scenario = document.scenario();
         Ok(Self {
@@ -111,33 +126,33 @@ impl Lab {
             scenario_json: preset.text,
             question: question(&preset.document()).to_owned(),
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
-            topology,
+            opening: opening_text(&document).to_owned(),
             positions: document.positions(),
-            frame,
-            figure,
+            still,
             introduction,
         })
     }
 
     /// Draws a figure, or else the architecture diagram, for the given size.
-    fn draw(&self, figure: Option<&Figure>, size: (f64, f64)) -> Scene {
+    fn draw(&self, still: &Still, size: (f64, f64)) -> Scene {
         let sheet = Sheet::fixed(size, &self.positions);
         let diagram = || {
-            Diagram::new(self.topology.clone(), Vec::new()).draw(
+            Diagram::new(still.topology.clone(), Vec::new()).draw(
                 &sheet,
-                &self.frame,
+                &still.frame,
                 &Marks::default(),
             )
         };
-        figure.map_or_else(diagram, |figure| draw_figure(figure, &sheet, false)).scene
+        still
+            .figure
+            .as_ref()
+            .map_or_else(diagram, |figure| draw_figure(figure, &sheet, false))
+            .scene
     }
 
     /// The first picture on the lab's page, laid out for the given size.
     pub(crate) fn first_picture(&self, size: (f64, f64)) -> Scene {
-        self.draw(
-            self.introduction.as_ref().map(|(_, figure)| figure).or(self.figure.as_ref()),
-            size,
-        )
+        self.draw(self.introduction.as_ref().map_or(&self.still, |(_, still)| still), size)
     }
 
     /// The text of the first page of the lab's introduction.
@@ -153,7 +168,7 @@ impl Lab {
     /// An SVG of exactly this size. A picture that needs more room shrinks.
     pub(crate) fn fitted_svg(&self, size: (f64, f64), to_svg: impl Fn(&Scene) -> String) -> String {
         let (width, height) = size;
-        let scene = self.draw(self.figure.as_ref(), size);
+        let scene = self.draw(&self.still, size);
         if (scene.width, scene.height) == size {
             return to_svg(&scene);
         }
@@ -180,9 +195,9 @@ mod tests {
         for (id, has_figure) in [("own-architecture", false), ("exactly-once", true)] {
             let mut lab = Lab::of(&netsplit_core::presets::find(id).unwrap()).unwrap();
             if has_figure {
-                assert!(lab.figure.is_some(), "{id}");
+                assert!(lab.still.figure.is_some(), "{id}");
             } else {
-                lab.figure = None;
+                lab.still.figure = None;
             }
             for (width, height) in [WIDE_SIZE, NARROW_SIZE] {
                 let picture = lab.themed_svg((width, height));

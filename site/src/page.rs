@@ -2,7 +2,7 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::internal::session::{INTRODUCTION_HEADLINE, SUBJECTS};
+use netsplit_core::internal::session::{INTRODUCTION_HEADLINE, INTRODUCTION_SUFFIX, SUBJECTS};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
@@ -65,7 +65,7 @@ fn fill_template(
         ("base", base),
         ("head", head),
         ("intro", Some(intro(lab, root == "./"))),
-        ("statement", lab.introduction_text().map(story_statement)),
+        ("statement", statement(lab).filter(|_| root != "./")),
         ("notes", Some(render_story_notes(&lab.scenario.story))),
         ("diagram", Some(render_diagram(lab))),
     ];
@@ -120,9 +120,12 @@ fn intro(lab: &Lab, is_home: bool) -> String {
     )
 }
 
-/// Renders a page of the introduction as the app's statement.
-fn story_statement(text: &str) -> String {
-    format!("<p class=\"because is-story\"><span>{}</span></p>", escape_html(text))
+/// Renders the first caption of the introduction, or else the opening statement. `boot.js` chooses the poster by `data-poster`.
+fn statement(lab: &Lab) -> Option<String> {
+    let (text, poster) =
+        lab.introduction_text().map_or((&*lab.opening, ""), |text| (text, INTRODUCTION_SUFFIX));
+    let text = Some(escape_html(text)).filter(|text| !text.is_empty())?;
+    Some(format!("<p class=\"because is-story\" data-poster=\"{poster}\"><span>{text}</span></p>"))
 }
 
 fn subject_links() -> String {
@@ -220,6 +223,7 @@ mod tests {
             )));
             assert!(page.contains("<base href=\"../../\">") && !page.contains("<!-- lab:"));
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
+            assert!(page.contains(&escape_html(lab.introduction_text().unwrap_or(&lab.opening))));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
             let scene = lab.first_picture(WIDE_FIGURE_SIZE);
             assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);

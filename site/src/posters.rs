@@ -4,12 +4,13 @@ use std::env;
 use std::path::Path;
 
 use netsplit_core::block::Block;
+use netsplit_core::internal::session::INTRODUCTION_SUFFIX;
 use netsplit_core::presets::{self, Preset};
 use netsplit_picture::internal::Poster;
 
 use crate::lab::{Lab, NARROW_SIZE, WIDE_SIZE};
 
-/// Writes `ID.svg` and `ID.narrow.svg` for each lab, and `ID.home.svg` for the home page. Drawing the frames takes minutes without optimisation, so
+/// Writes `ID.svg` and `ID.narrow.svg` for each lab, `ID.intro.svg` for its introduction, and `ID.home.svg` for the home page. Drawing the frames takes minutes without optimisation, so
 /// non-release builds animate only the first lab's posters.
 pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
@@ -20,29 +21,33 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     };
     for (index, (preset, lab)) in presets::all().iter().zip(labs).enumerate() {
         let files = if is_release || index == 0 {
-            animated_poster(preset, false)?
+            animated_poster(preset, "")?
         } else {
             [(".svg", lab.themed_svg(WIDE_SIZE)), (".narrow.svg", lab.themed_svg(NARROW_SIZE))]
         };
         save_poster(preset.id, files)?;
+        if lab.introduction_text().is_some() {
+            let keys = format!("screen: {{ intro: 1 }}\nautoplay: {is_release}");
+            save_poster(
+                &format!("{}{INTRODUCTION_SUFFIX}", preset.id),
+                animated_poster(preset, &keys)?,
+            )?;
+        }
     }
     let first_lab = presets::first();
-    save_poster(&format!("{}.home", first_lab.id), animated_poster(&first_lab, true)?)
+    save_poster(
+        &format!("{}.home", first_lab.id),
+        animated_poster(&first_lab, "without_faults: [0]")?,
+    )
 }
 
-/// Renders a lab's animated poster files. With `is_home`, omits the lab's first fault, as the home page does.
-fn animated_poster(preset: &Preset, is_home: bool) -> Result<[(&'static str, String); 2], String> {
+/// Renders a lab's animated poster files. `keys` are further keys of its block.
+fn animated_poster(preset: &Preset, keys: &str) -> Result<[(&'static str, String); 2], String> {
     let describe_error =
         |problem: &dyn std::fmt::Display| format!("the poster of {}: {problem}", preset.id);
-    let block =
-        Block::parse(&format!("lab: {}", preset.id)).and_then(|block| block.resolve(preset.text));
-    let mut block = block.map_err(|errors| describe_error(&errors[0]))?;
-    if is_home {
-        let document = &mut block.link.document;
-        let faults = document.get("faults").and_then(|faults| faults.as_array());
-        let later_faults = faults.into_iter().flatten().skip(1).cloned().collect();
-        document.set("faults", later_faults).map_err(|issue| describe_error(&issue))?;
-    }
+    let block = Block::parse(&format!("lab: {}\n{keys}", preset.id))
+        .and_then(|block| block.resolve(preset.text));
+    let block = block.map_err(|errors| describe_error(&errors[0]))?;
     let poster = Poster::of(&block).map_err(|issues| describe_error(&issues))?;
     poster.without_captions().files().map_err(|issue| describe_error(&issue))
 }

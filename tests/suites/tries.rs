@@ -4,6 +4,7 @@ mod answers;
 mod examples;
 mod findings;
 mod introductions;
+mod openings;
 
 use netsplit_core::experiment::{lint, validate_tries};
 use netsplit_core::internal::session::step_comparison;

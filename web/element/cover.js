@@ -1,10 +1,10 @@
-// What an element shows in place of its frame until the engine has drawn: the title, the poster, and the progress in words.
+// What an element shows in place of its frame until the engine has drawn: the title, the statement, the poster, and the progress in words.
 
 import { showPosterAs } from "../../static/poster-fragment.js";
 
 export const COVER_STYLE = `.cover{position:absolute;inset:0;display:flex;flex-direction:column;gap:6px;padding:8px 14px;box-sizing:border-box;overflow:hidden;
 border:1px solid light-dark(#dcd8cf,#333b46);background:light-dark(#fffffe,#161a20);color:light-dark(#1b1f26,#e9ebee);font:13px/18px system-ui,sans-serif;text-align:left}
-.cover>b{font-size:15px;font-weight:620}.cover>div{flex:1;min-height:0;margin-inline:-10px}
+.cover>b{font-size:15px;font-weight:620}.cover>p{margin:0;font-size:14px}.cover>p:empty{display:none}.cover>div{flex:1;min-height:0;margin-inline:-10px}
 .cover img{display:block;width:100%;height:100%;object-fit:contain}.cover>span{text-align:center;color:light-dark(#4b535f,#b1b9c4)}
 .cover:not(:has(img))>div{flex:.8}.cover:not(:has(img))>span{flex:1;font-size:15px}.cover>i{display:none}
 .cover.final{position:static;margin-bottom:6px}.cover.final>span{display:none}.cover.final img{height:auto;max-height:580px}
@@ -26,12 +26,13 @@ export function showProgress(ratio) {
 export class Cover {
   element = Object.assign(document.createElement("div"), { className: "cover" });
   #title = document.createElement("b");
+  #statement = document.createElement("p");
   #picture = document.createElement("div");
   #status = document.createElement("span");
 
   constructor() {
     const note = Object.assign(document.createElement("i"), { textContent: "This figure is interactive in the online version." });
-    this.element.append(this.#title, this.#picture, this.#status, note);
+    this.element.append(this.#title, this.#statement, this.#picture, this.#status, note);
     this.showStatus();
   }
 
@@ -63,8 +64,10 @@ export class Cover {
   /**
    * @param {string} title
    * @param {HTMLElement} [poster]
+   * @param {string} [statement]
    */
-  fill(title, poster) {
+  fill(title, poster, statement = "") {
+    this.#statement.textContent = statement;
     this.#title.textContent = title;
     this.#picture.replaceChildren(poster ?? "");
     const image = this.#picture.querySelector("img");

@@ -169,13 +169,14 @@ class NetsplitLab extends HTMLElement {
     this.#layout = peek(content.source ?? "").layout;
     this.#cover.fill("");
     this.#reserveHeight();
-    const { title, layout, steps, poster } = await preview(content, setup);
+    const { title, layout, steps, poster, statement } = await preview(content, setup);
     if (key !== this.#covered) return;
     this.#layout = layout;
     this.#steps.replaceChildren(...steps.map((text) => create("li", { textContent: withoutMarks(text) })));
-    const hasTitle = !{ ...layout, ...readLayout(this) }.hide?.includes("title");
+    const { hide } = { ...layout, ...readLayout(this) };
+    const hasTitle = !hide?.includes("title");
     const picture = (key === this.#authored.key ? authorsPicture(this) : undefined) ?? poster;
-    this.#cover.fill(hasTitle || !picture ? this.title || title || "Netsplit simulation" : "", picture);
+    this.#cover.fill(hasTitle || !picture ? this.title || title || "Netsplit simulation" : "", picture, hide?.includes("sentence") ? "" : statement);
     this.#reserveHeight();
   }
 

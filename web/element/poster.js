@@ -51,7 +51,7 @@ export function authorsPicture(element) {
 /**
  * @param {Content} content
  * @param {Setup} setup
- * @returns {Promise<{ title?: string, layout: Layout, steps: string[], poster?: HTMLElement }>}
+ * @returns {Promise<{ title?: string, layout: Layout, steps: string[], poster?: HTMLElement, statement?: string }>} A rendered poster has its own statement.
  */
 export async function preview({ url, src, source, steps }, setup) {
   const { engine, home, labs } = setup;
@@ -60,7 +60,7 @@ export async function preview({ url, src, source, steps }, setup) {
   const isEmpty = !url.hash && !src && document.readyState !== "loading";
   const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (isEmpty ? "start" : "");
   const block = peek(file.text ?? `lab: ${linked}`);
-  const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
+  const [labTitle, labHash, statement] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
   const scenario = block.src ? (await readFile(block.src, file.url)).text : undefined;
   const hasStory = block.steps === "true" || (steps && !block.keys.includes("steps"));
   const story = hasStory && labHash && canFetch(setup) ? (await readFile(`${home}labs/${block.lab}.json`)).text : (scenario ?? file.text);
@@ -73,5 +73,5 @@ export async function preview({ url, src, source, steps }, setup) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
     if ((await renderedNames(setup)).includes(name)) return { ...found, poster: picture(`${home}posters/${name}`) };
   }
-  return labHash && block.keys.every(isNeutral) ? { ...found, poster: picture(`${home}posters/${block.lab}`) } : found;
+  return labHash && block.keys.every(isNeutral) ? { ...found, statement, poster: picture(`${home}posters/${block.lab}`) } : found;
 }

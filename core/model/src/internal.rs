@@ -3,6 +3,7 @@
 pub use crate::link::baseline::{CHANGED_FROM, reference_run, relative_run, with_short_baseline};
 pub use crate::link::changes::{Changes, slider_setting, with_sorted_sliders, without_faults};
 pub use crate::link::focus::{ACTED, FOLLOW, read_acted};
+pub use crate::link::introduction::{INTRO, numbered_page, starting_design};
 pub use crate::link::prefix::take_baseline;
 pub use crate::link::step::{IN_STEP, linked_step};
 pub use crate::link::tracking::{is_tracking_name, without_tracking};

@@ -6,6 +6,7 @@
 pub(crate) mod baseline;
 pub(crate) mod changes;
 pub(crate) mod focus;
+pub(crate) mod introduction;
 mod origin;
 mod packed;
 pub(crate) mod prefix;
@@ -37,7 +38,7 @@ pub struct Link {
     pub lab: Option<String>,
     /// The base scenario, without the link's overrides. The playground's reset action restores it.
     pub original: Document,
-    /// The scenario to run, with the settings of the link's `step` and then its overrides applied.
+    /// The scenario to run, with the settings of the link's `step` or `intro` and then its overrides applied.
     pub document: Document,
     /// The random seed of the run.
     pub seed: u32,

@@ -8,11 +8,11 @@ use netsplit_engine::plan::{Plan, check_type};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{
-    IMMUNE_TO, PartSlider, SLIDERS, dangling_controls, slider_names,
+    IMMUNE_TO, PartSlider, ResolvedPage, SLIDERS, dangling_controls, slider_names,
 };
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::{
-    Control, ControlState, Document, Widget, controls, global_controls,
+    Control, ControlState, Document, Scenario, Widget, controls, global_controls,
 };
 
 use crate::path_control::path_control;
@@ -22,6 +22,9 @@ const MAX_EMBED_CONTROLS: usize = 3;
 
 /// The maximum number of sliders in the simple view, in addition to the current step's control.
 const MAX_SLIDERS: usize = 2;
+
+/// The maximum number of metrics on a page of an introduction.
+const MAX_PAGE_METRICS: usize = 2;
 
 /// Lists the plan's figures for an error message if `id` is not among them.
 pub(crate) fn figure_list_if_unknown(id: &str, plan: &Plan) -> Option<String> {
@@ -52,13 +55,11 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             issues.add(&path.child("figure"), mismatch_message(&expected, id));
         }
     }
-    let catalogue = runner::catalogue();
-    for id in &story.tiles {
-        if let Err(problem) = check_type(id, scenario.requests.keys().map(String::as_str)) {
-            issues.add(&path.child("tiles"), problem);
-        } else if catalogue.unit_of(id).is_none() {
-            let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
-            issues.add(&path.child("tiles"), NameSource::Metrics.unknown("metric", id, metrics));
+    check_metrics(&story.tiles, &scenario, &path.child("tiles"), issues);
+    for (index, page) in ResolvedPage::all(document).iter().enumerate() {
+        let path = Path::root().child("introduction").child("pages").child(&index.to_string());
+        if let Err(problems) = check_page(document, page, &path, issues) {
+            issues.add(&path.child("set"), problems.to_string());
         }
     }
     for (index, target) in dangling_controls(document) {
@@ -98,6 +99,50 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             check_labels(control, state, &path.child("labels"), issues);
         }
     }
+}
+
+fn check_metrics(ids: &[String], scenario: &Scenario, path: &Path, issues: &mut Issues) {
+    let catalogue = runner::catalogue();
+    for id in ids {
+        if let Err(problem) = check_type(id, scenario.requests.keys().map(String::as_str)) {
+            issues.add(path, problem);
+        } else if catalogue.unit_of(id).is_none() {
+            let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
+            issues.add(path, NameSource::Metrics.unknown("metric", id, metrics));
+        }
+    }
+}
+
+/// Checks a page of the introduction against its own design. Fails if that design is invalid.
+fn check_page(
+    lab: &Document,
+    page: &ResolvedPage,
+    path: &Path,
+    issues: &mut Issues,
+) -> Result<(), Issues> {
+    let document = changed(lab, &page.set)?;
+    let plan = runner::plan(&document)?;
+    if let Some(id) = &page.figure
+        && let Some(expected) = figure_list_if_unknown(id, &plan)
+    {
+        issues.add(&path.child("figure"), mismatch_message(&expected, id));
+    }
+    for (key, time) in [("until", Some(page.until)), ("follow", page.follow)] {
+        if let Some(time) = time.filter(|time| *time > plan.duration) {
+            let expected = format!("a time within the run (at most {})", plan.duration);
+            issues.add(&path.child(key), mismatch_message(&expected, &time.to_string()));
+        }
+    }
+    let count = page.tiles.len();
+    if count > MAX_PAGE_METRICS {
+        let problem = format!("expected at most {MAX_PAGE_METRICS} metrics, found {count}");
+        issues.add(&path.child("tiles"), problem);
+    }
+    check_metrics(&page.tiles, &*document.scenario()?, &path.child("tiles"), issues);
+    let states = listable_controls(&document, &page.controls);
+    let limit = ("control", MAX_EMBED_CONTROLS);
+    check_control_names(&page.controls, limit, &states, &path.child("controls"), issues);
+    Ok(())
 }
 
 /// The scenario's controls, the standard sliders, and the valid sliders of parts that its lists name.

@@ -9,6 +9,7 @@ use crate::link::DEFAULT_SEED;
 use crate::link::LinkPrefix;
 use crate::link::baseline::CHANGED_FROM;
 use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, write_follow};
+use crate::link::introduction::INTRO;
 use crate::link::step::IN_STEP;
 use crate::link::view::parse_time_range;
 
@@ -21,6 +22,8 @@ pub struct View {
     pub seed: Option<u32>,
     /// The lesson step.
     pub step: Option<ViewStep>,
+    /// The page of the introduction, counted from 1; 0 is the question after it.
+    pub intro: Option<u32>,
     /// The encoded run before the last change.
     pub earlier: Option<String>,
     /// The encoded first side of a comparison. `design` is the second.
@@ -124,6 +127,7 @@ impl View {
         let mut pictures = [Pictures::Both, Pictures::Diagram, Pictures::Charts].into_iter();
         Self {
             step: step("step", true).or(step(IN_STEP, false)),
+            intro: value(INTRO).and_then(|number| number.parse().ok()),
             earlier: text(CHANGED_FROM),
             baseline: text("baseline"),
             names: [text("name-a"), text("name-b")],
@@ -172,6 +176,7 @@ impl View {
             ("tiles", self.tiles.as_ref().map(|ids| ids.join(","))),
             ("controls", self.controls.as_ref().map(|names| names.join(","))),
             (step_name, self.step.map(|step| (step.index + 1).to_string())),
+            (INTRO, self.intro.map(|number| number.to_string())),
             ("name-a", self.names[0].clone()),
             ("name-b", self.names[1].clone()),
             ("baseline", self.baseline.clone()),
@@ -186,6 +191,11 @@ impl View {
     /// The view as a link: `?...` or `?...#s1=...`.
     pub fn address(&self) -> String {
         self.design.address(self.seed.unwrap_or(DEFAULT_SEED), self.at, &self.parameters())
+    }
+
+    /// The index of the page of the introduction.
+    pub fn page_index(&self) -> Option<u32> {
+        self.intro?.checked_sub(1)
     }
 
     /// The index of the step whose settings apply.

@@ -21,17 +21,19 @@ pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
 pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
-    Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, home_edit, is_clear_change,
+    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, coarse_scale, home_edit,
+    is_clear_change,
 };
 pub use crate::session::design::{control_name, is_lab_design};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
+pub use crate::session::introduction::{Page, implied_page, introduction, page_document};
 pub use crate::session::metric_groups::{chart_of, has_values, metric_group};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::prefetch::CurveQuery;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, introduction,
-    is_immune, is_slider, named_controls, opening_controls, question, raised_part_sliders,
+    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, is_immune,
+    is_slider, named_controls, opening_controls, opening_statement, question, raised_part_sliders,
     region_latencies, simple_figure, slider_paths,
 };
 pub use crate::session::slow_motion::REST_SECONDS;

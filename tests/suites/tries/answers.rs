@@ -80,7 +80,11 @@ fn parse_quantities(text: &str) -> Vec<Quantity> {
 }
 
 /// The values of the figures in `answer` that are neither on a tile nor a setting.
-fn stray_figures(answer: &str, [old_tiles, new_tiles]: [&str; 2], settings: &str) -> Vec<f64> {
+pub(super) fn stray_figures(
+    answer: &str,
+    [old_tiles, new_tiles]: [&str; 2],
+    settings: &str,
+) -> Vec<f64> {
     let old_tiles = parse_quantities(old_tiles);
     let new_tiles = parse_quantities(new_tiles);
     let settings = parse_quantities(settings);
@@ -92,7 +96,7 @@ fn stray_figures(answer: &str, [old_tiles, new_tiles]: [&str; 2], settings: &str
     parse_quantities(answer).into_iter().filter(is_stray).map(|figure| figure.value).collect()
 }
 
-fn tile_text(metric: &Metric) -> Option<String> {
+pub(super) fn tile_text(metric: &Metric) -> Option<String> {
     Some(metric.unit.print(metric.value?))
 }
 
@@ -117,7 +121,7 @@ fn shown_metrics(step: &Try, result: &StepResult<'_>) -> Vec<String> {
     ids
 }
 
-fn settings_text(design: &Document) -> String {
+pub(super) fn settings_text(design: &Document) -> String {
     let mut settings = design.value().as_object().expect("a lab").clone();
     settings.retain(|key, _| !PROSE_KEYS.contains(&key.as_str()));
     serde_json::to_string_pretty(&settings).expect("it is JSON")

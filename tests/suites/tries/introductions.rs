@@ -1,118 +1,194 @@
-//! Each page of a lab's introduction describes the messages that its loop shows.
+//! Each page of a lab's introduction describes what its loop shows, in a run with the page's settings.
 
+use netsplit_core::experiment::validate_tries;
+use netsplit_core::figures::DIAGRAM;
+use netsplit_core::internal::analysis::{fits_statement, measure_causes};
 use netsplit_core::internal::replay::drawing::{self, Delivery};
-use netsplit_core::internal::session::Clip;
-use netsplit_core::presets;
+use netsplit_core::internal::scenario::{ResolvedPage, is_lab};
+use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
+use netsplit_core::link::Link;
+use netsplit_core::presets::{self, Preset};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
 use netsplit_tests::labs;
 use serde_json::json;
 
-/// The first lab of each protocol.
-const LABS_WITH_INTRODUCTION: [&str; 7] = [
+use super::answers::{settings_text, stray_figures};
+use super::openings::{assert_no_problems, numbers_text};
+
+/// The first lab of each protocol and pattern.
+const LABS_WITH_INTRODUCTION: [&str; 13] = [
     "raft-election",
+    "raft-replication",
     "paxos",
     "multi-paxos",
     "quorum",
     "leader-follower",
     "saga-orchestration",
+    "saga-choreography",
     "two-phase-commit",
+    "timeouts-and-deadlines",
+    "retry-jitter",
+    "circuit-breaker",
+    "bulkhead",
 ];
+
+const MAX_PAGES: usize = 7;
 
 const FRAME_COUNT: u32 = 16;
 
-/// The terms with a digit, such as `v7` or `$100`. A bare number is joined to a preceding name, as in `Database 2`.
-fn numbered_terms(text: &str) -> Vec<String> {
+/// The names with a digit, such as `v7`, `#27` or `Database 2`.
+fn numbered_names(text: &str) -> Vec<String> {
     let words: Vec<_> = text
-        .split_whitespace()
-        .map(|word| word.trim_matches([',', '.', ':', ';', '(', ')', '\u{201c}', '\u{201d}']))
+        .split(|letter: char| !letter.is_alphanumeric() && letter != '#')
+        .filter(|word| !word.is_empty())
         .collect();
     let pairs =
-        words.windows(2).filter(|pair| pair[1].contains(|letter: char| letter.is_ascii_digit()));
+        words.windows(2).filter(|pair| pair[1].ends_with(|letter: char| letter.is_ascii_digit()));
     pairs
-        .map(|pair| match pair[0] {
-            "Database" | "Proposer" | "Acceptor" | "Coordinator" | "entry" => pair.join(" "),
-            _ => pair[1].to_owned(),
+        .filter_map(|pair| match pair[0] {
+            "Database" | "Proposer" | "Acceptor" | "Coordinator" => Some(pair.join(" ")),
+            _ => pair[1].starts_with(['v', '#']).then(|| pair[1].to_owned()),
         })
         .collect()
 }
 
-/// The names of the messages that travel during a loop, and all that the figure says meanwhile.
-fn clip_messages_and_text(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
+/// What a figure shows during a loop.
+#[derive(Default)]
+struct Watched {
+    text: String,
+    is_moving: bool,
+    /// True if a message or an operation is in progress.
+    has_activity: bool,
+}
+
+fn watch(replay: &Replay, finding: &Finding) -> Watched {
+    let clip = &finding.clip;
     let (from, to) = clip.range;
-    let mut names = Vec::new();
-    let mut sentences = Vec::new();
-    for frame in 0..FRAME_COUNT {
-        let at = from + (to - from) * f64::from(frame) / f64::from(FRAME_COUNT);
-        let figure = replay
-            .figure(&clip.query(figure, at, true), Instant::from_secs(at))
-            .expect("the lab's figure");
+    let times = (0..FRAME_COUNT)
+        .map(|frame| from + (to - from) * f64::from(frame) / f64::from(FRAME_COUNT));
+    let mut watched = Watched::default();
+    let mut first = None;
+    let mut texts = Vec::new();
+    for at in times.chain([clip.still]) {
+        let query = clip.query(&finding.figure, at, true);
+        let figure = replay.figure(&query, Instant::from_secs(at)).expect("the page's figure");
         let drawn = drawing::of(&figure);
-        let mut frame_texts = vec![drawn.callout.text.clone()];
-        let bars = drawn.lanes.iter().flat_map(|lane| &lane.bars);
-        frame_texts.extend(bars.map(|bar| bar.label.text.clone()));
+        watched.is_moving |= first.get_or_insert_with(|| drawn.clone()) != drawn;
+        watched.has_activity |= !drawn.tokens.is_empty() || 0.0 < drawn.now && drawn.now < 1.0;
+        texts.extend([figure.description.clone(), drawn.callout.text.clone()]);
+        texts.extend(
+            drawn.lanes.iter().flat_map(|lane| &lane.bars).map(|bar| bar.label.text.clone()),
+        );
         for message in drawn.all_messages() {
             if (from..to).contains(&message.stop().as_secs()) && message.delivery != Delivery::Lost
             {
-                names.push(message.name.to_lowercase());
-                frame_texts.push(message.sentence());
-            }
-        }
-        for sentence in frame_texts {
-            if !sentences.contains(&sentence) {
-                sentences.push(sentence);
+                texts.push(message.sentence());
             }
         }
     }
-    (names, sentences.join(" "))
+    Watched { text: texts.join(" ; "), ..watched }
+}
+
+fn page_problems(preset: &Preset) -> Vec<String> {
+    let lab = preset.document();
+    let mut problems = Vec::new();
+    let mut seen = String::new();
+    for (index, page) in (0..).zip(ResolvedPage::all(&lab)) {
+        let document = page_document(&lab, &page).expect("the settings are allowed");
+        let run = labs::run(&document, 1);
+        let brief =
+            FindingOptions { page: Some(index), is_answered: true, ..FindingOptions::default() };
+        let finding = Finding::of(&document, &run, &brief).expect("a lab");
+        assert_eq!(
+            finding.clip.range,
+            (page.from.as_secs(), page.until.as_secs()),
+            "{}",
+            preset.id
+        );
+        let mut require = |holds: bool, problem: &str| {
+            problems
+                .extend((!holds).then(|| format!("page {}: {problem}: {}", index + 1, page.text)));
+        };
+        if finding.figure != DIAGRAM {
+            let replay = Replay::new(run.plan.clone(), run.recording.clone());
+            measure_causes(&replay, &run);
+            let watched = watch(&replay, &finding);
+            require(watched.is_moving, "nothing moves");
+            require(page.follow.is_none() || watched.has_activity, "its request is not drawn");
+            seen = format!("{seen} ; {}", watched.text);
+        }
+        require(
+            page.tiles.iter().all(|id| run.summary.metric(id).is_some()),
+            "a metric is missing",
+        );
+        let shown = format!("{} {seen}", numbers_text(&run.summary, &page.tiles));
+        // The last page may name the value to try.
+        let sliders = lab.value()["controls"].as_array().into_iter().flatten();
+        let ends: Vec<_> =
+            sliders.map(|slider| format!("{} {}", slider["from"], slider["to"])).collect();
+        let settings = format!("{} {}", settings_text(&document), ends.join(" "));
+        let strays = stray_figures(&page.text, [&shown, &shown], &settings);
+        require(strays.is_empty(), &format!("{strays:?} not shown"));
+        let drawn_names = numbered_names(&format!("the {seen}"));
+        for name in numbered_names(&page.text) {
+            require(drawn_names.contains(&name), &format!("{name} is not drawn"));
+        }
+    }
+    problems
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_page_names_its_message_and_only_values_of_the_run() {
-    let mut problems = Vec::new();
-    for id in LABS_WITH_INTRODUCTION {
-        let document = presets::find(id).expect("a lab").document();
-        let run = labs::run(&document, 1);
-        let pages = Clip::introduction(&document);
-        assert!((3..=6).contains(&pages.len()), "{id}");
-        let request = pages[0]
-            .1
-            .focus
-            .and_then(|focus| focus.within(&run.recording).request)
-            .expect("a request");
-        assert!(run.recording.operations[request as usize].is_success(), "{id}");
-        let replay = Replay::new(run.plan, run.recording);
-        let scenario = document.scenario().expect("a lab");
-        let mut introduced_labs = Vec::new();
-        for (text, clip) in pages {
-            let (names, said) = clip_messages_and_text(&replay, &scenario.story.figure, &clip);
-            introduced_labs.extend(numbered_terms(&format!("- {said}")));
-            let lowercase = text.to_lowercase();
-            let names_message = names
-                .iter()
-                .filter_map(|name| name.split(' ').next())
-                .any(|name| lowercase.contains(name));
-            if !names_message
-                || numbered_terms(&text).iter().any(|term| !introduced_labs.contains(term))
-            {
-                problems.push(format!("{id}: {text}\n  the run: {said}"));
-            }
-        }
-    }
-    assert!(problems.is_empty(), "{}", problems.join("\n"));
+fn a_page_moves_and_names_only_values_of_its_run() {
+    assert_no_problems(page_problems);
 }
 
 #[test]
-fn pages_out_of_order_are_refused() {
-    let mut document = presets::first().document();
-    let pages = json!([{ "until": "3s", "text": "First." }, { "until": "2s", "text": "Second." }]);
-    document
-        .set("introduction", json!({ "follow": "1s", "from": "1s", "pages": pages }))
-        .expect("a top-level key");
-    let issues = document.scenario().expect_err("the second page is empty");
-    assert_eq!(
-        issues.0[0].to_string(),
-        "introduction.pages.1.until: expected a time after 3s, found 2s"
-    );
+fn an_introduction_is_short_and_a_link_applies_the_settings_of_each_page() {
+    assert_no_problems(|preset| {
+        let lab = preset.document();
+        let pages = ResolvedPage::all(&lab);
+        let min = if LABS_WITH_INTRODUCTION.contains(&preset.id) { 3 } else { 0 };
+        let mut problems = Vec::new();
+        if !(min..=MAX_PAGES).contains(&pages.len()) {
+            problems.push(format!("{} pages", pages.len()));
+        }
+        for (number, page) in (1..).zip(&pages) {
+            problems
+                .extend((!fits_statement(&page.text)).then(|| format!("too long: {}", page.text)));
+            let link = Link::follow(&format!("?lab={}&intro={number}", preset.id)).expect("a page");
+            let expected = page_document(&lab, page).expect("the settings are allowed");
+            if link.document.scenario() != expected.scenario() || !is_lab(&link.document) {
+                problems.push(format!("{} is another design", link.address()));
+            }
+        }
+        problems
+    });
+}
+
+#[test]
+fn an_invalid_page_is_refused() {
+    for (key, value, expected) in [
+        ("until", json!("2s"), "expected a time after 3s, found 2s"),
+        ("until", json!("31s"), "expected a time within the run"),
+        ("still", json!("1s"), "expected a time from 3s to 4s, found 1s"),
+        ("follow", json!("soon"), "soon"),
+        ("plays", json!("1ms"), "1ms"),
+        ("set", json!({ "rate": "fast" }), "expected a rate"),
+        ("figure", json!("consensus"), "expected a figure of this scenario"),
+        ("controls", json!(["colour"]), "colour"),
+        ("tiles", json!(["joy"]), "joy"),
+        ("tiles", json!(["p50", "p99", "goodput"]), "expected at most 2 metrics, found 3"),
+    ] {
+        let mut pages =
+            json!([{ "until": "3s", "text": "First." }, { "until": "4s", "text": "Second." }]);
+        pages[1][key] = value;
+        let mut lab = presets::first().document();
+        lab.set("introduction", json!({ "follow": "none", "from": "1s", "pages": pages }))
+            .expect("a top-level key");
+        let issue = validate_tries(&lab).expect_err(key).0.remove(0);
+        assert_eq!(issue.path, format!("introduction.pages.1.{key}"));
+        assert!(issue.problem.contains(expected), "{issue}");
+    }
 }

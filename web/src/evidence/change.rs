@@ -64,11 +64,12 @@ pub(crate) fn emphasised(finding: &Finding) -> Html {
     mention.unwrap_or_else(|| html! { { says } })
 }
 
-/// The words of the step's answer or of the measured statement.
+/// The words of the written or measured statement.
 fn plain_text(state: &State) -> &str {
     let before = finding::comparison_run(state).map(|reference| reference.run);
     let found = state.findings.for_runs(before, state.runs.shown_id(), &state.settings);
-    state.stated_answer().or(found.map(|found| found.says.as_str())).unwrap_or_default()
+    let written = state.stated_answer().or(state.opening_text()).or(state.introduction_text());
+    written.or(found.map(|found| found.says.as_str())).unwrap_or_default()
 }
 
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
@@ -146,9 +147,14 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
 
 /// Renders the statement. `answer` is the step's answer, if it applies, and `fallback` is shown if there is no run to compare with.
 pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) -> Html {
+    let has_numbers = state.has_chosen_numbers()
+        || state.view.section().is_some()
+        || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
     let (tone, text) = match (state.introduction_text(), answer) {
         _ if state.runs.is_aborted() => ("is-idle", html! { { ABORTED_STATEMENT } }),
-        (Some(story), _) => ("is-story", html! { { story } }),
+        (Some(caption), _) if has_numbers => ("is-caption", html! { { caption } }),
+        (Some(caption), _) => ("is-story", html! { { caption } }),
+        _ if state.unchanged_page().is_some() && state.is_settled() => ("is-idle", fallback),
         (None, Some(answer)) if state.is_settled() => ("is-answer", answer),
         (None, Some(_)) => (PENDING, Html::default()),
         (None, None) => measured_statement(state, fallback),

@@ -53,11 +53,11 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
 }
 
 fn introduction_card(state: &StateHandle) -> Option<StepCard> {
-    let pages = state.introduction_pages();
-    let page = state.playback.introduction_page().filter(|page| *page < pages.len())?;
+    let pages = state.settings.pages();
+    let page = state.settings.page_index()? as usize;
     Some(StepCard {
         title: format!("Introduction, {} of {}", page + 1, pages.len()),
-        text: replaced(html! { { question(state.design()) } }, INTRODUCTION_HEADLINE),
+        text: question_for_run(state, html! { { question(state.design()) } }),
         percent_done: 0,
         on_back: page.checked_sub(1).map(|page| go_to_page(state, page)),
         forward_button: html! { <button type="button" class="onward" data-go="next" onclick={go_to_page(state, page + 1)}>{ "Next" }</button> },
@@ -82,7 +82,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     let page_count = pages.len() as u32;
     let step_count = state.outline().tries.len() as u32;
     let (index, title) = match state.settings.lesson_position().step {
-        Step::Introduction(page) => (page, String::new()),
+        Step::Page(page) | Step::Introduction(page) => (page, String::new()),
         Step::Try(index) => (page_count + index, format!("Step {} of {step_count}", index + 1)),
     };
     let step_at =
@@ -105,7 +105,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
     }
-    let last_page = state.introduction_pages().len().checked_sub(1);
+    let last_page = state.settings.pages().len().checked_sub(1);
     StepCard {
         title,
         text,
@@ -138,6 +138,10 @@ fn is_question_outdated(state: &State) -> bool {
 
 /// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
+    if state.settings.page().is_some() {
+        let acted = state.action_label().map(|label| format!("{label}. What happens?"));
+        return replaced(question, acted.as_deref().unwrap_or(INTRODUCTION_HEADLINE));
+    }
     if !is_question_outdated(state) {
         return question;
     }
@@ -186,9 +190,11 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
     html! { <button type="button" class="onward" data-go={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ label }</button> }
 }
 
-/// The step's answer, if it is the statement of the current settings.
+/// The step's answer or the lab's opening statement, if it is the statement of the current settings.
 pub(crate) fn stated_answer(state: &State, glossary: &Shared<Vec<Term>>) -> Option<Html> {
-    state.stated_answer().map(|answer| answer_text(answer, glossary))
+    // The first screen has no tooltips.
+    let opening = || state.opening_text().map(|text| html! { { text } });
+    state.stated_answer().map(|answer| answer_text(answer, glossary)).or_else(opening)
 }
 
 fn answer_text(answer: &str, glossary: &Shared<Vec<Term>>) -> Html {

@@ -192,7 +192,7 @@ pub(crate) fn use_default_curves(state: &StateHandle) {
     let lab = Sliders::precomputed_curves_name(&state.settings, &state.runs)
         .filter(|_| !state.race.is_active() && !state.settings.is_challenge());
     let dispatch = state.dispatcher();
-    use_effect_with(lab.map(str::to_owned), move |lab| {
+    use_effect_with(lab, move |lab| {
         // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.
         if let Some((lab, base_url)) =
             lab.clone().zip(Some(address::base()).filter(|url| !url.is_empty()))

@@ -329,7 +329,7 @@ impl PendingEdits {
         let (scenario, original) = match (&*self.queue[0], &intention) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => (base, base),
             (_, EditCommand::Try(_)) => (settings.design(), base),
-            _ => (settings.design(), settings.original()),
+            _ => (settings.design(), settings.defaults()),
         };
         Some(ScenarioRequest::Amend {
             intention,

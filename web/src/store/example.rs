@@ -45,14 +45,6 @@ pub(super) fn keep_messages(state: &State, action: &Action) -> Effects {
     let figure = state.figures.current().filter(|_| state.stage().shows_figure());
     let drawn = figure.and_then(|figure| drawing::of(figure).example);
     let example = drawn.unwrap_or(Example::at(Instant::from_secs(state.playback.cursor())));
-    // A change ends the introduction. Its operation can stay, but at its quiet moment no slider has an effect.
-    if state.playback.introduction_page().is_some() && example.moment.is_some() {
-        let Some(opening) = state.findings.opening_example() else {
-            return Effects::new();
-        };
-        let still = opening.moment.unwrap_or(opening.focus.at).as_secs();
-        return effects![PlaybackMessage::Seek(still), keep(opening)];
-    }
     effects![keep(example)]
 }
 

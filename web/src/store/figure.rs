@@ -44,8 +44,10 @@ impl<'a> FigureRules<'a> {
         workspace: &Workspace,
         findings: &'a Findings,
     ) -> Self {
-        let default =
-            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()));
+        let of_page = settings.page().and_then(|page| page.figure.as_deref());
+        let default = of_page
+            .or(findings.suggested_figure(settings))
+            .unwrap_or(simple_figure(settings.design()));
         Self { default_figure: default, is_editing: workspace.is_open() }
     }
 }

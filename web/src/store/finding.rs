@@ -2,7 +2,7 @@
 //! playback loop.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::CheckOutcome;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_replay::internal::Example;
 use netsplit_session::internal::{
     Finding, FindingKey, FindingOptions, FindingRequest, ShownDiagnosis, opening_metrics, worst_run,
@@ -119,7 +119,7 @@ impl Findings {
 }
 
 fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
-    answer.0.brief.step == settings.step_index()
+    answer.0.brief.step == settings.step_index() && answer.0.brief.page == settings.page_index()
 }
 
 /// The caveats of a run on screen: those about unset defaults, once the run's finding has arrived, and then `evaluated`.
@@ -197,10 +197,16 @@ fn initial_metrics(state: &State) -> Vec<String> {
     }
     // Prefer the comparison run, so that a link to a repaired design shows the SLO that failed before the repair.
     let reference_summary = comparison_run(state).map(|reference| &reference.summary);
-    let step = state.settings.step_index();
     reference_summary
         .or(state.runs.summary())
-        .map_or_else(Vec::new, |summary| opening_metrics(state.outline(), step, summary))
+        .map_or_else(Vec::new, |summary| preferred_metrics(state, summary))
+}
+
+/// The ids of the metrics that the page of the introduction, the step and the story prefer.
+pub(super) fn preferred_metrics(state: &State, summary: &Summary) -> Vec<String> {
+    let mut ids = state.settings.page().map_or_else(Vec::new, |page| page.tiles.clone());
+    ids.extend(opening_metrics(state.outline(), state.settings.step_index(), summary));
+    ids
 }
 
 /// The ids of the metrics to show by default, starting with the headline metric.
@@ -232,9 +238,15 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
         || findings.first_of_step(settings).is_some_and(|answer| answer.0.run != run);
     let figure =
         state.figures.chosen_id().or(findings.suggested_figure(settings).filter(|_| keeps_figure));
-    let is_answered = state.stated_answer().is_some();
-    let brief =
-        FindingOptions { metrics, figure: figure.map(str::to_owned), is_answered, ..constraints };
+    let is_answered = state.stated_answer().is_some() || state.unchanged_page().is_some();
+    let is_opening = state.opening_text().is_some();
+    let brief = FindingOptions {
+        metrics,
+        figure: figure.map(str::to_owned),
+        is_answered,
+        is_opening,
+        ..constraints
+    };
     Some(FindingKey { run, before: reference.map(|baseline| baseline.run), variant, brief })
 }
 

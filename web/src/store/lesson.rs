@@ -127,6 +127,9 @@ impl Lesson {
                 (Step::Introduction(from), Step::Introduction(to)) if from != to => {
                     effects![SettingsMessage::TurnPage(step)]
                 }
+                (_, Step::Page(_)) | (Step::Page(_), Step::Introduction(_)) => {
+                    self.visit(step, settings, view)
+                }
                 _ => effects![LessonMessage::Enter(
                     step,
                     settings.lesson_position().base.clone(),
@@ -143,6 +146,14 @@ impl Lesson {
                 Effects::new()
             }
         }
+    }
+
+    /// Goes to a page of the introduction, or from there to the question.
+    fn visit(&self, step: Step, settings: &Settings, view: &Screen) -> Effects {
+        let mut effects = effects![SettingsMessage::Visit(settings.position_at(step))];
+        effects.extend(self.close_views(view));
+        effects.extend(settings.present(step));
+        effects
     }
 
     fn first_change(
@@ -308,7 +319,7 @@ fn is_story_run(settings: &Settings) -> bool {
     let mut controls = design.controls.iter().chain(&design.standard);
     let has_edited_cues = design.outline.cues != settings.original().outline.cues
         && controls.all(|control| !control.is_changed());
-    settings.seed() == DEFAULT_SEED && (!settings.is_changed() || has_edited_cues)
+    settings.seed() == DEFAULT_SEED && (**design == **settings.original() || has_edited_cues)
 }
 
 /// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.

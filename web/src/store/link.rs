@@ -2,10 +2,10 @@
 
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{View, ViewStep};
-use netsplit_session::internal::{opening_metrics, raised_part_sliders};
+use netsplit_session::internal::raised_part_sliders;
 use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
-use super::finding::{comparison_run, wanted_key};
+use super::finding::{comparison_run, preferred_metrics, wanted_key};
 use super::options::changed_controls;
 use super::race::Variant;
 use super::{Section, State, Tab, Window};
@@ -24,6 +24,8 @@ const LONG_QUERY: usize = 320;
 /// The runs that a link encodes, each as a design and a seed.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct LinkedRuns {
+    /// The design that the link lists the changes of.
+    defaults: Shared<Design>,
     main: (Shared<Design>, u32),
     /// The first side of a comparison, or else the run before the last change.
     reference: Option<(Shared<Design>, u32)>,
@@ -53,6 +55,7 @@ impl State {
             && !self.race.is_active();
         let mut view = View {
             step: settings.step_index().map(|index| ViewStep { index, is_applied }),
+            intro: self.linked_page_number(is_embed),
             figure: self.listed_figure().map(str::to_owned),
             at,
             follow: at.and(playback.followed_request()),
@@ -94,7 +97,7 @@ impl State {
 
     /// The design, the seed and the run to compare with.
     fn view_of_runs(&self) -> View {
-        let LinkedRuns { main: (design, seed), reference } = self.linked_runs();
+        let LinkedRuns { main: (design, seed), reference, .. } = self.linked_runs();
         let prefix = (**self.address.link_prefix()).clone();
         let mut view = View { design: prefix, seed: Some(seed), ..View::default() };
         let encoded = self.address.encoded_reference().map(str::to_owned);
@@ -124,12 +127,15 @@ impl State {
     }
 
     pub(crate) fn linked_runs(&self) -> LinkedRuns {
+        let defaults = self.settings.defaults().clone();
         match self.linked_sides() {
             Some([first, second]) => LinkedRuns {
+                defaults,
                 main: (second.design, second.seed),
                 reference: Some((first.design, first.seed)),
             },
             None => LinkedRuns {
+                defaults,
                 main: (self.design().clone(), self.seed()),
                 reference: self
                     .comparison
@@ -179,7 +185,7 @@ impl State {
         let is_default = if is_embed || self.race.is_active() {
             self.is_plain_lab()
         } else {
-            let opening = opening_metrics(self.outline(), self.settings.step_index(), summary);
+            let opening = preferred_metrics(self, summary);
             wanted_key(self).is_none_or(|key| key.brief.metrics == opening)
         };
         let ids = || self.drawn_metrics().iter().map(|metric| metric.id.clone()).collect();
@@ -187,9 +193,10 @@ impl State {
         ((self.has_chosen_numbers() || !is_default) && !self.race.is_starting()).then(ids)
     }
 
-    /// True for a lab as it opens.
+    /// True for a lab or a page of its introduction as it opens.
     fn is_plain_lab(&self) -> bool {
-        self.settings.unchanged_lab(&self.runs).is_some()
+        self.settings.lab().is_some()
+            && self.settings.shows_default_run(&self.runs)
             && self.settings.step_index().is_none()
             && !self.race.is_active()
             && comparison_run(self).is_none()
@@ -205,11 +212,13 @@ impl State {
 
     /// The worker request that encodes the linked runs.
     pub(crate) fn encode_request(&self) -> ScenarioRequest {
-        ScenarioRequest::Link { run: self.runs.newest_id(), wanted: self.link_request() }
+        let original = self.settings.defaults().text().to_owned();
+        let wanted = LinkRequest { original, ..self.link_request() };
+        ScenarioRequest::Link { run: self.runs.newest_id(), wanted }
     }
 
     pub(crate) fn link_request(&self) -> LinkRequest {
-        let LinkedRuns { main, reference } = self.linked_runs();
+        let LinkedRuns { main, reference, .. } = self.linked_runs();
         LinkRequest {
             scenario: main.0.text().to_owned(),
             baseline: reference.map(|(design, seed)| (design.text().to_owned(), seed)),

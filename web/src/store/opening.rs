@@ -116,7 +116,7 @@ impl State {
         }
         let mut effects =
             effects![PlaybackMessage::Begin { is_inspecting }, LessonMessage::Begin(entry)];
-        effects.extend(super::introduction::opening_message(self, link).map(Into::into));
+        effects.extend(super::introduction::opening_messages(self, link).unwrap_or_default());
         effects
     }
 }

@@ -90,10 +90,11 @@ impl State {
         row.into_iter().cloned().collect()
     }
 
-    /// True in the link's `in-step`, where its lists describe the whole stage.
+    /// True in the link's `in-step` or `intro`, where its lists describe the whole stage.
     fn is_in_shared_step(&self) -> bool {
         let step = self.settings.step_index().map(|index| ViewStep { index, is_applied: false });
-        self.view.options().step == step
+        let options = self.view.options();
+        options.step == step && options.page_index() == self.settings.page_index()
     }
 
     fn add_named<'a>(
@@ -136,6 +137,11 @@ impl State {
             editable.retain(|control| !locks.is_locked(&control.name));
             row.retain(|control| !locks.is_locked(&control.name));
             add_unique(&mut row, editable, MAX_SCENARIO_CONTROLS);
+            return row;
+        }
+        if self.settings.page().is_some() && !row.is_empty() {
+            add_unique(&mut row, raised_part_sliders(design), usize::MAX);
+            sort_part_sliders(&mut row);
             return row;
         }
         // An embedded custom design shows more of its own controls, because its author chose them for the reader.
@@ -192,6 +198,8 @@ impl State {
         } else if self.race.is_active() {
             ids.extend(self.lesson.highlighted().iter().filter(|_| !self.race.is_readers()));
             ids.extend(self.race.metrics());
+        } else if let Some(page) = self.settings.page().filter(|page| !page.tiles.is_empty()) {
+            ids.extend(&page.tiles);
         } else if let Some(summary) = summaries.first() {
             let defaults = default_metrics(summary, &super::finding::default_metric_ids(self));
             ids.extend(defaults.into_iter().map(|metric| &metric.id));

@@ -7,7 +7,9 @@ use crate::ui::shared::Shared;
 /// A step of a story.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Step {
-    /// The page of the introduction with this index.
+    /// The page with this index in `introduction.pages`.
+    Page(u32),
+    /// The question, or else the part of `story.claim` with this index.
     Introduction(u32),
     /// The suggested experiment with this index in `story.tries`.
     Try(u32),
@@ -17,8 +19,15 @@ impl Step {
     /// The step's index in `story.tries`; `None` for the introduction.
     pub(crate) fn step_index(self) -> Option<u32> {
         match self {
-            Self::Introduction(_) => None,
+            Self::Page(_) | Self::Introduction(_) => None,
             Self::Try(index) => Some(index),
+        }
+    }
+
+    pub(crate) fn page_index(self) -> Option<u32> {
+        match self {
+            Self::Page(index) => Some(index),
+            Self::Introduction(_) | Self::Try(_) => None,
         }
     }
 

@@ -37,6 +37,9 @@ impl yew::Reducible for State {
         for message in messages {
             state.deliver_with_effects(message);
         }
+        for message in super::introduction::page_turn_messages(&state).unwrap_or_default() {
+            state.deliver_with_effects(message);
+        }
         if let Some(message) = super::example::release_message(&self, &state) {
             state.deliver_with_effects(message.into());
         }
@@ -46,9 +49,6 @@ impl yew::Reducible for State {
         // A view of single events is unreadable in motion.
         if state.is_inspecting() && !self.is_inspecting() && !state.view.is_embed() {
             state.deliver_with_effects(PlaybackMessage::Stop.into());
-        }
-        if let Some(message) = super::introduction::page_turn_message(&state) {
-            state.deliver_with_effects(message.into());
         }
         if let Some(message) = super::finding::follow_up_message(&state) {
             state.deliver_with_effects(message.into());
@@ -148,7 +148,7 @@ impl State {
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
-            Action::Introduce(page) => effects![PlaybackMessage::Introduce(page)],
+            Action::Introduce(n) => enqueue(PendingChange::Step(self.settings.page_or_question(n))),
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(section) => self.explore(section),
             Action::InjectFault(fault) => self.intervene(Intervention::start_fault(fault, cursor)),

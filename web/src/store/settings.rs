@@ -46,11 +46,15 @@ pub(super) enum SettingsMessage {
     EnterStep(LessonPosition, Shared<Design>),
     /// Goes to the step at which a link opens. The reader has not acted, so there is nothing to undo.
     OpenAtStep(LessonPosition, Shared<Design>),
-    /// Goes to another page of the introduction, without an undo step.
+    /// Sets the position and the design before the first run.
+    StartAt(LessonPosition, Shared<Design>),
+    /// Goes to a page of the introduction or to the question after it, with the run that it describes.
+    Visit(LessonPosition),
+    /// Goes to another page about the same design, without an undo step.
     TurnPage(Step),
     /// Records typed text. An invalid draft keeps the last valid design.
     Write(String, Result<Shared<Design>, Issues>),
-    /// Restores the original design, and returns to the introduction, which describes it.
+    /// Restores the original design, and returns to its question. A page of the introduction restores its own design.
     Reset,
     Undo,
     Redo,
@@ -114,6 +118,11 @@ impl Settings {
                 next = self.snapshot_for_text(text, validation);
                 input.gesture = Some(TYPING_GESTURE.to_owned());
             }
+            SettingsMessage::StartAt(position, design) => return self.start_at(position, design),
+            SettingsMessage::Visit(position) => return self.visit(position),
+            SettingsMessage::Reset if self.page().is_some() => {
+                return effects![LessonMessage::EnterDefault(next.lesson_position.step)];
+            }
             SettingsMessage::Reset => {
                 next.end_race();
                 next.design = self.original().clone();
@@ -145,6 +154,30 @@ impl Settings {
             next.lesson_position = LessonPosition::start(&next.design);
         }
         effects.extend(self.record_snapshot(next, input));
+        effects
+    }
+
+    fn start_at(&mut self, position: LessonPosition, design: Shared<Design>) -> Effects {
+        let current = self.history.current_mut();
+        current.lesson_position = position;
+        current.design = design;
+        effects![LessonMessage::Refresh]
+    }
+
+    /// Adds an undo step only if it discards a change by the reader.
+    fn visit(&mut self, position: LessonPosition) -> Effects {
+        let before = self.history.current().clone();
+        let design = position.described.clone();
+        let mut next =
+            Snapshot { design, seed: DEFAULT_SEED, lesson_position: position, ..before.clone() };
+        next.end_race();
+        if self.has_step_settings() && next.seed == before.seed && next.race == before.race {
+            *self.history.current_mut() = next;
+        } else {
+            self.history.record_edit(next, None);
+        }
+        let mut effects = self.effects_since(&before, None, true);
+        effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
         effects
     }
 
@@ -288,7 +321,7 @@ impl Settings {
     /// The texts of the design's earlier versions, newest first: those of this step, then `unseen`, and outside a lesson the original.
     pub(super) fn earlier_versions(&self, unseen: Option<&Shared<Design>>) -> Vec<String> {
         let mut newer = self.history.current();
-        let mut original = self.step_index().is_none().then(|| self.original());
+        let mut original = self.step_index().is_none().then(|| self.defaults());
         let mut versions = Vec::new();
         for snapshot in self.history.earlier() {
             if snapshot.is_other_design(newer)
@@ -345,15 +378,19 @@ impl Settings {
         self.history.can_redo()
     }
 
-    /// True if the design differs from the original.
+    /// True if the design differs from [`Self::defaults`].
     pub(crate) fn is_changed(&self) -> bool {
-        **self.design() != **self.original()
+        **self.design() != **self.defaults()
     }
 
     /// The id of the lab, while its default run is shown.
     pub(crate) fn unchanged_lab(&self, runs: &Runs) -> Option<&str> {
-        self.lab()
-            .filter(|_| runs.is_current() && !self.is_changed() && self.seed() == DEFAULT_SEED)
+        self.lab().filter(|_| self.page().is_none() && self.shows_default_run(runs))
+    }
+
+    /// True while the unchanged run of the lab or of its page is shown.
+    pub(super) fn shows_default_run(&self, runs: &Runs) -> bool {
+        runs.is_current() && !self.is_changed() && self.seed() == DEFAULT_SEED
     }
 
     pub(crate) fn is_challenge(&self) -> bool {

@@ -3,7 +3,9 @@
 use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{Curve, DefaultCurves, HOME_CURVES, Point, Scale};
+use netsplit_session::internal::{
+    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, Scale,
+};
 use netsplit_session::session::Design;
 
 use super::State;
@@ -87,7 +89,7 @@ impl Sliders {
             SlidersMessage::Points(run, curve) => self.add_points(run, curve),
             SlidersMessage::LabCurves(lab, curves) => {
                 let events = runs.summary().map(|summary| summary.events);
-                if Self::precomputed_curves_name(settings, runs) == Some(&lab)
+                if Self::precomputed_curves_name(settings, runs) == Some(lab)
                     && events == Some(curves.events)
                 {
                     for curve in curves.curves {
@@ -99,17 +101,19 @@ impl Sliders {
     }
 
     /// The name of the precomputed curves file for the displayed run, if the site has such a file.
-    pub(crate) fn precomputed_curves_name<'a>(
-        settings: &'a Settings,
-        runs: &Runs,
-    ) -> Option<&'a str> {
+    pub(crate) fn precomputed_curves_name(settings: &Settings, runs: &Runs) -> Option<String> {
         let is_home = settings.lab() == Some(DEFAULT_LAB)
             && settings.step_index().is_none()
             && settings.lesson_position().prepared.as_ref() == Some(settings.design());
         if is_home && runs.is_current() && settings.seed() == DEFAULT_SEED {
-            return Some(HOME_CURVES);
+            return Some(HOME_CURVES.to_owned());
         }
-        settings.unchanged_lab(runs)
+        let lab = settings.lab().filter(|_| settings.shows_default_run(runs))?;
+        match settings.page() {
+            Some(page) => (page.design == settings.pages()[0].design)
+                .then(|| format!("{lab}{INTRODUCTION_SUFFIX}")),
+            None => Some(lab.to_owned()),
+        }
     }
 
     pub(crate) fn active(&self) -> Option<&Shared<ActiveSlider>> {

@@ -19,7 +19,8 @@ impl State {
             || self.race.is_active()
             || self.runs.is_aborted()
             || self.stated_answer().is_some()
-            || self.introduction_text().is_some()
+            || self.unchanged_page().is_some()
+            || self.opening_text().is_some()
             || finding::shows_diagnosis(self);
         (is_stated && !has_other_text).then_some(&found.topic)
     }

@@ -1,7 +1,7 @@
 //! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
 
 use netsplit_model::scenario::{ControlState, Widget, read_json};
-use netsplit_session::internal::raised_part_sliders;
+use netsplit_session::internal::{named_controls, raised_part_sliders};
 use netsplit_session::session::{Design, EditCommand, TrySetting};
 
 use super::screen::Screen;
@@ -88,6 +88,7 @@ impl Settings {
         let position = self.lesson_position();
         match position.step {
             Step::Try(_) => Some(target_setting(&position.described, position.step)?.1),
+            Step::Page(_) => None,
             Step::Introduction(_) => position
                 .prepared
                 .as_ref()
@@ -143,8 +144,11 @@ impl Settings {
         })
     }
 
-    /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
+    /// Up to `count` controls that the step changes, with their current values, starting with the step's target. A page of the introduction has all that it lists.
     pub(crate) fn step_controls(&self, count: usize, view: &Screen) -> Vec<ControlState> {
+        if let Some(page) = self.page() {
+            return named_controls(self.design(), &page.controls).into_iter().cloned().collect();
+        }
         // The page hides the control for a fault's target, because the reader clicks the process in the figure instead.
         let mut controls = self.all_step_controls();
         controls.retain(|control| !control.name.ends_with(".target") || view.is_embed());

@@ -17,6 +17,7 @@ use super::{catalogue, plan};
 pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     netsplit_model::planner::check_story(document, &mut issues);
+    check_cause(&Lesson::of_opening(document), &Path::root().child("opening"), &mut issues);
     let list_path = Path::root().child("story").child("tries");
     for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = list_path.child(&index.to_string());
@@ -64,6 +65,10 @@ fn check_lesson(
             }
         }
     }
+    check_cause(lesson, path, issues);
+}
+
+fn check_cause(lesson: &Lesson, path: &Path, issues: &mut Issues) {
     if let Some(cause) = lesson.cause.as_ref().filter(|cause| !Mechanism::is_name(cause)) {
         let problem = format!(
             "expected a mechanism such as queue, split-vote or disjoint-quorums, found \"{}\"",

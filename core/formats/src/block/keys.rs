@@ -14,8 +14,18 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 9] =
-    ["in-step", "changed-from", "example", "follow", "acted", "tab", "stretch", "proof", "select"];
+pub(super) const SCREEN_PARAMETERS: [&str; 10] = [
+    "intro",
+    "in-step",
+    "changed-from",
+    "example",
+    "follow",
+    "acted",
+    "tab",
+    "stretch",
+    "proof",
+    "select",
+];
 
 declare! {
     /// The keys that a block adds to a scenario.

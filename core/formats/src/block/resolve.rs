@@ -4,12 +4,12 @@ use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
-use netsplit_model::internal::{Changes, path_control};
+use netsplit_model::internal::{Changes, INTRO, numbered_page, path_control};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::{Origin, as_lab, inherit_lab};
+use netsplit_scenario::internal::{Origin, as_lab, inherit_lab, input_text};
 use netsplit_scenario::scenario::{Document, Scenario, StepTarget, Try, global_controls, located};
 use netsplit_scenario::{evaluation, runner};
 use serde_json::Value;
@@ -33,7 +33,9 @@ pub(super) fn resolve(
     let root = Path::root();
     let listed_steps = keys.listed_steps()?;
     let original = load_revision(block, source, revision)?;
-    let mut document = edits::apply(&original, &edits::of_keys(keys))?;
+    let page =
+        keys.screen.get(INTRO).and_then(|number| numbered_page(&original, &input_text(number)));
+    let mut document = edits::apply(page.as_ref().unwrap_or(&original), &edits::of_keys(keys))?;
     adjust(&mut document, keys.seed.unwrap_or(DEFAULT_SEED));
     inherit_lab(&original, &mut document);
     if let Some(steps) = &listed_steps {

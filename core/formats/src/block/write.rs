@@ -2,7 +2,9 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
-use netsplit_model::internal::{Changes, View, reference_run, relative_run, with_sorted_sliders};
+use netsplit_model::internal::{
+    Changes, View, reference_run, relative_run, starting_design, with_sorted_sliders,
+};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_scenario::scenario::Document;
 use serde_json::{Map, Value, json};
@@ -18,7 +20,10 @@ pub fn block_text(link: &Link) -> String {
     let baseline = link.baseline();
     let shared = baseline.as_ref().and_then(|(first, _)| shared_design(link, first));
     let shared = shared.as_ref().unwrap_or(&link.document);
-    let lab = link.lab.as_ref().and_then(|id| Some((id, edits::between(&link.original, shared)?)));
+    let lab = link
+        .lab
+        .as_ref()
+        .and_then(|id| Some((id, edits::between(&starting_design(link), shared)?)));
     let title = view.title.take();
     let mut text = if let Some((id, changes)) = &lab {
         let engine = link.revision().map_or_else(|| parse_scalar(ENGINE), Value::from);
@@ -28,6 +33,7 @@ pub fn block_text(link: &Link) -> String {
         let (mut scenario, mut steps) = split_scenario(shared, link.lab.is_some());
         scenario.extend(title.map(|title| ("title".to_owned(), title.into())));
         steps = steps.filter(|_| baseline.is_none());
+        view.intro = None;
         view.step = view.step.filter(|_| steps.is_some());
         print_map(&scenario.into()) + &steps.map(|steps| entry("steps", steps)).unwrap_or_default()
     };
@@ -78,12 +84,12 @@ fn changes_yaml(changes: &Changes) -> String {
 
 /// The lab with the changes that both sides of a comparison have.
 fn shared_design(link: &Link, first: &Document) -> Option<Document> {
-    link.lab.as_ref()?;
-    let mut changes = edits::between(&link.original, first)?;
-    if let Some(second) = edits::between(&link.original, &link.document) {
+    let start = link.lab.as_ref().map(|_| starting_design(link))?;
+    let mut changes = edits::between(&start, first)?;
+    if let Some(second) = edits::between(&start, &link.document) {
         changes.settings.retain(|setting| second.settings.contains(setting));
     }
-    edits::apply(&link.original, &changes).ok()
+    edits::apply(&start, &changes).ok()
 }
 
 /// Each side has its settings, or else a whole scenario. A control that a side sets leaves the view.

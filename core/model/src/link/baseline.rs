@@ -1,10 +1,13 @@
 //! The baseline run that a link compares with, encoded as a nested link with its own overrides.
 
+use std::borrow::Cow;
+
 use netsplit_base::params::{Issue, Issues};
 use netsplit_scenario::internal::{Origin, fault_values};
 use netsplit_scenario::scenario::Document;
 
 use super::changes::{Changes, with_sorted_sliders};
+use super::introduction::starting_design;
 use super::packed::pack_scenario;
 use super::prefix::readable;
 use super::{DEFAULT_SEED, Link, preset_document, query_parameter};
@@ -66,11 +69,11 @@ impl Link {
     #[must_use]
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
         let fault_count = fault_values(document).len();
-        let truncated_base = with_first_faults(self.base_document(), fault_count);
+        let truncated_base = with_first_faults(&self.base_document(), fault_count);
         let prefix =
             truncated_base.is_some().then(|| (FIRST_FAULTS_PARAMETER, fault_count.to_string()));
         let baseline = Self {
-            original: truncated_base.unwrap_or_else(|| self.base_document().clone()),
+            original: truncated_base.unwrap_or_else(|| self.base_document().into_owned()),
             seed,
             ..Self::to(document.clone())
         };
@@ -105,9 +108,9 @@ impl Link {
             let count = query_parameter(first_pair, FIRST_FAULTS_PARAMETER)
                 .and_then(|count| count.parse().ok());
             let (base, settings) =
-                match count.and_then(|count| with_first_faults(self.base_document(), count)) {
+                match count.and_then(|count| with_first_faults(&self.base_document(), count)) {
                     Some(truncated_base) => (truncated_base, rest),
-                    None => (self.base_document().clone(), settings),
+                    None => (self.base_document().into_owned(), settings),
                 };
             Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(base))
         };
@@ -124,18 +127,21 @@ impl Link {
     }
 
     /// The base scenario that opening this link loads.
-    fn base_document(&self) -> &Document {
+    fn base_document(&self) -> Cow<'_, Document> {
         let uses_lab_id = self.lab.is_some() && self.override_pairs().is_some();
         if uses_lab_id || Origin::of(&self.original).applies_step {
-            &self.original
+            starting_design(self)
         } else {
-            &self.document
+            Cow::Borrowed(&self.document)
         }
     }
 
-    /// The differences from the original scenario as query pairs; `None` if anything but controls, parameters and injected faults differs.
+    /// The differences from the starting design as query pairs; `None` if anything but controls, parameters and injected faults differs.
     pub(super) fn override_pairs(&self) -> Option<Vec<(String, String)>> {
-        Some(Changes::between(&self.original, &self.document)?.into_parameters(&self.document))
+        Some(
+            Changes::between(&starting_design(self), &self.document)?
+                .into_parameters(&self.document),
+        )
     }
 }
 

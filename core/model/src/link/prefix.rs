@@ -4,6 +4,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
 use serde::{Deserialize, Serialize};
 
+use super::introduction::INTRO;
 use super::packed::pack_scenario;
 use super::{DEFAULT_SEED, Link};
 
@@ -59,7 +60,12 @@ impl LinkPrefix {
             Some(engine) => query.append_pair("e", &engine.to_string()),
             None => query.append_pair("e", ENGINE),
         };
-        query.extend_pairs(view.iter().chain(&self.view));
+        for (name, value) in view.iter().chain(&self.view) {
+            // A whole scenario already has the settings of its page.
+            if name != INTRO || self.fragment.is_empty() {
+                query.append_pair(name, value);
+            }
+        }
         format!("?{}{}", readable(query.finish()), self.fragment)
     }
 }

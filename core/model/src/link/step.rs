@@ -19,8 +19,11 @@ pub fn linked_step(link: &Link) -> Option<(u32, Try)> {
 }
 
 impl Link {
-    /// Reads the parameters of a query, on top of the settings of its `step`.
+    /// Reads the parameters of a query, on top of the settings of its `step` or `intro`.
     pub(super) fn apply_step_and_parameters(mut self, pairs: &[(String, String)]) -> Self {
+        if let Some(page) = self.page_design(pairs) {
+            self.document = page;
+        }
         if pairs.iter().all(|(name, _)| name != "step") {
             return self.apply_parameters(pairs);
         }

@@ -9,6 +9,7 @@ use netsplit_scenario::scenario::Tab;
 
 use super::baseline::CHANGED_FROM;
 use super::focus::{ACTED, FOLLOW, read_acted, read_follow};
+use super::introduction::INTRO;
 use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::{part_slider_problem, path_control};
@@ -17,7 +18,7 @@ use crate::story::figure_list_if_unknown;
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -27,7 +28,7 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", "heading", "explore", "example", IN_STEP, CHANGED_FROM, FOLLOW, ACTED]
+    ["figure", "heading", "explore", "example", INTRO, IN_STEP, CHANGED_FROM, FOLLOW, ACTED]
         .contains(&name)
         || VIEW_NAMES.contains(&name)
 }
@@ -45,7 +46,7 @@ impl Link {
 
     /// Checks the view settings of the link, once the scenario that it shows is known.
     pub(super) fn check_view(&mut self) {
-        let mut view = std::mem::take(&mut self.view);
+        let mut view = self.view.clone();
         view.retain(|(name, value)| {
             let allowed = self.expected_if_invalid(name, value);
             let is_valid = allowed.is_none();
@@ -108,6 +109,7 @@ impl Link {
             "name-a" | "name-b" => (value.chars().count() > LONGEST_NAME)
                 .then(|| format!("a name of at most {LONGEST_NAME} characters")),
             "step" | IN_STEP => self.validate_step(value),
+            INTRO => self.validate_page(value),
             FOLLOW => read_follow(value)
                 .is_none()
                 .then(|| "a request's arrival time and number, such as 5.82s,37".to_owned()),
@@ -211,6 +213,7 @@ mod tests {
             ("stretch=5s", "a time range such as 3.1s-3.4s"),
             ("stretch=5s-4s", "a time range"),
             ("step=9", "a suggested experiment"),
+            ("intro=1", "no lab with an introduction"),
             ("in-step=0", "a suggested experiment"),
             ("changed-from=colour", "valid settings"),
             (&format!("name-a={}", "a".repeat(41)), "at most 40 characters"),

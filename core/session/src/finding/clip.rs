@@ -25,6 +25,9 @@ const LEAD_IN_SECONDS: f64 = 0.5;
 const MIN_LOOP_SECONDS: f64 = 2.5;
 const MAX_WAIT_SECONDS: f64 = 2.5;
 
+/// A page that plays this many times slower than real time shows every message.
+const EXACT_SLOWDOWN: f64 = 10.0;
+
 /// The part of a run that plays in a loop. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Clip {
@@ -98,7 +101,8 @@ impl Clip {
                 example: None,
                 focus_range: (from, to),
                 is_excerpt: true,
-                is_exact: true,
+                is_exact: page.follow.is_some()
+                    || to - from < page.plays.as_secs() / EXACT_SLOWDOWN,
                 pace: vec![(from, 0.0), (to, page.plays.as_secs())],
             };
             (page.text, clip.resting(page.callout))

@@ -10,6 +10,7 @@
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
 //! | `example` | keeps that occurrence when a setting changes |
+//! | `page` | keeps the time range of a page of an introduction |
 //! | `action` | follows the operation that the reader's fault hits |
 //! | `outcome` | says what happened to that operation |
 //! | `statement` | pairs the text with the number and the cause that it speaks of |
@@ -21,6 +22,7 @@ mod example;
 mod mechanisms;
 pub(crate) mod opening;
 pub(crate) mod outcome;
+mod page;
 mod search;
 pub(crate) mod statement;
 pub(crate) mod subjects;
@@ -32,11 +34,11 @@ use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::internal::{ACTED, IN_STEP, read_acted};
+use netsplit_model::internal::{ACTED, IN_STEP, View, read_acted};
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{Example, Focus, Highlight, set_highlight};
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{Lesson, is_lab};
+use netsplit_scenario::internal::{Lesson, ResolvedPage, is_lab};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -53,6 +55,10 @@ use statement::StatementTopic;
 pub struct FindingOptions {
     /// The index of the story's step.
     pub step: Option<u32>,
+    /// The index of the page of the introduction.
+    pub page: Option<u32>,
+    /// True if the screen shows the lab's opening statement.
+    pub is_opening: bool,
     /// The ids of the preferred metrics. The screen has the first two that the run measures.
     pub metrics: Vec<String>,
     /// The figure, if it is not the step's or the story's.
@@ -63,7 +69,7 @@ pub struct FindingOptions {
     pub fault: Option<(f64, Option<Focus>)>,
     /// The metric or verdict of the failed check whose witness the reader has asked for.
     pub check: Option<String>,
-    /// True if the screen shows the step's written answer, so that no sentence needs other seeds.
+    /// True if the screen shows the step's answer or the page's caption, so that no sentence needs other seeds.
     pub is_answered: bool,
     /// The example to keep. No witness is searched then.
     pub example: Option<Example>,
@@ -72,11 +78,27 @@ pub struct FindingOptions {
 }
 
 impl FindingOptions {
+    /// The lesson keys of the step, or else of a lab's opening.
+    pub(crate) fn lesson(&self, document: &Document) -> Option<Lesson> {
+        let is_question = self.page.is_none() && is_lab(document);
+        match self.step {
+            Some(index) => Some(Lesson::of(document, index as usize)),
+            None => is_question.then(|| Lesson::of_opening(document)),
+        }
+    }
+
+    /// The page of the introduction.
+    pub fn written_page(&self, document: &Document) -> Option<ResolvedPage> {
+        self.page.and_then(|index| ResolvedPage::all(document).into_iter().nth(index as usize))
+    }
+
     /// The choices that a link makes.
     pub fn of(link: &Link) -> Self {
         let step = link.shown("step").or(link.shown(IN_STEP));
         Self {
             step: step.and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
+            page: View::read(&link.view).page_index(),
+            is_opening: false,
             metrics: link
                 .shown("tiles")
                 .into_iter()
@@ -196,7 +218,8 @@ impl Finder {
         let mut brief = brief.clone();
         if brief.metrics.is_empty() {
             let outline = crate::session::Outline::of(&*document.scenario()?);
-            brief.metrics = subjects::opening_metrics(&outline, brief.step, &run.summary);
+            brief.metrics = brief.written_page(document).map_or_else(Vec::new, |page| page.tiles);
+            brief.metrics.extend(subjects::opening_metrics(&outline, brief.step, &run.summary));
         }
         let before = before.map(|before| (before, seed));
         let mut job = FindingJob::new((document, seed), before, brief, &mut self.store)?;
@@ -284,6 +307,7 @@ impl FindingJob {
         let finding = search.build_finding(&change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
         if inputs.brief.is_answered
+            && inputs.brief.step.is_some()
             && is_lab(&inputs.document)
             && finding.cause != study.taught_cause
         {

@@ -201,6 +201,9 @@ impl<'a> FindingSearch<'a> {
     ) -> (Option<&'c CandidateCause>, Option<Clip>) {
         let brief = &self.inputs.brief;
         let first = candidates.first();
+        if let Some(clip) = picker.page_clip(self.inputs) {
+            return (first, Some(clip));
+        }
         // A step's written answer needs an example of what it says.
         let suits_answer = |clip: &Clip| {
             self.followed_request().is_none()
@@ -238,7 +241,10 @@ impl<'a> FindingSearch<'a> {
         if written.is_some() {
             clip = picker.at_own_moment(clip);
         }
-        let is_kept = clip.example().is_some() && !brief.is_answered && !brief.wants_harm;
+        let is_kept = clip.example().is_some()
+            && !brief.is_answered
+            && !brief.is_opening
+            && !brief.wants_harm;
         let hides_harm = harm.is_some_and(|cause| {
             is_kept && !shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
         });
@@ -256,11 +262,11 @@ impl<'a> FindingSearch<'a> {
             || brief.check.is_some()
             || brief.window.is_some()
             || brief.wants_harm
-            || brief.example.is_some() && !brief.is_answered;
+            || brief.example.is_some() && !brief.is_answered && !brief.is_opening;
         let lesson = match brief.step {
             _ if is_readers => return None,
             Some(index) => Lesson::of(document, index as usize),
-            None => brief.is_answered.then(|| Lesson::of_opening(document))?,
+            None => brief.is_opening.then(|| Lesson::of_opening(document))?,
         };
         (is_lab(document) || lesson.moment.is_some() || !lesson.callout).then_some(lesson)
     }
@@ -280,7 +286,7 @@ impl<'a> FindingSearch<'a> {
         if let Some((_, drawn)) = brief.fault {
             return drawn;
         }
-        let time = Lesson::of(document, brief.step? as usize).follow?;
+        let time = brief.lesson(document)?.follow?;
         Some(Focus::first_request_from(time).within(self.replay.recording()))
     }
 
@@ -338,8 +344,12 @@ impl<'a> FindingSearch<'a> {
                 location,
             )
         };
-        let chosen_figure =
-            brief.figure.clone().or_else(|| step?.figure.clone()).or_else(derive_figure);
+        let chosen_figure = brief
+            .figure
+            .clone()
+            .or_else(|| step?.figure.clone())
+            .or_else(|| brief.written_page(document)?.figure)
+            .or_else(derive_figure);
         let id = chosen_figure.unwrap_or_else(|| design.opening_figure.clone());
         if id == DIAGRAM || names.iter().any(|name| name.matches(&id)) {
             return id;
@@ -350,7 +360,7 @@ impl<'a> FindingSearch<'a> {
     /// The candidate causes in order of preference: the cause that the step teaches, then changed causes. Ties favour causes of the step's subjects.
     fn candidate_causes(&self, changed: &[Attribution]) -> Vec<CandidateCause> {
         let FindingInputs { document, design, brief, .. } = self.inputs;
-        let taught_cause = brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
+        let taught_cause = brief.lesson(document).and_then(|lesson| lesson.cause);
         let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught_cause;
         let is_subject = |cause: &Attribution| self.subject_ids.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.

@@ -9,17 +9,21 @@ use netsplit_base::summary::{CheckOutcome, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::{evaluate, is_lower_bound};
+use netsplit_scenario::internal::{ResolvedPage, evaluate, is_lower_bound};
 use netsplit_scenario::scenario::{ControlState, Document, Widget};
 use serde::{Deserialize, Serialize};
 
 use super::checks::{Check, checks};
+use super::introduction::page_document;
 use super::scale::Scale;
-use super::simple_view::{default_controls, default_metrics, opening_controls};
+use super::simple_view::{default_controls, default_metrics, named_controls, opening_controls};
 use super::{Design, EditCommand};
 
 /// The name under which the site stores the curves of the home page, in place of a lab's id.
 pub const HOME_CURVES: &str = "home";
+
+/// Follows a lab's id in the names of the files for the first page of its introduction.
+pub const INTRODUCTION_SUFFIX: &str = ".intro";
 
 /// The edit that turns the first lab into the home page. It disables the fault, because a link to a lab with a removed fault holds the whole scenario.
 pub fn home_edit() -> EditCommand {
@@ -143,9 +147,21 @@ impl DefaultCurves {
     /// # Errors
     /// If the lab is invalid. A position that is invalid has no point.
     pub fn of(document: &Document) -> Result<Self, Issues> {
+        Self::of_screen(document, &[], &[])
+    }
+
+    /// The curves of a page of the lab's introduction.
+    ///
+    /// # Errors
+    /// If the page is invalid.
+    pub fn of_page(lab: &Document, page: &ResolvedPage) -> Result<Self, Issues> {
+        Self::of_screen(&page_document(lab, page)?, &page.controls, &page.tiles)
+    }
+
+    fn of_screen(document: &Document, names: &[String], tiles: &[String]) -> Result<Self, Issues> {
         let design = Design::of(document, document.text(), document)?;
         let summary = experiment::run(document, DEFAULT_SEED)?.summary;
-        let shown_metrics = default_metrics(&summary, &design.outline.tiles);
+        let shown_metrics = default_metrics(&summary, &[tiles, &design.outline.tiles].concat());
         let simulate_point = |name: &String, text: String| {
             let variant = EditCommand::Set(name.clone(), text.clone()).apply_to(document).ok()?;
             let (summary, caveats) = evaluate_document(&variant, DEFAULT_SEED).ok()?;
@@ -161,7 +177,10 @@ impl DefaultCurves {
                 points: texts.filter_map(|text| simulate_point(&control.name, text)).collect(),
             })
         };
-        let controls = default_controls(&design, opening_controls(&design, 1));
+        let controls = match names {
+            [] => default_controls(&design, opening_controls(&design, 1)),
+            names => named_controls(&design, names),
+        };
         Ok(Self {
             events: summary.events,
             curves: controls.into_iter().filter_map(compute_curve).collect(),

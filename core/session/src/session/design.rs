@@ -6,11 +6,12 @@ use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
+use netsplit_model::internal::View;
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{latencies, opening_figure};
 use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, PartSlider, SLIDERS, fault_starts, fault_values, is_lab, marked_text,
-    part_controls, question, slider_names,
+    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, fault_starts, fault_values, is_lab,
+    marked_text, opening_text, part_controls, question, slider_names,
 };
 use netsplit_scenario::scenario::{
     ControlState, Document, Scenario, controls, global_controls, located, standard_among,
@@ -19,9 +20,9 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::edit_command::matching_step_document;
+use super::introduction::{Page, can_show_pages, is_respelling, page_document, pages_of};
 use super::steps::{self, StepScene, TrySetting};
 use super::{Documents, Outline};
-use crate::finding::clip::Clip;
 use crate::message_fault::opening::retimed_link;
 
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
@@ -62,7 +63,8 @@ pub struct Design {
     pub(super) sliders: Vec<String>,
     pub(super) immune_to: Vec<String>,
     pub(crate) opening_figure: String,
-    pub(super) introduction: Vec<(String, Clip)>,
+    pub(super) opening_text: String,
+    pub(super) introduction: Vec<Page>,
     pub(crate) fault_starts: Vec<f64>,
     pub(crate) first_moment: f64,
     /// True if the story sets the initial playback time.
@@ -125,7 +127,8 @@ impl Design {
             sliders: slider_names(document, SLIDERS),
             immune_to: slider_names(document, IMMUNE_TO),
             opening_figure: opening_figure(document).to_owned(),
-            introduction: Clip::introduction(document),
+            opening_text: opening_text(document).to_owned(),
+            introduction: Vec::new(),
             fault_starts: fault_starts(&scenario).collect(),
             first_moment: scenario.first_moment(),
             has_opening_time: scenario.story.opens_at.is_some(),
@@ -190,7 +193,10 @@ pub fn control_name(name: &str) -> String {
 
 /// The sliders of parts that have a fault in either document, or that the scenario's steps and lists of controls name.
 fn part_sliders(scenario: &Scenario, document: &Document, original: &Document) -> Vec<PartSlider> {
-    let defaults = slider_names(document, SLIDERS);
+    let mut defaults = slider_names(document, SLIDERS);
+    for mut page in ResolvedPage::all(document) {
+        defaults.append(&mut page.controls);
+    }
     let of_steps = scenario.story.tries.0.iter().flat_map(|step| step.set.keys());
     let names = of_steps.chain(&scenario.story.embed_controls).chain(&defaults);
     let faults = fault_values(original).iter().chain(fault_values(document));
@@ -315,8 +321,22 @@ impl OpenedLink {
     /// # Errors
     /// If the link's original scenario is invalid.
     pub fn of(link: &Link) -> Result<Self, Issues> {
-        let design_of =
-            |document: &Document| Design::of(document, marked_text(document), &link.original);
+        let view = View::read(&link.view);
+        let lab = link.lab.clone().filter(|_| link.revision().is_none());
+        let mut original = Design::of(&link.original, marked_text(&link.original), &link.original)?;
+        if lab.is_some() && can_show_pages(&view) {
+            let pages = pages_of(&link.original, &original)?;
+            Arc::make_mut(&mut original).introduction = pages;
+        }
+        let page = view.page_index().and_then(|index| {
+            page_document(&link.original, ResolvedPage::all(&link.original).get(index as usize)?)
+                .ok()
+        });
+        let design_of = |document: &Document| {
+            let document =
+                page.as_ref().filter(|page| is_respelling(document, page)).unwrap_or(document);
+            Design::of(document, marked_text(document), page.as_ref().unwrap_or(&link.original))
+        };
         let current_run = (
             design_of(matching_step_document(link).as_ref().unwrap_or(&link.document))?,
             link.seed,
@@ -328,10 +348,9 @@ impl OpenedLink {
         };
         let scenario = link.document.scenario();
         let problems = link.problems.iter().map(ToString::to_string);
-        let is_current_revision = link.revision().is_none();
         Ok(Self {
-            lab: link.lab.clone().filter(|_| is_current_revision),
-            original: design_of(&link.original)?,
+            lab,
+            original,
             first,
             second,
             at: link.at,

@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::parse_runnable;
+use super::introduction::{implied_page, is_respelling};
 use super::{Design, Documents, OpenedLink, Source, settings};
 use crate::editor::naming::{NAMED, rename_to_match_label};
 use crate::editor::{self, Edit};
@@ -81,6 +82,9 @@ impl EditCommand {
         let read_original = || documents.read(original);
         let design_with_plan = |mut document: Document, plan: Option<_>| {
             let original = read_original()?;
+            if matches!(self, Self::Set(..)) && is_respelling(&document, &original) {
+                document = Document::clone(&original);
+            }
             let was_lab = is_lab(&document);
             inherit_lab(&original, &mut document);
             let plan = plan.filter(|_| is_lab(&document) == was_lab);
@@ -185,7 +189,10 @@ impl EditResult {
     /// The scenario that the page will run next, and its seed if the seed changes.
     pub(super) fn next_run(&self) -> Option<(&Design, Option<u32>)> {
         match self {
-            Self::Opened(opened) => Some((&opened.first.0, Some(opened.first.1))),
+            Self::Opened(opened) => {
+                let page = implied_page(opened).map(|index| &opened.original.introduction[index]);
+                Some((page.map_or(&*opened.first.0, |page| &*page.design), Some(opened.first.1)))
+            }
             Self::Changed(design) | Self::Edited { design, .. } | Self::Compared(design, _) => {
                 Some((design, None))
             }

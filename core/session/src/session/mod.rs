@@ -13,6 +13,7 @@ pub(crate) mod design;
 mod documents;
 mod edit_command;
 pub(crate) mod explainer;
+pub(crate) mod introduction;
 pub(crate) mod metric_groups;
 pub(crate) mod moves;
 mod outline;

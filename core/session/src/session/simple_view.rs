@@ -6,7 +6,6 @@ use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 
 use super::Design;
-use crate::finding::clip::Clip;
 
 /// Default sliders are added only if a view has fewer controls than this.
 const DEFAULT_CONTROL_COUNT: usize = 3;
@@ -29,9 +28,9 @@ pub fn question(design: &Design) -> &str {
     &design.question
 }
 
-/// The text and the looping clip of each page of the scenario's `introduction`.
-pub fn introduction(design: &Design) -> &[(String, Clip)] {
-    &design.introduction
+/// The text of the scenario's `opening`; empty if it has none.
+pub fn opening_statement(design: &Design) -> &str {
+    &design.opening_text
 }
 
 /// The id of the figure that the simple view opens with.

@@ -10,7 +10,7 @@ use crate::store::{Environment, Intervention, finding};
 use crate::ui::shared::Shared;
 
 /// Delivers the real runs and the finding that the page waits for.
-fn settle(mut state: Rc<State>) -> Rc<State> {
+pub(super) fn settle(mut state: Rc<State>) -> Rc<State> {
     loop {
         let reference = state.comparison.pending_reference().map(|run| &run.design);
         let document = document_of(reference.unwrap_or(state.design()));
@@ -26,7 +26,7 @@ fn settle(mut state: Rc<State>) -> Rc<State> {
     }
 }
 
-fn visit(query: &str) -> Rc<State> {
+pub(super) fn visit(query: &str) -> Rc<State> {
     let environment = Environment::default();
     let opened = OpenedLink::of(&Link::open(query, "")).unwrap();
     settle(Rc::new(State::start(&opened, environment)).process_requests())
@@ -74,18 +74,20 @@ fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
 }
 
 #[test]
-fn undo_returns_to_the_page_of_the_introduction() {
-    let before = visit("lab=two-phase-commit").after(Action::Introduce(1));
+fn a_fault_stays_on_its_page_and_undo_restores_the_caption() {
+    let before = visit("lab=two-phase-commit&intro=2");
     let screen = |state: &State| {
         let playback = &state.playback;
         let is_compared = state.comparison.reference_run().is_some();
-        (playback.introduction_page(), playback.cursor(), playback.clip().range, is_compared)
+        (
+            state.introduction_text().map(str::to_owned),
+            playback.cursor(),
+            playback.clip().range,
+            is_compared,
+        )
     };
     let acted = lose_first_message(Rc::clone(&before));
-    assert_eq!(
-        (before.playback.introduction_page(), acted.playback.introduction_page()),
-        (Some(1), None)
-    );
+    assert_eq!((acted.settings.page_index(), acted.introduction_text()), (Some(1), None));
     let undone = settle(acted.after(Action::Undo));
     assert_eq!(screen(&undone), screen(&before));
     assert!(settle(undone.after(Action::Redo)).action_label().is_some());

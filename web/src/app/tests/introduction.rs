@@ -1,5 +1,10 @@
-//! Tests that an introduction page is shown only with the run and the playback time that it describes.
+//! Tests that a caption or an opening statement is shown only with the picture that it describes.
 
+use netsplit_formats::block::Block;
+use netsplit_model::presets;
+use netsplit_session::internal::{coarse_scale, is_slider};
+
+use super::actions::{settle, visit};
 use super::*;
 use crate::store::Environment;
 use crate::store::target::Target;
@@ -8,58 +13,152 @@ pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, ""))).process_requests()
 }
 
+/// A short version of the first lab, with an introduction that has its own settings.
+fn lab() -> Document {
+    let mut lab = presets::first().document();
+    let introduction = json!({
+        "follow": "none", "from": "1s", "set": { "rate": "10/s" }, "controls": ["rate", "global.loss"],
+        "pages": [
+            { "until": "2s", "text": "One." },
+            { "until": "3s", "text": "Two." },
+            { "from": "1s", "until": "2s", "text": "Three.", "set": { "attempts": "2" },
+              "figure": "diagram", "controls": ["latency@app"], "tiles": ["goodput"] },
+        ],
+    });
+    lab.set("introduction", introduction).unwrap();
+    lab.set("opening", json!({ "text": "Opening." })).unwrap();
+    lab.set("workload.users.rate", json!("20/s")).unwrap();
+    lab
+}
+
+fn open_lab(address: &str) -> Rc<State> {
+    let link = Link::follow_with(address, |_| Ok(lab())).unwrap();
+    settle(Rc::new(open(&link)).process_requests())
+}
+
+fn written(state: &State) -> Option<&str> {
+    state.introduction_text().or(state.opening_text())
+}
+
+fn control_names(state: &State) -> Vec<String> {
+    state.shown_controls().into_iter().map(|control| control.name).collect()
+}
+
 #[test]
-fn only_a_plain_link_opens_the_introduction() {
-    assert_eq!(open_simple_view("lab=leader-follower").playback.introduction_page(), Some(0));
-    for extra_param in [
-        "acknowledge=semi-sync",
-        "seed=2",
-        "step=1",
-        "t=9s",
-        "embed=1",
-        "figure=diagram",
-        "tab=log",
+fn only_a_plain_link_gets_the_settings_of_the_introduction() {
+    for (parameter, text, rate) in [
+        ("theme=dark", Some("One."), "10/s"),
+        ("intro=3&embed=1", Some("Three."), "10/s"),
+        ("intro=2&attempts=3", None, "10/s"),
+        ("intro=0", Some("Opening."), "20/s"),
+        ("embed=1", Some("Opening."), "20/s"),
+        ("t=1.5s", Some("Opening."), "20/s"),
+        ("attempts=3", None, "20/s"),
+        ("seed=2", None, "20/s"),
+        ("step=1", None, "20/s"),
+        ("figure=diagram", None, "20/s"),
     ] {
+        let state = open_lab(&format!("?lab=start&{parameter}"));
+        assert_eq!((written(&state), &*control_text(&state, "rate")), (text, rate), "{parameter}");
+    }
+    for parameters in ["intro=4", "intro=x", "intro=1&step=1"] {
+        let issues = Link::follow_with(&format!("?lab=start&{parameters}"), |_| Ok(lab()));
+        assert_eq!(issues.unwrap_err().0[0].path, "intro");
+    }
+}
+
+#[test]
+fn a_page_has_its_own_stage_and_next_leads_to_the_lab() {
+    let first = open_lab("?lab=start");
+    assert_eq!(first.runs.newest_id(), 1, "the lab itself has not run");
+    assert_eq!(control_names(&first), ["rate", "global.loss"]);
+    let third = settle(first.after(Action::Introduce(2)));
+    assert_eq!(control_names(&third), ["latency@app"]);
+    assert_eq!(Vec::from_iter(third.drawn_metrics().iter().map(|metric| &metric.id)), ["goodput"]);
+    assert_eq!(third.stage().wanted_figure(), "diagram");
+    assert!(third.comparison.reference_run().is_none() && !third.settings.can_undo());
+    let changed = settle(third.after(set_control("rate", "30/s", false)).after(Action::Seed(2)));
+    let question = settle(changed.after(Action::Introduce(3)));
+    assert_eq!(question.design().text(), question.settings.original().text());
+    assert_eq!(written(&question), Some("Opening."));
+    assert_eq!(written(&open_lab(&address_bar_link(&question))), Some("Opening."));
+    let undone = settle(question.after(Action::Undo));
+    assert_eq!((undone.settings.page_index(), undone.playback.clip().range), (Some(2), (1.0, 2.0)));
+    assert_eq!(written(&undone.after(Action::Reset)), Some("Three."));
+}
+
+#[test]
+fn a_drag_stays_on_its_screen_and_its_reversal_restores_the_text() {
+    for (number, text) in [(2, "Two."), (0, "Opening.")] {
+        let opened = open_lab(&format!("?lab=start&intro={number}"));
+        let dragged = settle(Rc::clone(&opened).after(set_control("global.loss", "5%", false)));
+        assert_eq!(dragged.settings.page_index(), opened.settings.page_index());
+        assert_eq!(dragged.playback.clip().example(), opened.playback.clip().example());
+        assert!(written(&dragged).is_none() && dragged.comparison.reference_run().is_some());
         assert_eq!(
-            open_simple_view(&format!("lab=leader-follower&{extra_param}"))
-                .playback
-                .introduction_page(),
-            None,
-            "{extra_param}"
+            written(&settle(dragged.after(set_control("global.loss", "0%", false)))),
+            Some(text)
         );
     }
 }
 
 #[test]
-fn the_page_follows_the_cursor_and_survives_a_link() {
-    let state = open_simple_view("lab=leader-follower");
-    let still_time = state.introduction_pages()[2].1.still;
-    let state = state.after(Action::Play(false)).after(Action::Seek(still_time));
-    assert_eq!(state.playback.introduction_page(), Some(2));
-    assert_eq!(open_simple_view(&address_bar_link(&state)).playback.introduction_page(), Some(2));
+fn a_link_and_a_block_restore_a_page() {
+    let opened = open_lab("?lab=start&intro=2");
+    // This is the lab's own rate, which a link to the lab would omit.
+    let dragged = settle(Rc::clone(&opened).after(set_control("rate", "20/s", false)));
+    let screen = |state: &State| {
+        let earlier =
+            state.comparison.reference_run().map(|run| document_of(&run.design).scenario());
+        let runs = (document_of(state.design()).scenario(), earlier);
+        (runs, written(state).map(str::to_owned), state.playback.clip().range, control_names(state))
+    };
+    for sender in [opened, dragged] {
+        let view = with_encoded_link(&sender).embedded_screen();
+        let text = crate::workers::block_text(&sender.link_request(), &view);
+        let block = Block::parse(&text).unwrap().resolve(&lab().text()).unwrap();
+        for address in [address_bar_link(&sender), view.address(), block.link.address()] {
+            assert!(screen(&open_lab(&address)) == screen(&sender), "{address}");
+        }
+    }
 }
 
 #[test]
-fn another_run_or_time_ends_the_introduction() {
-    let crash = json!({ "fault": "crash", "target": "db/1" }).to_string();
-    let skip_introduction =
-        Action::Introduce(open_simple_view("lab=leader-follower").introduction_pages().len());
-    for action in [
-        skip_introduction,
-        set_control("timeout", "500ms", true),
-        Action::Seed(2),
-        Action::Seek(9.0),
-        Action::InjectFault(crash),
-        Action::Explore(Some(Section::Settings)),
-    ] {
-        let state = open_simple_view("lab=leader-follower").after(action);
-        assert_eq!((state.playback.introduction_page(), state.settings.step_index()), (None, None));
+fn the_caption_follows_the_cursor() {
+    let state = open_lab("?lab=start").after(Action::Play(false)).after(Action::Seek(2.5));
+    assert_eq!(written(&state), Some("Two."));
+    assert_eq!(written(&open_lab(&address_bar_link(&state))), Some("Two."));
+    let elsewhere = settle(state.after(Action::Seek(9.0)));
+    assert_eq!((written(&elsewhere), elsewhere.settings.page_index()), (None, Some(1)));
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn the_last_page_of_every_introduction_survives_a_drag_there_and_back() {
+    for lab in presets::all() {
+        let count = netsplit_scenario::internal::ResolvedPage::all(&lab.document()).len();
+        if count == 0 {
+            continue;
+        }
+        let opened = visit(&format!("lab={}&intro={count}", lab.id));
+        let Some(slider) = opened.shown_controls().into_iter().find(is_slider) else { continue };
+        let (kind, scale) = coarse_scale(opened.design(), &slider).unwrap();
+        let start = kind.parse(&slider.text).map_or(scale.last(), |value| scale.position(value));
+        let text =
+            kind.print(scale.value(if start < scale.last() { start + 1 } else { start - 1 }));
+        let moved = settle(Rc::clone(&opened).after(set_control(&slider.name, &text, false)));
+        let address = address_bar_link(&moved);
+        assert!(written(&moved).is_none() && address.contains("intro="), "{address}");
+        assert_eq!(moved.playback.clip().example(), opened.playback.clip().example(), "{address}");
+        let back = settle(moved.after(set_control(&slider.name, &slider.text, false)));
+        assert!(written(&back).is_some(), "{address}");
+        assert_eq!(**back.playback.clip(), **opened.playback.clip(), "{address}");
     }
 }
 
 /// True if a lab has an introduction, and its last step asks the reader to inject a fault.
 fn has_introduction_and_final_click(id: &str) -> bool {
-    let text = netsplit_model::presets::find(id).unwrap().text;
+    let text = presets::find(id).unwrap().text;
     let lab: serde_json::Value = serde_json::from_str(text).unwrap();
     let story = &lab["story"];
     let last_step = story["tries"].as_array().and_then(|steps| steps.last());
@@ -69,7 +168,7 @@ fn has_introduction_and_final_click(id: &str) -> bool {
 
 #[test]
 fn a_click_step_waits_on_the_page_and_in_an_embed() {
-    let ids = netsplit_model::presets::all().iter().map(|lab| lab.id);
+    let ids = presets::all().iter().map(|lab| lab.id);
     let labs: Vec<_> = ids.filter(|id| has_introduction_and_final_click(id)).collect();
     assert!(labs.len() >= 4, "{labs:?}");
     for lab in labs {

@@ -22,7 +22,10 @@ const LATENCY: &[StandardSlider] = &[StandardSlider::Latency];
 const FAILURE_RATE: &[StandardSlider] = &[StandardSlider::Loss, StandardSlider::Errors];
 
 fn open_labs(step: usize) -> impl Iterator<Item = Rc<State>> {
-    presets::all().iter().step_by(step).map(|lab| open_simple_view(&format!("lab={}", lab.id)))
+    presets::all()
+        .iter()
+        .step_by(step)
+        .map(|lab| open_simple_view(&format!("lab={}&intro=0", lab.id)))
 }
 
 fn find_slider(controls: &[ControlState], kinds: &[StandardSlider]) -> Option<ControlState> {

@@ -100,7 +100,7 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
     let mut step_count = 0;
     let mut waiting_count = 0;
     for preset in netsplit_model::presets::all() {
-        let lab = Rc::new(open(&Link::open(&format!("lab={}", preset.id), "")));
+        let lab = Rc::new(open(&Link::open(&format!("lab={}&intro=0", preset.id), "")));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
             let after_step = Rc::clone(&lab).after(Action::Step(step));
             let state = Rc::clone(&lab).after(Action::Approach(step));

@@ -42,7 +42,7 @@ impl Playback {
     }
 
     fn keep_example(&mut self, drawn: Example, design: &Design) {
-        let is_elsewhere = self.has_left_loop() || self.introduction_page.is_some();
+        let is_elsewhere = self.has_left_loop();
         self.example = ExampleState {
             kept: if is_elsewhere { Some(drawn) } else { self.clip.example() },
             wants_harm: false,
@@ -62,7 +62,7 @@ impl Playback {
         let follows_fault =
             self.clip.message_time.is_some() || self.is_playing && self.injected_fault.is_some();
         !follows_fault
-            && match self.followed_request {
+            && match self.followed_request.filter(|_| self.step.page_index().is_none()) {
                 Some(request) => Some(request) != self.clip.focus,
                 None => !self.clip.covers(self.cursor, self.is_playing),
             }

@@ -19,7 +19,6 @@ pub(super) struct EarlierScreen {
     injected_fault: InjectedFault,
     cursor: f64,
     clip: Shared<Clip>,
-    introduction_page: Option<usize>,
     followed_request: Option<Focus>,
 }
 
@@ -31,7 +30,6 @@ impl Playback {
             injected_fault: self.injected_fault,
             cursor: self.cursor,
             clip: self.clip.clone(),
-            introduction_page: self.introduction_page,
             followed_request: self.followed_request,
         };
         let screens = self.earlier_screens.change();
@@ -74,7 +72,6 @@ impl Playback {
         self.injected_fault = screen.injected_fault;
         self.clip = screen.clip;
         self.loop_state = LoopState::Provisional;
-        self.introduction_page = screen.introduction_page;
         self.followed_request = screen.followed_request.filter(|_| !self.is_playing);
         effects.extend(effects![
             screen.reference.map_or(ComparisonMessage::ForgetEarlier, ComparisonMessage::Fetch)

@@ -3,11 +3,12 @@
 mod example;
 mod faults;
 mod marks;
+mod page;
 
 use netsplit_base::frame::Frame;
 use netsplit_model::internal::View;
 use netsplit_replay::internal::{Example, Focus};
-use netsplit_session::internal::{Clip, FindingOptions, introduction};
+use netsplit_session::internal::{Clip, FindingOptions};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
 use super::comparison::PendingReference;
@@ -46,8 +47,6 @@ pub struct Playback {
     step: Step,
     loop_state: LoopState,
     example: ExampleState,
-    /// The page of the lab's introduction that `clip` belongs to.
-    introduction_page: Option<usize>,
     injected_fault: InjectedFault,
     /// The value of `injected_fault` for each earlier list of faults, for undo and redo.
     earlier_faults: Shared<Vec<(String, InjectedFault)>>,
@@ -78,10 +77,10 @@ pub(super) enum PlaybackMessage {
     },
     /// Shows a step: in a loop if the view autoplays, and otherwise as a still frame.
     Present(Step),
-    /// Shows a page of the introduction from its start, or the question after the last page.
-    Introduce(usize),
-    /// Changes the page of the introduction, or leaves it, without moving the cursor.
-    Page(Option<usize>),
+    /// Shows a page of the introduction from its start.
+    OpenPage(Step, Clip),
+    /// Changes the page without moving the cursor.
+    TurnPage(Step, Clip),
     /// Adopts the playback loop of a finding.
     Loop {
         clip: Clip,
@@ -141,7 +140,6 @@ impl Playback {
             step: Step::Introduction(0),
             loop_state: LoopState::Provisional,
             example: ExampleState { kept: example, ..ExampleState::default() },
-            introduction_page: None,
             injected_fault: fault,
             earlier_faults: Shared::default(),
             earlier_screens: Shared::default(),
@@ -175,13 +173,8 @@ impl Playback {
                 self.step = step;
             }
             PlaybackMessage::Present(step) => return self.present_step(step, design, view),
-            PlaybackMessage::Introduce(page) => {
-                return self.show_introduction_page(page, design, view);
-            }
-            PlaybackMessage::Page(page) => self.set_page(page, design),
-            PlaybackMessage::Loop { .. } if self.introduction_page.is_some() => {
-                self.loop_state = LoopState::Found;
-            }
+            PlaybackMessage::OpenPage(step, clip) => self.open_page(step, clip),
+            PlaybackMessage::TurnPage(step, clip) => self.turn_page(step, clip),
             PlaybackMessage::Loop { clip, moves_cursor } => {
                 return self.adopt_loop(clip, moves_cursor, design);
             }
@@ -236,7 +229,7 @@ impl Playback {
     fn show_check(&mut self, subject: String) {
         self.example = ExampleState::default();
         (self.shown_check, self.loop_state) = (Some(subject), LoopState::Provisional);
-        (self.injected_fault, self.introduction_page) = (None, None);
+        self.injected_fault = None;
         (self.is_playing, self.is_held) = (false, true);
     }
 
@@ -257,7 +250,7 @@ impl Playback {
     fn present_step(&mut self, step: Step, design: &Design, view: &Screen) -> Effects {
         self.shown_check = None;
         let start = self.step_start_time(step, design, view);
-        (self.clip, self.introduction_page) = (self.initial_clip(step, design), None);
+        self.clip = self.initial_clip(step, design);
         (self.step, self.injected_fault, self.loop_state) = (step, None, LoopState::Provisional);
         (self.is_held, self.is_playing, self.seeks_at_rest) =
             (false, view.autoplays(), self.seek_count + 1);
@@ -284,23 +277,6 @@ impl Playback {
         }
     }
 
-    fn show_introduction_page(&mut self, page: usize, design: &Design, view: &Screen) -> Effects {
-        let effects = self.present_step(Step::Introduction(0), design, view);
-        if page < introduction(design).len() {
-            self.set_page(Some(page), design);
-            self.cursor = if self.is_playing { self.clip.range.0 } else { self.clip.still };
-        }
-        effects
-    }
-
-    /// Switches to an introduction page and its loop. `None` ends the introduction, whose last loop continues until the finding replaces it.
-    fn set_page(&mut self, page: Option<usize>, design: &Design) {
-        (self.introduction_page, self.loop_state) = (page, LoopState::Provisional);
-        if let Some((_, clip)) = page.and_then(|page| introduction(design).get(page)) {
-            self.clip = Shared::new(clip.clone());
-        }
-    }
-
     /// Adopts a finding's loop. Playback continues without a seek if it is already showing the same event, or the effects of the reader's fault.
     fn adopt_loop(&mut self, clip: Clip, moves_cursor: bool, design: &Design) -> Effects {
         if let Some(at) = clip.message_time {
@@ -312,7 +288,9 @@ impl Playback {
         self.leave_example();
         let (from, to) = clip.range;
         let still_time = clip.still;
-        let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
+        let can_continue = !clip.has_slow_motion()
+            || clip.focus == self.clip.focus
+            || clip.range == self.clip.range;
         let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
         (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
         if is_requested {
@@ -411,10 +389,6 @@ impl Playback {
         self.stepped_event.as_ref()
     }
 
-    pub(crate) fn introduction_page(&self) -> Option<usize> {
-        self.introduction_page
-    }
-
     pub(crate) fn seek_count(&self) -> u32 {
         self.seek_count
     }
@@ -447,6 +421,7 @@ impl Playback {
     pub(super) fn finding_constraints(&self, step: Step) -> FindingOptions {
         FindingOptions {
             step: step.step_index(),
+            page: step.page_index(),
             window: self.play_range,
             fault: self.injected_fault,
             check: self.shown_check.clone(),

@@ -1,0 +1,58 @@
+//! Every lab opens on a short written statement that its run bears out.
+
+use netsplit_core::internal::analysis::fits_statement;
+use netsplit_core::internal::scenario::{Lesson, opening_text, question};
+use netsplit_core::internal::session::{Finding, FindingOptions};
+use netsplit_core::presets::{self, Preset};
+use netsplit_core::summary::Summary;
+use netsplit_tests::labs;
+use rayon::prelude::*;
+
+use super::answers::{settings_text, stray_figures, tile_text};
+
+/// Fails with the problems of all labs, or of the lab that `NETSPLIT_LAB` names.
+pub(super) fn assert_no_problems(problems_of: fn(&Preset) -> Vec<String>) {
+    let only = std::env::var("NETSPLIT_LAB").ok();
+    let labs = presets::all().par_iter().filter(|lab| only.as_ref().is_none_or(|id| id == lab.id));
+    let problems: Vec<_> = labs
+        .flat_map_iter(|lab| {
+            problems_of(lab).into_iter().map(|problem| format!("{}: {problem}", lab.id))
+        })
+        .collect();
+    assert!(problems.is_empty(), "{}", problems.join("\n"));
+}
+
+pub(super) fn numbers_text(summary: &Summary, ids: &[String]) -> String {
+    Vec::from_iter(ids.iter().filter_map(|id| tile_text(summary.metric(id)?))).join("; ")
+}
+
+#[test]
+fn every_lab_has_a_short_statement() {
+    assert_no_problems(|lab| match opening_text(&lab.document()) {
+        "" => vec!["no opening statement".to_owned()],
+        text => Vec::from_iter((!fits_statement(text)).then(|| format!("too long: {text}"))),
+    });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_statement_has_the_numbers_and_the_cause_of_its_screen() {
+    assert_no_problems(|lab| {
+        let document = lab.document();
+        let run = labs::run(&document, 1);
+        let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+        let finding = Finding::of(&document, &run, &brief).expect("a lab");
+        let numbers = numbers_text(&run.summary, &finding.metrics);
+        let settings = format!("{} {}", question(&document), settings_text(&document));
+        let text = opening_text(&document);
+        let strays = stray_figures(text, [&numbers, &numbers], &settings);
+        let unseen = Lesson::of_opening(&document)
+            .cause
+            .filter(|cause| finding.cause.as_ref() != Some(cause));
+        let problems = [
+            (!strays.is_empty()).then(|| format!("{strays:?} in {text:?}, beside {numbers}")),
+            unseen.map(|cause| format!("the figure shows {:?}, not {cause}", finding.cause)),
+        ];
+        problems.into_iter().flatten().collect()
+    });
+}
