@@ -56,7 +56,7 @@ const megabytes = (page) => total(page, ({ id }) => Number(/Pss_Anon: +(\d+)/.ex
 const PARTS = {
   async playback(page) {
     for (const id of LABS) {
-      await page.goto(`${home}?lab=${id}`);
+      await page.goto(`${home}?lab=${id}&intro=0`);
       await settled(page);
       await workerCounters(page);
       await delay(3000);
@@ -91,10 +91,10 @@ const PARTS = {
     const css = "html[data-state=ready] [data-control$=latency] [type=range]";
     const median = (times) => times.toSorted((a, b) => a - b)[times.length >> 1];
     for (const id of LABS) {
-      await page.goto(`${home}?lab=${id}`);
+      await page.goto(`${home}?lab=${id}&intro=0`);
       const chromium = median(await page.locator(css).first().evaluate(sentenceDelays));
       await page.goto("about:blank");
-      await driver.get(`${home}?lab=${id}`);
+      await driver.get(`${home}?lab=${id}&intro=0`);
       const webkit = median(await driver.executeScript(sentenceDelays, await driver.findElement({ css })));
       await driver.get("about:blank");
       row(`move to sentence in ${id}, median`, `Chromium ${Math.round(chromium)} ms, WebKit ${Math.round(webkit)} ms, ratio ${(webkit / chromium).toFixed(1)}`);

@@ -121,16 +121,16 @@ async function firstLabSlider(page, lab) {
 
 /** One row of a lab: adjacent moves around its own value, jumps over all values, and a fast drag on a page that has just opened. */
 async function measureLab(world, lab) {
-  const page = await world.open(`?lab=${lab}`);
+  const page = await world.open(`?lab=${lab}&intro=0`);
   const name = await firstLabSlider(page, lab);
   await delay(PAUSE);
   const drags = [await drag(page, name, MOVES, 0.1), await drag(page, name, MOVES, 1)];
   await page.context().close();
   const cells = drags.flatMap((moves) => ["picture", "numbers", "complete"].map((stage) => percentiles(moves.map((move) => move[stage]))));
-  const cold = await world.open(`?lab=${lab}`);
+  const cold = await world.open(`?lab=${lab}&intro=0`);
   const rates = await slider(cold, name).evaluate(fastDrag, FAST_MOVES);
   await cold.context().close();
-  const explaining = await world.open(`?lab=${lab}`);
+  const explaining = await world.open(`?lab=${lab}&intro=0`);
   const delays = await slider(explaining, name).evaluate(sentenceDelays);
   await explaining.context().close();
   return `| ${[lab, name, ...cells, rates, delays.length ? percentiles(delays) : "none"].join(" | ")} |`;

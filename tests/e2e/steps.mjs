@@ -74,7 +74,6 @@ async function outOfSight(selectors) {
 export async function walk(page, lab) {
   const { story } = JSON.parse(readFileSync(path.join(SITE, "labs", `${lab}.json`), "utf8"));
   const problems = [];
-  if (await page.locator("[data-go=skip]").count()) await page.locator("[data-go=skip]").click();
   for (let step = 0; step < story.tries.length; ) {
     await go(page, "next");
     step = Number(await page.locator(".step").getAttribute("data-step"));

@@ -93,7 +93,7 @@ export const tests = {
   },
 
   "two Raft leaders": async (world) => {
-    const reader = new Reader(await world.open("?lab=raft-election", PAUSED));
+    const reader = new Reader(await world.open("?lab=raft-election&intro=0", PAUSED));
     await afterRun(reader.page, () => reader.click(button(reader.page, "Clear faults")));
     await reader.seek(2);
     await reader.act("Database 5", "Database 4");
@@ -102,7 +102,7 @@ export const tests = {
   },
 
   "a stale read": async (world) => {
-    const reader = new Reader(await world.open("?lab=quorum", PAUSED));
+    const reader = new Reader(await world.open("?lab=quorum&t=185ms&follow=206.8ms,0", PAUSED));
     assert.doesNotMatch(await reader.description(), /stale/);
     await reader.act("Database 1", "Database 5");
     await reader.seek(1);
@@ -111,8 +111,7 @@ export const tests = {
   },
 
   "a stuck refund": async (world) => {
-    const reader = new Reader(await world.open("?lab=saga-orchestration", PAUSED));
-    await reader.click(reader.page.locator("[data-go=skip]"));
+    const reader = new Reader(await world.open("?lab=saga-orchestration&intro=0", PAUSED));
     await reader.sees(/refund/);
     const [first] = await reader.messages();
     await reader.act(/^“compensate”/, "Crash Service A");
@@ -122,7 +121,7 @@ export const tests = {
     await reader.shares(world, /refund is stuck.*\$9,900/);
   },
 
-  "a lost message stays with its write through a drag, and Undo returns to the introduction": async (world) => {
+  "a lost message stays with its write through a drag, and Undo restores the caption": async (world) => {
     const reader = new Reader(await world.open("?lab=quorum", PAUSED));
     const { page } = reader;
     const [story, [first]] = [await page.locator(".because").innerText(), await reader.messages()];
@@ -141,7 +140,7 @@ export const tests = {
   },
 
   "a blocked two-phase commit": async (world) => {
-    const reader = new Reader(await world.open("?lab=two-phase-commit", PAUSED));
+    const reader = new Reader(await world.open("?lab=two-phase-commit&t=80ms&follow=2ms,0", PAUSED));
     const [first] = await reader.messages();
     assert.doesNotMatch(await reader.description(), /Blocked/);
     await reader.act(/^“yes”/, "Crash Coordinator 1");
@@ -165,14 +164,13 @@ export const tests = {
   },
 
   "a coordinator crashes before it sends its decision": async (world) => {
-    const reader = new Reader(await world.open("?lab=two-phase-commit", PAUSED));
+    const reader = new Reader(await world.open("?lab=two-phase-commit&t=80ms&follow=2ms,0", PAUSED));
     await reader.act("Coordinator 1", "sends “commit”");
     await reader.sees(/Blocked/);
   },
 
   "a failed check leads to its witness, and its list closes": async (world) => {
-    const reader = new Reader(await world.open("?lab=quorum", PAUSED));
-    await reader.page.locator("[data-go=skip]").click();
+    const reader = new Reader(await world.open("?lab=quorum&intro=0", PAUSED));
     const [outcome, list] = ["summary", "ul"].map((part) => reader.page.locator(`.c-checks ${part}`));
     const showExample = async () => {
       // Another stale read stays on screen until the worker has found the check's witness.
@@ -248,9 +246,8 @@ export const tests = {
   },
 
   "a slider keeps the operation, and Show me selects another": async (world) => {
-    const page = await world.open("?lab=quorum", { reducedMotion: "reduce" });
+    const page = await world.open("?lab=quorum&intro=0", { reducedMotion: "reduce" });
     const figure = page.locator(".figure");
-    await button(page, /^Skip/).click();
     await shows(figure, /Stale read/);
     const [write] = (await figure.textContent()).match(/write v\d+/);
     for (const position of ["0", "3"]) {

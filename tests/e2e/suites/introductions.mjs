@@ -1,39 +1,60 @@
-// The introduction of a protocol's first lab, and the steps that ask for a click.
+// Introductions, opening statements, and the steps that ask for a click.
 
 import assert from "node:assert/strict";
-import { afterRun, button, cursor, settled, shows, slider, violations } from "../page.mjs";
-
-/** @param {import("playwright-core").Page} page */
-const stepText = (page) => page.locator(".step-text");
+import { afterRun, button, settled, shows, slider, violations } from "../page.mjs";
 
 export const tests = {
-  "the keyboard follows one write to the question, and Back and Skip lead in and out": async (world) => {
+  "the keyboard follows an election to the question, and Back and Skip lead in and out": async (world) => {
     const page = await world.open("?lab=raft-election");
     assert.deepEqual(await violations(page), []);
     await page.locator("[data-go=next]").focus();
-    for (const text of [/client sends write #27/, /AppendEntries/, /majority/, /committed/]) {
+    for (const text of [/consensus/, /election timer/, /becomes a candidate/, /one vote/, /majority/, /sending heartbeats/, /crash it/]) {
       await shows(page.locator(".because"), text);
-      assert.equal(await page.locator(".c-number, .c-checks").filter({ visible: true }).count(), 0);
-      assert.ok((await cursor(page)) < 2, "no leader has crashed yet");
+      assert.equal(await page.locator(".c-checks").filter({ visible: true }).count(), 0);
       await page.keyboard.press("Enter");
     }
-    await shows(stepText(page), /Why does nobody win/);
+    await shows(page.locator(".because.is-answer"), /split vote/);
+    await page.waitForURL(/intro=0/);
     await page.locator("[data-go=back]").click();
-    await shows(page.locator(".figure"), /write #27/i);
+    await shows(page.locator(".because"), /crash it/);
     await button(page, /^Skip the introduction/).click();
-    await shows(page.locator(".figure"), /Split vote|Election/);
+    await shows(page.locator(".figure"), /Split vote/);
     await page.locator("[data-go=next]").click();
     await shows(page.locator(".step-title"), /Step 1 of/);
   },
 
-  "a drag ends the introduction, and shifts nothing": async (world) => {
-    const page = await world.open("?lab=quorum");
-    await shows(page.locator(".step-title"), /Introduction, 1 of/);
+  "a drag stays on its page and in its address, and its reversal restores the caption": async (world) => {
+    const page = await world.open("?lab=quorum&intro=7");
+    const caption = await page.locator(".because").innerText();
     const place = await page.locator(".c-stage").boundingBox();
+    const showsChange = async () => {
+      await shows(page.locator(".because.is-worse"), /stale/i);
+      await shows(page.locator(".step-title"), /Introduction, 7 of/);
+      await shows(page.locator("[data-metric=stale_reads]"), /0.*→/);
+      assert.deepEqual(await page.locator(".c-stage").boundingBox(), place);
+    };
+    await afterRun(page, () => slider(page, "r").press("ArrowLeft"));
+    await showsChange();
+    await page.waitForURL(/r=1&e=\d+&intro=7/);
+    await page.reload();
+    await settled(page);
+    await showsChange();
     await afterRun(page, () => slider(page, "r").press("ArrowRight"));
-    await shows(stepText(page), /Read quorum \(R\): 3\. What happens/);
-    await page.locator(".c-number .was").first().waitFor();
-    assert.deepEqual(await page.locator(".c-stage").boundingBox(), place);
+    await page.locator(".because", { hasText: caption }).waitFor();
+  },
+
+  "the waiting screen has the text and the poster of its link": async (world) => {
+    const page = await world.fresh();
+    await page.route("**/*.wasm", () => {});
+    for (const [link, text, poster] of /** @type {const} */ ([
+      ["?lab=quorum", /called replicas/, "quorum.intro"],
+      ["?lab=quorum&embed=1", /do not overlap/, "quorum"],
+      ["?lab=start", /App 2 is down/, "start"],
+    ])) {
+      await page.goto(world.address(link));
+      await page.locator(`.c-poster[src*="/${poster}.svg"]`).waitFor();
+      await page.locator("#shell .because > span", { hasText: text }).waitFor();
+    }
   },
 
   "a click on the marked service holds up the drawn refund, and the link repeats it": async (world) => {

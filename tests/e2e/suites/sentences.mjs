@@ -37,9 +37,8 @@ async function everyStepIsWhole(world) {
   await page.emulateMedia({ reducedMotion: "reduce" });
   const texts = [];
   for (const lab of FULL ? labFile("index").map(({ id }) => id) : ["outbox"]) {
-    await page.goto(world.address(`?lab=${lab}`));
+    await page.goto(world.address(`?lab=${lab}&intro=0`));
     await settled(page);
-    if (await page.locator("[data-go=skip]").count()) await page.locator("[data-go=skip]").click();
     texts.push(...(await cutTexts(page, lab)));
   }
   assert.deepEqual(texts, []);

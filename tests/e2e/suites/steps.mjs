@@ -13,11 +13,11 @@ const atStep = (page, number) => page.locator(`.step[data-step="${number}"]`).wa
 function inSight(screen, sample) {
   const test = async (world) => {
     world.prefetches = false;
-    const page = await world.open(`?lab=${sample}`, screen);
+    const page = await world.open(`?lab=${sample}&intro=0`, screen);
     const ids = FULL ? await labs(page) : [];
     const problems = await walk(page, sample);
     for (const lab of ids.filter((id) => id !== sample)) {
-      await page.goto(world.address(`?lab=${lab}`));
+      await page.goto(world.address(`?lab=${lab}&intro=0`));
       await settled(page);
       problems.push(...(await walk(page, lab)));
     }
