@@ -69,10 +69,7 @@ pub(crate) fn use_playing(
     // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
     let awaits_slow_motion = state.playback.awaits_fault_loop() && !state.runs.is_heavy();
     // The finding of a change replaces the loop, so frames before it would only delay it.
-    let awaits_finding = finding::comparison_run(&state).is_some()
-        && !state.findings.has_finding_for(state.runs.shown_id())
-        && !state.runs.is_heavy()
-        && finding::wanted_key(&state).is_some();
+    let awaits_finding = finding::is_awaited(&state);
     // A loop in slow motion has the times of the run before the drag, so the figure rests on its outcome.
     let is_bending = state.settings.is_dragging()
         && state.gesture().count > 0

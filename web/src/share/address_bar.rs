@@ -6,20 +6,26 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle};
+use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle, finding};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
-/// Requests the link for the current settings. The request is debounced during a drag.
+/// Milliseconds from the statement of a change to the request for its link. A further change within them goes first.
+const LINK_DELAY_MS: u32 = 60;
+
+/// Requests the link for the current settings. Encoding it blocks the worker, so after a change it follows the result and the statement.
 #[hook]
 pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
-    let settings = (state.runs.newest_id(), state.linked_runs(), state.settings.is_dragging());
-    use_memo(settings, |(.., is_dragging)| {
+    let can_wait = state.gesture().count > 0 && state.view.dialog().is_none();
+    let waits = can_wait && (state.edits.is_busy() || finding::is_awaited(state));
+    let is_dragging = state.settings.is_dragging();
+    use_memo((state.runs.newest_id(), state.linked_runs(), is_dragging, waits), |_| {
         let state = state.clone();
         let client = client.clone();
         let request_link = move || client.request(Request::Read(state.encode_request()));
-        if *is_dragging {
-            return Some(Timeout::new(DEBOUNCE_MS, request_link));
+        if is_dragging || can_wait {
+            let delay = if is_dragging { DEBOUNCE_MS } else { LINK_DELAY_MS };
+            return (!waits).then(|| Timeout::new(delay, request_link));
         }
         request_link();
         None

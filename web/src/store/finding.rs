@@ -250,6 +250,14 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     Some(FindingKey { run, before: reference.map(|baseline| baseline.run), variant, brief })
 }
 
+/// True while the worker explains a change of a light design, which other work would only delay.
+pub(crate) fn is_awaited(state: &State) -> bool {
+    comparison_run(state).is_some()
+        && !state.findings.has_finding_for(state.runs.shown_id())
+        && !state.runs.is_heavy()
+        && wanted_key(state).is_some()
+}
+
 /// The request for a finding of the page's own run.
 pub(crate) fn request(state: &State, key: FindingKey) -> FindingRequest {
     FindingRequest {

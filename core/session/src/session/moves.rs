@@ -90,6 +90,8 @@ pub trait PageSession {
     fn simulation_count(&self) -> u32;
     /// Starts to compute a finding.
     fn find(&mut self, request: FindingRequest);
+    /// True while a finding is being computed.
+    fn is_finding(&self) -> bool;
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
     /// The [`Update::Caveats`] to send before the ready replies, if they include a run's result.
@@ -155,6 +157,10 @@ impl PageSession for Session {
         if self.finished_runs.back().is_some_and(|(run, _)| *run == request.key.run) {
             self.explainer = Explainer::new(request);
         }
+    }
+
+    fn is_finding(&self) -> bool {
+        !self.explainer.is_idle()
     }
 
     fn next_update(&mut self) -> Option<Update> {

@@ -135,8 +135,10 @@ impl Server {
     fn run_slice(&mut self, background_ms: f64) {
         let start_ms = now();
         let mut reply = None;
-        // Stop at the first reply, because the page often reacts to it with a newer request.
+        let was_finding = self.session.is_finding();
+        // Stop at the first reply or finding, because the page often reacts to it with a newer request.
         while reply.is_none()
+            && self.session.is_finding() == was_finding
             && !self.session.is_idle()
             && now() - start_ms < self.slice_length(background_ms)
         {
@@ -148,7 +150,11 @@ impl Server {
     }
 
     fn slice_length(&self, background_ms: f64) -> f64 {
-        if self.session.is_awaited() { SLICE_MS } else { background_ms }
+        if self.session.is_awaited() || self.session.is_finding() {
+            SLICE_MS
+        } else {
+            background_ms
+        }
     }
 
     /// Records a slice's duration, and reports the progress of a long run and its end.
