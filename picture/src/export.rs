@@ -86,7 +86,7 @@ impl<'a> Renderer<'a> {
             });
             let frame = self.replay.frame(at);
             return Ok(diagram
-                .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight)
+                .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight, &|_| {})
                 .scene);
         }
         netsplit_analysis::internal::measure_causes(&self.replay, self.run);

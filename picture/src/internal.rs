@@ -5,7 +5,7 @@ use netsplit_replay::internal::Highlight;
 use netsplit_session::internal::Finding;
 
 use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::drawing::Tag;
+use netsplit_replay::internal::drawing::{Drawing, Tag};
 
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
@@ -42,7 +42,18 @@ pub fn draw_diagnosed(
     (frame, highlight): (&Frame, &Highlight),
     marks: &crate::diagram::Marks,
 ) -> Drawn {
-    diagram.draw_highlighted(sheet, frame, marks, highlight)
+    diagram.draw_highlighted(sheet, frame, marks, highlight, &|_| {})
+}
+
+/// Like [`draw_diagnosed`], and lets `adjust` change the drawing before its layout.
+pub fn draw_adjusted(
+    diagram: &Diagram,
+    sheet: &Sheet,
+    (frame, highlight): (&Frame, &Highlight),
+    marks: &crate::diagram::Marks,
+    adjust: &dyn Fn(&mut Drawing),
+) -> Drawn {
+    diagram.draw_highlighted(sheet, frame, marks, highlight, adjust)
 }
 
 /// Makes a renderer's pictures show the diagnosis in a finding of its run.

@@ -11,7 +11,7 @@ pub use key::key;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
-use netsplit_replay::internal::drawing::Tag;
+use netsplit_replay::internal::drawing::{Drawing, Tag};
 use netsplit_replay::internal::{Architecture, Highlight};
 
 use crate::figure::canvas::{Layer, Paint};
@@ -79,16 +79,17 @@ impl Diagram {
 
     /// Draws a frame on a sheet.
     pub fn draw(&self, sheet: &Sheet, frame: &Frame, marks: &Marks) -> Drawn {
-        self.draw_highlighted(sheet, frame, marks, Highlight::NONE)
+        self.draw_highlighted(sheet, frame, marks, Highlight::NONE, &|_| {})
     }
 
-    /// Like [`Self::draw`], and shows the diagnosis of the frame's run.
+    /// Like [`Self::draw`], and shows the diagnosis of the frame's run. `adjust` may change the drawing before its layout.
     pub(crate) fn draw_highlighted(
         &self,
         sheet: &Sheet,
         frame: &Frame,
         marks: &Marks,
         highlight: &Highlight,
+        adjust: &dyn Fn(&mut Drawing),
     ) -> Drawn {
         let topology = &self.topology;
         let selected_node = match &marks.selected {
@@ -101,6 +102,7 @@ impl Diagram {
         let mut drawing = self.architecture.drawing(topology, frame, selected_node, highlight);
         drawing.latencies.clone_from(&self.latencies);
         drawing.tags.clone_from(&self.tags);
+        adjust(&mut drawing);
         let Painting { mut canvas, subject, nodes, .. } = paint_cards(&drawing, None, sheet);
         canvas.layer = Layer::Labels;
         for process in marks

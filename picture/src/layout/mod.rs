@@ -7,6 +7,7 @@
 //! align:  the places within layers, and the sizes of the cards
 //! tracks: the curves of the wires
 //! free:   all of these for nodes that have explicit positions
+//! kept:   the places of an earlier drawing, after a change of the settings
 //! ```
 //!
 //! The columns and their order come with the drawing. [`Layout`] describes the result for the diagram of a topology.
@@ -18,6 +19,7 @@ mod free;
 mod grid;
 #[cfg(test)]
 mod growth;
+mod kept;
 mod sheet;
 mod tracks;
 

@@ -79,7 +79,14 @@ impl Sheet {
     }
 
     pub(crate) fn place(&self, drawing: &Drawing) -> Placement {
-        let drawing = drawing.layout.as_deref().unwrap_or(drawing);
+        let fresh = || self.place_afresh(drawing);
+        match &drawing.layout {
+            Some(earlier) => self.place_afresh(earlier).adapted(earlier, drawing, &fresh),
+            None => fresh(),
+        }
+    }
+
+    fn place_afresh(&self, drawing: &Drawing) -> Placement {
         free::place(drawing, self).unwrap_or_else(|| self.place_in_layers(drawing))
     }
 

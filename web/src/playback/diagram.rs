@@ -1,13 +1,16 @@
 //! The interactive architecture diagram at the cursor.
 
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_picture::diagram::{Marks, Selected};
-use netsplit_picture::internal::{Diagram as Arranged, Sheet, draw_diagnosed, with_tags};
-use netsplit_replay::internal::Highlight;
+use netsplit_picture::internal::{Diagram as Arranged, Sheet, draw_adjusted, with_tags};
+use netsplit_replay::figures::Figure;
+use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::internal::{Continuity, Gesture, Highlight};
 use netsplit_session::internal::region_latencies;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -34,6 +37,8 @@ pub(crate) struct DiagramProps {
     pub evidence: Vec<u32>,
     #[prop_or_default]
     pub selection: Option<Selection>,
+    #[prop_or_default]
+    pub gesture: Gesture,
     pub class: Classes,
     /// Receives a click, or the key that stands for one; `None` if the diagram is a mere picture.
     #[prop_or_default]
@@ -53,8 +58,17 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         interactive: props.on_pick.is_some(),
     };
     let sheet = Sheet::fixed((width, height), props.design.positions());
-    let drawn = (width > 0.0)
-        .then(|| draw_diagnosed(&diagram, &sheet, (&props.frame, &props.highlight), &marks));
+    // A selection opens a card, which needs a new layout.
+    let continuity =
+        use_memo(
+            props.selection.clone(),
+            |_| RefCell::new(Continuity::<Shared<Figure>>::default()),
+        );
+    let keep_cards =
+        |drawing: &mut Drawing| continuity.borrow_mut().steady_diagram(drawing, props.gesture);
+    let drawn = (width > 0.0).then(|| {
+        draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)
+    });
     let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn.as_ref(), true);
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);

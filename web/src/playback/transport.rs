@@ -21,7 +21,7 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let is_playing = state.playback.is_playing();
     let (icon, name) = if is_playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     let onclick = state.dispatcher().callback(move |_| Action::Play(!is_playing));
-    let time = state.playback.timeline_time(state.design());
+    let time = state.clock_time();
     let is_round = (time * 10.0 - (time * 10.0).round()).abs() < 0.005;
     let decimals = match state.settings.duration() {
         ..100.0 if state.playback.clip().has_slow_motion() || !is_playing && !is_round => 3,

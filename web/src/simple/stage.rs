@@ -5,7 +5,7 @@ use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
-use netsplit_replay::internal::Highlight;
+use netsplit_replay::internal::{Gesture, Highlight};
 use netsplit_session::internal::has_values;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -56,7 +56,7 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
     }
     let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
     let highlight = diagnosis.map(|shown| shown.highlight.clone()).unwrap_or_default();
-    html! { <BreakableDiagram {highlight} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
+    html! { <BreakableDiagram {highlight} gesture={state.gesture()} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
 }
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
@@ -77,6 +77,7 @@ struct BreakableProps {
     design: Shared<Design>,
     frame: Shared<Frame>,
     highlight: Highlight,
+    gesture: Gesture,
     selection: Option<Selection>,
     /// The run that a click acts on.
     run: Option<DisplayedRun>,
@@ -98,7 +99,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
     });
     html! {
         <>
-            <Diagram topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
+            <Diagram gesture={props.gesture} topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
             { menu }
         </>
     }

@@ -72,7 +72,7 @@ fn large_chart(state: &StateHandle, summary: &Shared<Summary>) -> Option<Html> {
         finding::comparison_run(state).map(|run| ("before".to_owned(), run.summary.clone()));
     Some(html! {
         <LargeChart key={id} {index} summary={summary.clone()} dashed={rival.or(earlier)} outline={state.outline().clone()}
-            cursor={state.playback.timeline_time(state.design())} dispatch={state.dispatcher()} />
+            cursor={state.clock_time()} dispatch={state.dispatcher()} />
     })
 }
 
@@ -92,7 +92,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
         .filter(|fault| fault.is_ever_active() && (fault.from..fault.to).contains(&cursor));
     let faults = faults.filter(|fault| !is_of_slider(fault, &sliders));
     let fault = faults.max_by(|left, right| left.from.total_cmp(&right.from));
-    let time = state.playback.timeline_time(state.design());
+    let time = state.clock_time();
     let chart = html! {
         <>
             <div class="c-course">

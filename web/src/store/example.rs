@@ -17,6 +17,15 @@ impl State {
         }
     }
 
+    /// The time on the clock and the timeline. During a drag, it follows the example's still frame.
+    pub(crate) fn clock_time(&self) -> f64 {
+        let figure = self.stage().drawn_figure().filter(|figure| {
+            !self.race.is_active() && (figure.at - self.playback.cursor()).abs() < 1e-9
+        });
+        let moved_still = figure.and_then(|figure| drawing::of(&figure).moved_still);
+        moved_still.unwrap_or_else(|| self.playback.timeline_time(self.design()))
+    }
+
     /// The example for a link, unless the link's own finding chooses the same.
     pub(super) fn linked_example(&self) -> Option<Example> {
         let is_opening =

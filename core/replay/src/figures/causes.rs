@@ -150,13 +150,13 @@ impl Cursor<'_> {
     }
 
     /// The callout for a witness that succeeded, but has just read stale data or lost its write.
-    pub(super) fn silent_harm_callout(&self) -> Option<String> {
+    pub(super) fn silent_harm_callout(&self) -> Option<(String, Cause)> {
         let causes = self.causes_of(self.focused_request()?).iter();
         causes
             .filter(|known| (known.at..known.at + playback_second(self.plan)).contains(&self.at))
             .filter(|known| matches!(known.harm, Harm::LostWrites | Harm::StaleResponses))
             .filter(|known| state::holds(self, known.cause) != Some(false))
-            .find_map(|known| known.silent_harm_text(self.plan))
+            .find_map(|known| Some((known.silent_harm_text(self.plan)?, known.cause)))
     }
 
     fn causes_between(&self, harm: Harm, (from, to): (Instant, Instant)) -> &[RequestCause] {

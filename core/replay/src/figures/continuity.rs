@@ -3,12 +3,13 @@
 //! This works on finished figures, so that those which a worker has drawn in advance stay valid.
 
 use std::ops::Deref;
+use std::sync::Arc;
 
 use netsplit_base::params::counted;
 
-use super::Figure;
-use super::drawing::{Card, Content, Drawing, GateRoom, Lane, Row, Style};
+use super::drawing::{Card, Cell, Content, Drawing, Lane, Row, Style};
 use super::time_map::TimeMap;
+use super::{Body, Figure, FigureName};
 
 /// What the reader is doing to an example.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -65,14 +66,42 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
         }
         Some(steady)
     }
+
+    /// Like [`Self::steady`], for the architecture diagram, which has no figure.
+    pub fn steady_diagram(&mut self, drawing: &mut Drawing, gesture: Gesture)
+    where
+        F: From<Arc<Figure>>,
+    {
+        let figure = Figure {
+            name: FigureName { id: String::new(), title: String::new() },
+            at: 0.0,
+            description: String::new(),
+            body: Body::System,
+            drawing: drawing.clone(),
+        };
+        if let Some(steady) = self.steady(&Arc::new(figure).into(), gesture) {
+            *drawing = steady.drawing;
+        }
+    }
 }
 
 fn open_cards(figure: &Figure) -> usize {
     figure.drawing.cards.iter().filter(|card| !card.is_small).count()
 }
 
-fn compartments(card: &Card) -> usize {
-    card.rows.iter().filter(|row| row.content == Content::Compartment).count()
+impl Card {
+    /// Stays as open or as closed as `earlier`.
+    fn keep_rows(&mut self, earlier: &Self) {
+        self.is_small = earlier.is_small;
+        if earlier.is_small {
+            self.rows.retain(|row| matches!(row.content, Content::Replicas | Content::Outcomes));
+        } else if self.rows.len() < earlier.rows.len() {
+            self.rows.append(&mut self.hidden_rows);
+        }
+        for (row, earlier) in self.rows.iter_mut().zip(&earlier.rows) {
+            row.keep_pool(earlier);
+        }
+    }
 }
 
 impl Row {
@@ -123,40 +152,29 @@ impl Drawing {
         self.now = map(self.now);
     }
 
-    /// The room for gates after a card's column.
-    fn gate_room_after(&self, card: u32) -> GateRoom {
-        let wires = self.wires.iter();
-        let parallel = wires.filter(|wire| self.column_of(wire.ends[0]) == self.column_of(card));
-        parallel.map(|wire| wire.gate_room).max().unwrap_or_default()
+    /// The node and the cell of each group of cards.
+    fn placed_nodes(&self) -> impl Iterator<Item = (Option<&str>, u32)> {
+        let groups = self.cards.chunk_by(|card, next| card.cell == next.cell);
+        groups.map(|cards| (cards[0].id.split('/').next(), cards[0].cell))
     }
 
-    /// True if `other` has the same cards, and no new policy that needs room.
-    fn has_room_for(&self, other: &Self) -> bool {
-        let counts =
-            |drawing: &Self| [drawing.cards.len(), drawing.cells.len(), drawing.zones.len()];
-        let mut cells = self.cells.iter().zip(&other.cells);
-        let mut cards = self.cards.iter().zip(&other.cards);
-        let mut gated = other.wires.iter().filter(|wire| wire.gate_room > GateRoom::Nothing);
-        counts(self) == counts(other)
-            && cells.all(|(old, new)| old.column == new.column && old.zone == new.zone)
-            && cards.all(|(old, new)| {
-                old.id == new.id && old.cell == new.cell && compartments(old) >= compartments(new)
-            })
-            && gated.all(|wire| wire.gate_room <= self.gate_room_after(wire.ends[0]))
+    /// True if `other` has the same nodes in the same cells.
+    fn has_cells_of(&self, other: &Self) -> bool {
+        let place = |cell: &Cell| [cell.column, cell.zone];
+        self.zones.len() == other.zones.len()
+            && self.cells.iter().map(place).eq(other.cells.iter().map(place))
+            && self.placed_nodes().eq(other.placed_nodes())
     }
 
     fn keep_cards(&mut self, layout: &Self) {
-        if self.cells.is_empty() || !layout.has_room_for(self) {
+        if self.cells.is_empty() || !layout.has_cells_of(self) {
             return;
         }
-        for (card, earlier) in self.cards.iter_mut().zip(&layout.cards) {
-            card.is_small = earlier.is_small;
-            for (row, earlier) in card.rows.iter_mut().zip(&earlier.rows) {
-                row.keep_pool(earlier);
+        for card in &mut self.cards {
+            let is_same = |earlier: &&Card| earlier.cell == card.cell && earlier.id == card.id;
+            if let Some(earlier) = layout.cards.iter().find(is_same) {
+                card.keep_rows(earlier);
             }
-            card.rows.retain(|row| {
-                !earlier.is_small || matches!(row.content, Content::Replicas | Content::Outcomes)
-            });
         }
         self.layout = Some(Box::new(layout.clone()));
     }

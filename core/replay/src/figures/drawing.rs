@@ -5,6 +5,7 @@
 #![expect(missing_docs, reason = "no API; a field without a comment says what it is")]
 
 use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
@@ -127,13 +128,16 @@ pub struct Drawing {
     /// What to draw of another run in order to show the same.
     #[serde(default)]
     pub example: Option<Example>,
+    /// The instant that is drawn, in seconds, if a change has moved the example's still frame away from the cursor.
+    #[serde(default)]
+    pub moved_still: Option<f64>,
     /// The time axis, if the lanes show one operation.
     #[serde(default)]
     pub time_map: Option<TimeMap>,
     /// The position at which the operation ended before the reader's change.
     #[serde(skip)]
     pub earlier_end: Option<f64>,
-    /// An earlier drawing of the same cards, whose places they keep.
+    /// An earlier drawing of the same nodes, whose places they keep.
     #[serde(skip)]
     pub layout: Option<Box<Drawing>>,
     /// The messages to step through. By default those of the arrows, or else those near the cursor.
@@ -210,6 +214,9 @@ pub struct Card {
     /// The replication protocol, which replaces a tag that has no room.
     pub protocol: String,
     pub rows: Vec<Row>,
+    /// The further rows of a closed card, for a screen that keeps it open.
+    #[serde(default)]
+    pub hidden_rows: Vec<Row>,
     /// Annotations, the most important first.
     pub notes: Vec<Label>,
     /// The remaining part of a timer, such as a TTL or an election timeout.
@@ -389,6 +396,9 @@ pub struct Bar {
     pub label: Label,
     /// The text for a bar that has no room for its label.
     pub short: String,
+    /// The start of the outage that the bar stands for.
+    #[serde(skip)]
+    pub outage: Option<Instant>,
 }
 
 /// A message from one lane to another.
@@ -411,7 +421,7 @@ impl Arrow {
 
 impl Label {
     pub(super) fn bar_over(self, from: f64, to: f64) -> Bar {
-        Bar { from, to, label: self, short: String::new() }
+        Bar { from, to, label: self, short: String::new(), outage: None }
     }
 
     pub(super) fn marker_at(self, x: f64) -> Bar {
@@ -433,13 +443,13 @@ impl Lane {
             let from = axis.x_at(state.since);
             let to = history.get(index + 1).map_or(1.0, |next| axis.x_at(next.since));
             if outage_label(state.status).is_some() && from < to {
-                self.overlay_outage(state.status, from, to);
+                self.overlay_outage(state, from, to);
             }
         }
     }
 
     /// Adds an outage, and removes the parts of other bars that it covers.
-    pub(super) fn overlay_outage(&mut self, status: Status, from: f64, to: f64) {
+    fn overlay_outage(&mut self, state: &ProcessState, from: f64, to: f64) {
         for bar in std::mem::take(&mut self.bars) {
             if bar.from >= bar.to {
                 self.bars.push(bar);
@@ -451,11 +461,11 @@ impl Lane {
                 }
             }
         }
-        let label = match status {
+        let label = match state.status {
             Status::Paused => Style::Waiting.label("paused"),
             _ => Style::Bad.label("down"),
         };
-        self.bars.push(label.bar_over(from, to));
+        self.bars.push(Bar { outage: Some(state.since), ..label.bar_over(from, to) });
     }
 
     pub(super) fn new(id: &str, name: &str) -> Self {

@@ -41,6 +41,8 @@ pub enum Partner {
     Rival(u32),
     /// The index of the fault that starts an election, and the start of that election.
     Fault(u32, Instant),
+    /// The first and the last arrival of the requests that a timeline shows.
+    Arrivals(Instant, Instant),
 }
 
 /// An example in one run.
@@ -72,7 +74,7 @@ impl Partner {
     pub(super) fn rival(self) -> Option<u32> {
         match self {
             Self::Rival(request) => Some(request),
-            Self::Write(_) | Self::Fault(..) => None,
+            Self::Write(_) | Self::Fault(..) | Self::Arrivals(..) => None,
         }
     }
 }
@@ -81,6 +83,17 @@ impl Example {
     /// A moment of the whole system.
     pub fn at(moment: Instant) -> Self {
         Self { focus: Focus::instant(moment), moment: Some(moment), kind: 0, partner: None }
+    }
+
+    /// A request of a run; `None` if the run lacks it.
+    pub fn of_request(run: (&Plan, &Recording), id: u32) -> Option<Self> {
+        let focus = Focus::request(run.1, id)?;
+        Some(Self { focus, moment: None, kind: request_kind(run, id), partner: None })
+    }
+
+    /// The example's request in another run, or else the nearest of its kind.
+    pub fn request_in(self, run: (&Plan, &Recording)) -> Option<Focus> {
+        self.requests_of_its_kind(run).first().copied()
     }
 
     /// The example that a drawing shows.
@@ -98,7 +111,11 @@ impl Example {
     /// Finds the example in a run.
     pub(super) fn find(self, source: &dyn Source, run: (&Plan, &Recording)) -> Occurrence {
         let example = self.at_its_election(source, run.0).unwrap_or(self);
-        let partner_of = |focus| example.partner.filter(|_| focus == example.focus);
+        let partner_of = |focus| {
+            example.partner.filter(|partner| {
+                focus == example.focus || matches!(partner, Partner::Arrivals(..))
+            })
+        };
         let instant = Focus::instant(example.focus.at.min(run.1.end));
         // Where no request waits for a lock, the transaction that held it is still there.
         let rival =
@@ -170,6 +187,11 @@ impl Example {
                     let start = Instant(start.parse().ok()?);
                     example.partner = Some(Partner::Fault(index.parse().ok()?, start));
                 }
+                "a" => {
+                    let (first, last) = value.split_once('.')?;
+                    let [first, last] = [first, last].map(|time| time.parse().ok().map(Instant));
+                    example.partner = Some(Partner::Arrivals(first?, last?));
+                }
                 _ => return None,
             }
         }
@@ -206,6 +228,7 @@ impl fmt::Display for Example {
             Some(Partner::Write(request)) => write!(out, "-w{request}"),
             Some(Partner::Rival(request)) => write!(out, "-r{request}"),
             Some(Partner::Fault(index, start)) => write!(out, "-f{index}.{}", start.0),
+            Some(Partner::Arrivals(first, last)) => write!(out, "-a{}.{}", first.0, last.0),
             None => Ok(()),
         }
     }
@@ -231,7 +254,7 @@ mod tests {
 
     #[test]
     fn text_round_trips_and_malformed_text_is_rejected() {
-        for text in ["5", "5-t7", "5-n3-k5e1f0a-w2", "5-n3-k1-t9-r4", "5-t7-f1.6"] {
+        for text in ["5", "5-t7", "5-n3-k5e1f0a-w2", "5-n3-k1-t9-r4", "5-t7-f1.6", "5-a4.6"] {
             assert_eq!(Example::parse(text).unwrap().to_string(), text);
         }
         for text in ["", "5-", "5s", "5-x1", "5-f1", "5-\u{e9}", "5-n4294967296"] {

@@ -13,6 +13,7 @@ pub(crate) mod cursor;
 pub(crate) mod drawing;
 pub(crate) mod episode;
 pub(crate) mod example;
+mod harmless;
 mod history;
 pub mod log;
 mod message;
@@ -287,6 +288,7 @@ impl Figures {
                 lane.name.style = system::cards::fault_status(moment, process as u32).0.style;
             }
         }
+        harmless::mute(&cursor, &mut drawing);
         // Lanes follow one operation, which need not be the one that the body describes.
         if description.is_empty() || !(drawing.lanes.is_empty() || matches!(body, Body::Request(_)))
         {
@@ -313,6 +315,14 @@ fn add_regions(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     }
     if has_regions || !drawing.cells.is_empty() {
         drawing.latencies = architecture::latencies(moment.plan, moment.at);
+    }
+}
+
+impl Figure {
+    /// Makes a still frame the answer to a request for its earlier time.
+    pub(crate) fn standing_for(mut self, cursor: Instant) -> Self {
+        self.drawing.moved_still = Some(std::mem::replace(&mut self.at, cursor.as_secs()));
+        self
     }
 }
 

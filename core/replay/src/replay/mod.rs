@@ -138,9 +138,8 @@ impl Replay {
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
         let causes = self.request_causes.get().map(Arc::as_ref);
         let drawn = self.figures.drawn_time(id, (&self.plan, &self.recording), at);
-        let mut figure = self.with_moment(drawn, |moment| self.figures.at(id, moment, causes))?;
-        figure.at = at.as_secs();
-        Some(figure)
+        let figure = self.with_moment(drawn, |moment| self.figures.at(id, moment, causes))?;
+        Some(if drawn == at { figure } else { figure.standing_for(at) })
     }
 
     pub(crate) fn set_causes(&self, measure: &dyn Fn() -> Vec<RequestCause>) {

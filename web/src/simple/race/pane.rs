@@ -119,7 +119,7 @@ fn Pane(props: &PaneProps) -> Html {
                 }
             };
             let evidence = evidence_processes_at(&run.summary, frame.at);
-            html! { <Diagram {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
+            html! { <Diagram gesture={props.gesture} {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
         }
         (_, None, None) => Html::default(),
     };

@@ -51,7 +51,9 @@ impl Graph {
             let is_health =
                 |row: &Row| matches!(row.content, Content::Replicas | Content::Outcomes);
             card.is_small = !is_open || !has_news(card) && card.rows.iter().all(is_health);
-            card.rows.retain(|row| is_open || is_health(row));
+            while let Some(index) = card.rows.iter().position(|row| !is_open && !is_health(row)) {
+                card.hidden_rows.push(card.rows.remove(index));
+            }
         }
     }
 }

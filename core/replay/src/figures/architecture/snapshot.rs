@@ -192,13 +192,12 @@ impl Architecture {
                 is_noteworthy
                     .then(|| Style::Plain.label(format!("{:.0} % busy", utilisation * 100.0))),
             );
-            if is_selected
+            let is_open = is_selected
                 || threads <= FEW_THREADS
                 || utilisation >= HIGH_UTILISATION
-                || queued > SHORT_QUEUE
-            {
-                card.rows.push(thread_row(threads.saturating_mul(count), busy, queued));
-            }
+                || queued > SHORT_QUEUE;
+            let rows = if is_open { &mut card.rows } else { &mut card.hidden_rows };
+            rows.push(thread_row(threads.saturating_mul(count), busy, queued));
         }
         card.notes.extend(state.partition.inner_cut_note(&vertex.processes));
         let marks = states().filter_map(|state| state.mark.as_ref());

@@ -1,12 +1,27 @@
 //! Identifies a cause across runs, so that a callout can be matched with the statement beside it.
 
-use netsplit_engine::plan::Shape;
+use netsplit_engine::plan::{Plan, Shape};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 use serde::{Deserialize, Serialize};
+
+use crate::figures::drawing::{Drawing, Label};
 
 /// A cause as a reader sees it: mechanisms with the same words, and the replicas of a node, have the same key.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct CauseKey(String);
+
+impl Drawing {
+    /// Replaces the callout, and with it the cause that it states.
+    pub(in crate::figures) fn set_callout(
+        &mut self,
+        callout: Label,
+        cause: Option<Cause>,
+        plan: &Plan,
+    ) {
+        self.callout = callout;
+        self.callout_cause = cause.map(|cause| CauseKey::of(cause, &plan.shape));
+    }
+}
 
 impl CauseKey {
     /// The key of a cause in a design with this shape.

@@ -3,6 +3,7 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::params::{capitalize, counted};
 use netsplit_engine::observer::RunSnapshot;
+use netsplit_scenario::internal::cause::Cause;
 use netsplit_scenario::internal::log_history::{Assignment, SubscriptionHistory};
 
 use super::{LogSource, Partition, Subscription, describe_subscription};
@@ -20,8 +21,8 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
     let active_subscriptions = active_subscriptions_at(index, moment);
     let mut rows = Vec::new();
     let mut notes = Vec::new();
-    let mut worst_status = (0, Label::default());
-    for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
+    let mut worst_status = (0, Label::default(), None);
+    for (history, state, cause) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter_label));
         let mut status = Style::from(state.tone).label(&state.status);
@@ -68,7 +69,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
             (3, Style::Bad.label(format!("{text} so far")))
         });
         if rank.max(2 * u32::from(history.poll.is_some() && lag > 0)) > worst_status.0 {
-            worst_status = (rank.max(2), label);
+            worst_status = (rank.max(2), label, cause.filter(|_| error_counter.is_none()));
         }
     }
     // Order the rows so that each queue is drawn opposite its consumer.
@@ -77,18 +78,19 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
     }
-    if let (2.., Label { style, text }) = worst_status {
+    if let (2.., Label { style, text }, cause) = worst_status {
         let text = capitalize(&text);
-        (drawing.callout, drawing.subject) = (Label { style, text }, None);
+        drawing.set_callout(Label { style, text }, cause, moment.plan);
+        drawing.subject = None;
     }
     drawing
 }
 
-/// The subscriptions that receive events, each with its state. Subscriptions that lose or repeat an event at any time in the run come first.
+/// The subscriptions that receive events, each with its state and the cause of its lag. Subscriptions that lose or repeat an event at any time in the run come first.
 fn active_subscriptions_at<'a>(
     index: &'a LogSource,
     moment: &Cursor<'_>,
-) -> Vec<(&'a SubscriptionHistory, Subscription)> {
+) -> Vec<(&'a SubscriptionHistory, Subscription, Option<Cause>)> {
     let log = &index.log;
     let sampled = moment.sampled_moment();
     let moment = &Cursor { moment: &sampled, ..*moment };
@@ -96,12 +98,15 @@ fn active_subscriptions_at<'a>(
         .subscriptions
         .iter()
         .filter(|history| history.assignment != Assignment::Snapshot)
-        .map(|history| (history, describe_subscription(log, history, moment).0))
+        .map(|history| {
+            let (state, _, cause) = describe_subscription(log, history, moment);
+            (history, state, cause)
+        })
         .collect();
-    active.retain(|(history, _)| {
+    active.retain(|(history, ..)| {
         history.partitions.iter().any(|partition| !partition.published.is_empty())
     });
-    netsplit_base::sort::by_key(&mut active, |(history, _)| {
+    netsplit_base::sort::by_key(&mut active, |(history, ..)| {
         history.counters.iter().all(|counter| counter.series.at(moment.recording.end) == 0)
     });
     active

@@ -9,6 +9,7 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
+use netsplit_scenario::internal::cause::Cause;
 use serde::{Deserialize, Serialize};
 
 use super::drawing::Drawing;
@@ -176,8 +177,10 @@ struct LogSource {
 impl Source for LogSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let histories = self.log.subscriptions.iter();
-        let (subscriptions, sentences): (Vec<_>, Vec<_>) =
-            histories.map(|history| describe_subscription(&self.log, history, moment)).unzip();
+        let (subscriptions, sentences): (Vec<_>, Vec<_>) = histories
+            .map(|history| describe_subscription(&self.log, history, moment))
+            .map(|(state, sentence, _)| (state, sentence))
+            .unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
         let most_severe = highest_ranked(ranks.collect(), 2).into_iter();
         let top_sentences: Vec<_> = most_severe.map(|index| sentences[index].as_str()).collect();
@@ -204,7 +207,7 @@ fn describe_subscription(
     log: &LogHistory,
     history: &SubscriptionHistory,
     moment: &Cursor<'_>,
-) -> (Subscription, String) {
+) -> (Subscription, String, Option<Cause>) {
     let at = moment.at.min(moment.recording.end);
     let partitions = (1..).zip(&history.partitions);
     let partitions = partitions
@@ -236,7 +239,7 @@ fn describe_subscription(
         counters,
     };
     state.partitions = state.most_lagging(MAX_ROWS).into_iter().cloned().collect();
-    (state, sentence)
+    (state, sentence, status.cause)
 }
 
 fn partition_at(

@@ -73,7 +73,7 @@ pub(super) struct LagStatus {
     pub(super) tone: Tone,
     /// The recorded state; empty if the cause says it all.
     state: String,
-    cause: Option<Cause>,
+    pub(super) cause: Option<Cause>,
 }
 
 impl LagStatus {

@@ -377,7 +377,10 @@ impl Source for LeaderFollowerSource {
             if log.length > log.matched {
                 let (note, callout) = self.dropped_labels(moment, process, log);
                 card.notes = vec![note];
-                (drawing.callout, drawing.subject) = (callout, vertex);
+                let cause = (log.matched + 1..=log.length)
+                    .find_map(|index| self.lost_write_cause(moment, process, index, at));
+                drawing.set_callout(callout, cause, moment.plan);
+                drawing.subject = vertex;
             } else if log.missing > 0 && !is_leader_up {
                 card.notes.push(
                     Style::Waiting

@@ -108,7 +108,11 @@ impl Source for WaterfallSource {
             }
             CaptionTopic::Other => {
                 if let Some(text) = cause.and_then(|known| known.silent_harm_text(moment.plan)) {
-                    drawing.callout = Style::Bad.label(text);
+                    drawing.set_callout(
+                        Style::Bad.label(text),
+                        cause.map(|known| known.cause),
+                        moment.plan,
+                    );
                 }
                 if trace.requests.len() == 1
                     && cause.is_some_and(|known| {

@@ -428,6 +428,7 @@ impl Source for RingSource {
             }
         }
         if ring.moved < ring.moving && drawing.callout.style != Style::Bad {
+            drawing.callout_cause = None;
             (drawing.callout, drawing.subject) = (
                 Style::Network.label(format!("{moving_percent} % of the keys must move")),
                 vertex(self.node),

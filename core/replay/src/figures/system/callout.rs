@@ -87,8 +87,8 @@ impl SystemSource {
         drawing: &mut Drawing,
         symptoms: &[LocatedSymptom],
     ) {
-        if let Some(text) = cursor.silent_harm_callout() {
-            drawing.callout = Style::Bad.label(text);
+        if let Some((text, cause)) = cursor.silent_harm_callout() {
+            drawing.set_callout(Style::Bad.label(text), Some(cause), cursor.plan);
             return;
         }
         let shape = &cursor.plan.shape;

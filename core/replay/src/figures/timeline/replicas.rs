@@ -124,8 +124,12 @@ impl ReplicaTimeline {
                     && from < end
                     && process_state.since < end
                 {
-                    lane.bars
-                        .push(state_label(process_state).bar_over(x(process_state.since), x(end)));
+                    let since = process_state.since;
+                    let outage = (process_state.status != Status::Up).then_some(since);
+                    lane.bars.push(Bar {
+                        outage,
+                        ..state_label(process_state).bar_over(x(since), x(end))
+                    });
                 }
             }
             drawing.lanes.push(lane);

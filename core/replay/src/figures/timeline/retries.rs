@@ -1,4 +1,6 @@
-//! Draws the attempts of the requests that are being retried when the retry rate peaks.
+//! Draws the attempts of the requests that are being retried when the retry rate peaks. After a change, it keeps the requests of the earlier peak.
+
+use std::sync::{Arc, Mutex, PoisonError};
 
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -20,10 +22,22 @@ use crate::figures::{Body, Source};
 /// The part of the time axis that the attempts fill. The rest leaves room for the last label.
 const AXIS_FILL_FRACTION: f64 = 0.92;
 
-#[derive(Debug, Default)]
+type TimeRange = (Instant, Instant);
+
+#[derive(Debug)]
 pub(super) struct RetryTimeline {
+    /// The attempts on the route with the most retries.
+    attempts: Vec<Attempt>,
+    peak: Arc<Excerpt>,
+    /// The excerpt of the last example that was asked for.
+    kept: Mutex<Arc<Excerpt>>,
+}
+
+/// The requests that arrive in one time range.
+#[derive(Debug, Default)]
+struct Excerpt {
     drawing: Drawing,
-    range: (Instant, Instant),
+    range: TimeRange,
     /// The attempts in the time range that is drawn.
     attempts: Vec<Attempt>,
 }
@@ -34,23 +48,53 @@ impl RetryTimeline {
         route_attempts.retain(|attempt| {
             !attempt.is_handshake() && (attempt.request as usize) < recording.operations.len()
         });
-        let mut retries_per_route = vec![0; plan.shape.routes.len()];
+        let mut retries_per_route = vec![None; plan.shape.routes.len()];
         for attempt in &route_attempts {
-            retries_per_route[usize::from(attempt.route)] += u32::from(attempt.number > 1);
+            *retries_per_route[usize::from(attempt.route)].get_or_insert(0) +=
+                u32::from(attempt.number > 1);
         }
         let route =
             (0..retries_per_route.len()).max_by_key(|route| retries_per_route[*route]).unwrap_or(0);
         route_attempts.retain(|attempt| usize::from(attempt.route) == route);
-        let (requests, range) = peak_requests(recording, &route_attempts);
-        let mut figure = Self { range, ..Self::default() };
-        if requests.is_empty() {
-            figure.drawing.callout = Style::Good.label("No request is retried");
-            figure.drawing.lanes = empty_client_lanes(plan);
-            return figure;
+        let peak = peak_arrivals(recording, &route_attempts)
+            .and_then(|arrivals| Excerpt::new((plan, recording), &route_attempts, arrivals));
+        let peak = Arc::new(peak.unwrap_or_else(|| Excerpt::without_retries(plan)));
+        Self { attempts: route_attempts, kept: Mutex::new(Arc::clone(&peak)), peak }
+    }
+
+    /// The excerpt of an example, or else that of this run's peak.
+    fn excerpt(&self, run: (&Plan, &Recording), partner: Option<Partner>) -> Arc<Excerpt> {
+        let Some(Partner::Arrivals(first, last)) = partner else {
+            return Arc::clone(&self.peak);
+        };
+        let mut kept = self.kept.lock().unwrap_or_else(PoisonError::into_inner);
+        if kept.drawing.partner != partner {
+            let excerpt = Excerpt::new(run, &self.attempts, (first, last));
+            *kept = excerpt.map_or_else(|| Arc::clone(&self.peak), Arc::new);
         }
+        Arc::clone(&kept)
+    }
+}
+
+impl Excerpt {
+    fn without_retries(plan: &Plan) -> Self {
+        let callout = Style::Good.label("No request is retried");
+        let drawing = Drawing { callout, lanes: empty_client_lanes(plan), ..Drawing::default() };
+        Self { drawing, ..Self::default() }
+    }
+
+    /// `None` if no request with these arrivals has one of the `attempts`.
+    fn new(
+        (plan, recording): (&Plan, &Recording),
+        attempts: &[Attempt],
+        arrivals: TimeRange,
+    ) -> Option<Self> {
+        let (requests, range) = arriving_requests(recording, attempts, arrivals)?;
+        let mut figure = Self { range, ..Self::default() };
         let x = |at| 0.01 + AXIS_FILL_FRACTION * time_fraction(range.0, range.1, at);
         let mut retry_histogram = vec![(0, 0); HISTOGRAM_BINS];
         figure.drawing.histogram.clone_from(&retry_histogram);
+        let mut route_attempts = attempts.to_vec();
         route_attempts.retain(|attempt| (range.0..=range.1).contains(&attempt.sent));
         for attempt in &route_attempts {
             add_to_histogram(
@@ -60,6 +104,7 @@ impl RetryTimeline {
             );
             add_to_histogram(&mut retry_histogram, x(attempt.sent), attempt.number > 1);
         }
+        let route = usize::from(attempts[0].route);
         let topology = &plan.shape.topology;
         let caller = &topology.nodes[topology.routes[route].from as usize];
         let noun = if plan.shape.traits[topology.routes[route].from as usize].sends {
@@ -83,17 +128,29 @@ impl RetryTimeline {
             linear_ticks(range.0.as_secs() - 0.01 * axis_seconds, axis_seconds, false);
         figure.drawing.histogram_labels =
             ["Attempts".to_owned(), format!("max {}/bar", peak_count(&figure.drawing.histogram))];
-        figure.drawing.callout = if has_waves(&retry_histogram) {
+        figure.drawing.callout = if requests.iter().all(|(_, is_retried)| !is_retried) {
+            Style::Plain.label("None of these requests is retried")
+        } else if has_waves(&retry_histogram) {
             Style::Repeat.label("Retries arrive together, in waves")
         } else {
             Style::Repeat.label("Retries are spread over time")
         };
+        figure.drawing.partner = Some(Partner::Arrivals(arrivals.0, arrivals.1));
         figure.attempts = route_attempts;
-        figure
+        Some(figure)
     }
 
     fn axis(&self) -> Axis {
         Axis::new(vec![self.range.0, self.range.1], (0.01, 0.99 - AXIS_FILL_FRACTION))
+    }
+
+    fn episode(&self, focus: Focus) -> Option<Episode> {
+        if self.attempts.is_empty()
+            || focus.request.is_some_and(|request| self.attempts_of(request).is_none())
+        {
+            return None;
+        }
+        self.axis().episode(focus)
     }
 
     fn attempts_of(&self, request: u32) -> Option<Vec<&Attempt>> {
@@ -111,8 +168,8 @@ fn empty_client_lanes(plan: &Plan) -> Vec<Lane> {
     clients.map(lane).collect()
 }
 
-/// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
-fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
+/// The first and last arrival of the retried requests that are in flight in the time bin with the most retries.
+fn peak_arrivals(recording: &Recording, attempts: &[Attempt]) -> Option<TimeRange> {
     let course = TimeAxis::of(recording);
     let retry_counts = course
         .count(attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| attempt.sent));
@@ -126,34 +183,60 @@ fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Ins
             span.1 = Some(attempt.sent);
         }
     }
-    let mut requests = Vec::new();
-    let mut range = (Instant::NEVER, Instant::ZERO);
-    for (request, (first, last)) in (0..).zip(spans) {
-        if let Some(last) =
-            last.filter(|last| (course.bin_of(first)..=course.bin_of(*last)).contains(&bin))
-        {
-            requests.push(request);
-            range = (range.0.min(first), range.1.max(last));
-        }
-    }
-    (requests, range)
+    let is_in_peak = |(first, last): &(Instant, Option<Instant>)| {
+        last.is_some_and(|last| (course.bin_of(*first)..=course.bin_of(last)).contains(&bin))
+    };
+    let first = &recording.operations[spans.iter().position(is_in_peak)?];
+    let last = &recording.operations[spans.iter().rposition(is_in_peak)?];
+    Some((first.arrived, last.arrived))
 }
 
-/// An evenly spaced sample of the requests. If the sample would show no failure, a failed request is inserted in third place, which even a small
-/// figure shows.
-fn sample_evenly(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
+/// The requests with these arrivals, each with whether it is retried, and the time range of their attempts.
+fn arriving_requests(
+    recording: &Recording,
+    attempts: &[Attempt],
+    (first, last): TimeRange,
+) -> Option<(Vec<(u32, bool)>, TimeRange)> {
+    let mut is_retried = vec![None; recording.operations.len()];
+    let mut range = (Instant::NEVER, Instant::ZERO);
+    let mut last_end = Instant::ZERO;
+    for attempt in attempts {
+        if (first..=last).contains(&recording.operations[attempt.request as usize].arrived) {
+            *is_retried[attempt.request as usize].get_or_insert(false) |= attempt.number > 1;
+            range = (range.0.min(attempt.sent), range.1.max(attempt.sent));
+            last_end = last_end.max(attempt.ended);
+        }
+    }
+    if !is_retried.contains(&Some(true)) {
+        range.1 = last_end.min(recording.end);
+    }
+    let requests: Vec<_> =
+        (0..).zip(is_retried).filter_map(|(id, flag)| Some((id, flag?))).collect();
+    (!requests.is_empty()).then_some((requests, range))
+}
+
+/// One of each equal part of the requests, a retried one if possible. If they would show no failure, a failed request takes the third place, which
+/// even a small figure shows.
+fn sample_evenly(
+    recording: &Recording,
+    requests: &[(u32, bool)],
+    attempts: &[Attempt],
+) -> Vec<u32> {
+    let pick = |part: &[(u32, bool)]| {
+        part.iter().find(|(_, is_retried)| *is_retried).unwrap_or(&part[0]).0
+    };
     let mut sample: Vec<_> =
-        requests.iter().copied().step_by(requests.len().div_ceil(MAX_LANES)).collect();
-    let retried_requests =
-        attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| &attempt.request);
-    let failed_request =
-        requests.iter().chain(retried_requests).find(|request| has_failed(recording, **request));
-    if let Some(&failed) = failed_request
-        .filter(|_| !sample.iter().skip(1).any(|request| has_failed(recording, *request)))
+        requests.chunks(requests.len().div_ceil(MAX_LANES)).map(pick).collect();
+    let retried =
+        attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| attempt.request);
+    let mut candidates = requests.iter().map(|(id, _)| *id).chain(retried);
+    if !sample.iter().skip(1).any(|request| has_failed(recording, *request))
+        && let Some(failed) = candidates.find(|id| *id != sample[0] && has_failed(recording, *id))
     {
-        sample.retain(|request| *request != failed);
-        sample.insert(sample.len().min(2), failed);
-        sample.truncate(MAX_LANES);
+        match sample.get_mut(2) {
+            Some(third) => *third = failed,
+            None => sample.push(failed),
+        }
     }
     sample
 }
@@ -217,20 +300,21 @@ impl Source for RetryTimeline {
 
     /// Draws the lanes, with the focused request in the first lane.
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let mut drawing = self.drawing.clone();
-        if self.attempts.is_empty() {
+        let excerpt = self.excerpt((moment.plan, moment.recording), moment.partner());
+        let mut drawing = excerpt.drawing.clone();
+        if excerpt.attempts.is_empty() {
             drawing.now = time_fraction(Instant::ZERO, moment.recording.end, moment.at);
             return drawing;
         }
-        let axis = self.axis();
+        let axis = excerpt.axis();
         if let Some(attempts) =
-            moment.focused_request().and_then(|request| self.attempts_of(request))
+            moment.focused_request().and_then(|request| excerpt.attempts_of(request))
         {
             drawing.lanes[0].bars.clear();
             fill_lane(
                 &mut drawing.lanes[0],
                 &attempts,
-                &|at| axis.x_at(at.min(self.range.1)),
+                &|at| axis.x_at(at.min(excerpt.range.1)),
                 moment.recording,
             );
             drawing.focus = moment.focus;
@@ -243,18 +327,13 @@ impl Source for RetryTimeline {
         &self,
         run: (&Plan, &Recording),
         focus: Focus,
-        _: Option<Partner>,
+        partner: Option<Partner>,
     ) -> Option<Episode> {
-        let whole = self.episode(run, Focus::instant(focus.at));
+        let whole = self.excerpt(run, partner).episode(Focus::instant(focus.at));
         Some(Episode { focus, ..whole.unwrap_or(Episode::at(focus, focus.at)) })
     }
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        if self.attempts.is_empty()
-            || focus.request.is_some_and(|request| self.attempts_of(request).is_none())
-        {
-            return None;
-        }
-        self.axis().episode(focus)
+        self.peak.episode(focus)
     }
 }

@@ -14,14 +14,14 @@ use crate::figures::causes::effect_with_cause;
 use crate::figures::consensus::{Caption, outage_label};
 use crate::figures::drawing::{Label, Style};
 
-/// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
+/// The callout, and the cause that it states. `at` is the instant within the transaction that is nearest to the cursor.
 pub(super) fn build(
     index: &TransactionIndex,
     moment: &RunSnapshot<'_>,
     record: &TransactionRecord,
     waiters: &[Option<LockWaiter<'_>>],
     at: Instant,
-) -> Label {
+) -> (Label, Option<Cause>) {
     let lanes = index.fault_lanes(record, at);
     let (stage, caption) = caption::stage_and_caption(index, record, &lanes, at);
     let unresponsive_at =
@@ -72,10 +72,11 @@ pub(super) fn build(
         _ => (Style::Plain, "", None),
     };
     if cause.is_some() {
-        return style.label(effect_with_cause(moment.plan, effect, cause));
+        return (style.label(effect_with_cause(moment.plan, effect, cause)), cause);
     }
-    participant_label(moment, record, stage, at)
-        .unwrap_or_else(|| stage_label(stage, caption, is_stuck_order(index, record, at)))
+    let label = participant_label(moment, record, stage, at)
+        .unwrap_or_else(|| stage_label(stage, caption, is_stuck_order(index, record, at)));
+    (label, None)
 }
 
 /// The callout for a participant that tears its saga or holds a duplicate reservation, or whose missing vote has aborted the transaction.

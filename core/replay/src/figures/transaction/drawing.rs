@@ -25,10 +25,9 @@ pub(super) fn of(
     let plan = cursor.plan;
     let axis = contention::axis(record, &waiters);
     let until = cursor.at.min(record.ended).max(record.started);
-    let mut drawing = Drawing {
-        callout: callout::build(index, cursor, record, &waiters, until),
-        ..Drawing::default()
-    };
+    let mut drawing = Drawing::default();
+    let (callout, cause) = callout::build(index, cursor, record, &waiters, until);
+    drawing.set_callout(callout, cause, plan);
     let own_wait = index.lock_wait_of(record);
     for (&process, rank) in record.lane_processes.iter().zip(0..) {
         let mut lane = empty_lane(plan, process, rank);
@@ -217,6 +216,7 @@ fn add_messages(
             // If the saga ends consistent all the same, the order matters only until the late event has arrived.
             let is_stuck = record.ended == Instant::NEVER;
             if message.arrives <= until && (is_stuck || until < due) {
+                drawing.callout_cause = None;
                 drawing.callout =
                     if is_stuck { Style::Bad } else { Style::Waiting }.label(format!(
                         "{}: {message_name} arrives before {}",
