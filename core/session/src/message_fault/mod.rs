@@ -91,7 +91,7 @@ pub(crate) fn update(
     }
     edited.set("faults", faults.clone().into())?;
     // The caller reports an invalid document.
-    if let Some(retimed) = with_current_times(edited.clone(), faults, seed, store) {
+    if let Some(retimed) = with_current_times(edited.clone(), Some(before), faults, seed, store) {
         *edited = retimed;
     }
     Ok(true)
@@ -126,9 +126,10 @@ fn refer_to(
 }
 
 /// Switches the message faults off, and then on again in the order of their messages, because each changes the run after it. A fault whose message is
-/// not found stays off.
+/// not found stays off. `before` is the design before an edit.
 fn with_current_times(
     mut document: Document,
+    mut before: Option<&Document>,
     mut faults: Vec<Value>,
     seed: u32,
     store: &RunStore,
@@ -148,6 +149,20 @@ fn with_current_times(
         }
         let (plan, recording) = store.recording(&document, seed)?;
         let run = TracedRun { plan, recording };
+        if let Some(before) = before.take().filter(|_| run.has_several_clients())
+            && let Some((plan, recording)) = store.recording(before, seed)
+        {
+            let earlier = TracedRun { plan, recording };
+            for (index, reference) in &mut pending {
+                let was_there =
+                    faults_of(before).iter().any(|old| MessageRef::of(old) == Some(*reference));
+                if let Some(id) = reference.request.filter(|_| was_there) {
+                    reference.request = run.renumbered(&earlier, id).or(Some(id));
+                    MessageRef { is_missing: true, ..*reference }.write_to(&mut faults[*index]);
+                }
+            }
+            document.set("faults", faults.clone().into()).ok()?;
+        }
         let starts = pending.iter().enumerate().filter_map(|(position, (_, reference))| {
             Some((reference.timing.start(&run.message(reference)?), position))
         });

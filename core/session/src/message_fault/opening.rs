@@ -21,7 +21,7 @@ fn retime(document: &mut Document, seed: u32) {
         let faults = faults_of(document).to_vec();
         // An invalid document is reported when it runs.
         if let Some(retimed) =
-            with_current_times(document.clone(), faults, seed, &RunStore::default())
+            with_current_times(document.clone(), None, faults, seed, &RunStore::default())
         {
             *document = retimed;
         }

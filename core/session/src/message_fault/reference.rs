@@ -1,4 +1,6 @@
 //! Identifies a message across the runs of a design: the request that it serves, its channel, and its position among such messages.
+//!
+//! The request is stored by its number, which released links contain. An edit finds it again as an [`Example`].
 
 use std::sync::Arc;
 
@@ -8,7 +10,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, TraceEvent};
 use netsplit_engine::vocabulary::Observed;
 use netsplit_replay::internal::drawing::{Message, Transit};
-use netsplit_replay::internal::name_checksum;
+use netsplit_replay::internal::{Example, name_checksum};
 use serde_json::Value;
 
 use super::MessageTiming;
@@ -108,6 +110,23 @@ impl TracedRun {
                 is_missing: false,
             })
         })
+    }
+
+    /// True if several nodes send requests, so that the load of one renumbers those of the others.
+    pub(super) fn has_several_clients(&self) -> bool {
+        self.plan.shape.traits.iter().filter(|traits| traits.sends).count() > 1
+    }
+
+    /// The number that a request of `earlier` has in this run.
+    pub(super) fn renumbered(&self, earlier: &Self, id: u32) -> Option<u32> {
+        let example = Example::of_request((&earlier.plan, &earlier.recording), id)?;
+        let found = example.request_in((&self.plan, &self.recording))?;
+        let [old_client, client] = [earlier, self].map(|run| {
+            let request = run.recording.operations.get(id as usize)?;
+            Some(&run.plan.shape.topology.nodes[usize::from(request.client)].name)
+        });
+        // A name has no room for the original of a substitute, so the number stays while it can.
+        if found.at != example.focus.at && client == old_client { Some(id) } else { found.request }
     }
 
     /// The message that a reference names in this run.

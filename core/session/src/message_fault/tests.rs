@@ -320,3 +320,19 @@ fn a_message_and_its_repetition_are_both_lost_after_a_drag() {
     let drawing = twice.still();
     assert_eq!(drawing.arrows.iter().filter(|arrow| arrow.is_lost).count(), 2);
 }
+
+#[test]
+fn the_load_of_another_client_leaves_a_fault_with_its_request() {
+    let lab = Screen::lab("multi-leader");
+    let acted = lab.lose(&lab.messages()[0]);
+    let hit_request = |screen: &Screen| {
+        let id = MessageRef::of(screen.last_fault()).unwrap().request.unwrap();
+        (id, screen.run.recording.operations[id as usize])
+    };
+    let (id, request) = hit_request(&acted);
+    let client = &acted.run.summary.topology.nodes[usize::from(request.client)].name;
+    let other = if client == "europe" { "america" } else { "europe" };
+    let (new_id, same) = hit_request(&acted.set(&format!("workload.{other}.rate"), "7/s"));
+    assert_ne!(new_id, id);
+    assert_eq!((same.client, same.arrived), (request.client, request.arrived));
+}
