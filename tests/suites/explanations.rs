@@ -2,6 +2,7 @@
 
 mod chains;
 mod change;
+mod diagnosed;
 mod parts;
 mod planted;
 mod search;

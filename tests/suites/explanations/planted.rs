@@ -14,6 +14,8 @@ pub(super) struct PlantedWeakness {
     pub(super) setting: (&'static str, String),
     /// A phrase that appears only in the explanation of the planted mechanism.
     expected_phrase: &'static str,
+    /// The phrase for the change that removes the weakness.
+    cured_phrase: &'static str,
 }
 
 fn design(front: &Value, node: &Value, read_ratio: &str, rng: &mut Dice) -> Value {
@@ -45,7 +47,12 @@ fn planted_weakness(
     value: &str,
     words: &'static str,
 ) -> PlantedWeakness {
-    PlantedWeakness { scenario, setting: (path, value.to_owned()), expected_phrase: words }
+    PlantedWeakness {
+        scenario,
+        setting: (path, value.to_owned()),
+        expected_phrase: words,
+        cured_phrase: words,
+    }
 }
 
 fn crash_fault() -> Value {
@@ -108,7 +115,15 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
     let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "overlap"),
+        PlantedWeakness {
+            cured_phrase: "quorums of weak now overlap",
+            ..planted_weakness(
+                large_read_quorum,
+                "nodes.weak.replication.read",
+                "1",
+                "does not overlap",
+            )
+        },
         planted_weakness(
             with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
@@ -226,13 +241,13 @@ fn change_is_attributed_to_the_planted_cause_not_a_harmless_setting() {
         ][index % 3];
         let bad = with_setting(&bad, path, value);
         for (change, is_better) in [(explain(&good, &bad), false), (explain(&bad, &good), true)] {
+            let phrase = if is_better { plant.cured_phrase } else { plant.expected_phrase };
             let main_effect = change.says.split(". But").next().unwrap();
             assert!(
-                main_effect.contains(plant.expected_phrase)
+                main_effect.contains(phrase)
                     && main_effect.contains("weak")
                     && !main_effect.contains("sound"),
-                "{}: {change:?}",
-                plant.expected_phrase
+                "{phrase}: {change:?}"
             );
             assert_eq!(change.settings, [plant.setting.0], "{change:?}");
             assert_eq!(change.is_better, Some(is_better), "{change:?}");

@@ -1,5 +1,9 @@
 //! A drag moves the example of a screen, and never swaps it.
 
+mod layout;
+mod operations;
+mod screens;
+
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -9,7 +13,7 @@ use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
 use netsplit_core::internal::replay::{Continuity, FinalState, Gesture, Occurrence, occurrence};
 use netsplit_core::internal::session::{
-    Finder, Finding, FindingOptions, all_controls, coarse_scale, default_controls, opening_controls,
+    Finder, Finding, FindingOptions, all_controls, coarse_scale,
 };
 use netsplit_core::link::Link;
 use netsplit_core::presets;
@@ -17,8 +21,6 @@ use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Document, apply};
 use netsplit_core::session::{Design, OpenedLink};
 use netsplit_core::time::Instant;
-use netsplit_picture::geometry::Rect;
-use netsplit_picture::scene::{Element, Shape};
 use netsplit_tests::labs;
 use rayon::prelude::*;
 
@@ -41,6 +43,7 @@ impl Still {
     /// Draws what the page asks for during a drag.
     fn of(run: Run, Finding { clip, figure: id, .. }: &Finding) -> Self {
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
+        measure_causes(&replay, &run);
         let figure =
             replay.figure(&clip.query(id, clip.still, false), Instant::from_secs(clip.still));
         let found = occurrence(&replay, id, clip.example().expect("an example")).expect("a figure");
@@ -62,10 +65,13 @@ impl Still {
 
 impl Opening {
     fn of(lab: &str) -> Self {
-        let document = presets::find(lab).expect("a lab").document();
+        Self::of_design(presets::find(lab).expect("a lab").document(), &FindingOptions::default())
+    }
+
+    fn of_design(document: Document, options: &FindingOptions) -> Self {
         let design = OpenedLink::of(&Link::to(document.clone())).expect("valid").first.0;
         let run = labs::run(&document, 1);
-        let finding = Finding::of(&document, &run, &FindingOptions::default()).expect("valid");
+        let finding = Finding::of(&document, &run, options).expect("valid");
         Self { still: Still::of(run, &finding), document, design, finding }
     }
 
@@ -184,6 +190,7 @@ fn a_missing_operation_gives_way_to_the_nearest_of_its_kind() {
 fn an_election_stays_with_the_crash_that_starts_it() {
     let moved = Opening::of("raft-election").drag("timeout", "700ms");
     assert!((5.6..5.8).contains(&moved.found.still.as_secs()), "{:?}", moved.found.still);
+    assert_eq!(moved.drawing().moved_still, Some(moved.found.still.as_secs()));
     assert!(moved.drawing().cards.iter().any(|card| card.tag.text == "candidate"));
 }
 
@@ -220,92 +227,15 @@ fn a_relieved_thread_pool_stays_on_its_card() {
     assert!(row.slots.iter().map(|(count, _)| count).sum::<u32>() < 4, "{row:?}");
 }
 
-/// The name and the box of the button of each node.
-fn node_boxes(elements: &[Element], boxes: &mut Vec<(String, Rect)>) {
-    for element in elements {
-        let Shape::Group(group) = &element.shape else { continue };
-        if let Some(("data-part", id)) = &group.data {
-            boxes.extend(group.children.iter().filter_map(|child| match child.shape {
-                Shape::Rect { rect, .. } => Some((id.clone(), rect)),
-                _ => None,
-            }));
-        }
-        node_boxes(&group.children, boxes);
-    }
-}
-
-/// The nodes of both figures that are not in the same place.
-fn moved_nodes(figures: [&Figure; 2]) -> Vec<String> {
-    let [before, after] = figures.map(|figure| {
-        let mut boxes = Vec::new();
-        node_boxes(
-            &netsplit_picture::figure::draw_interactive(figure, 1100.0, 440.0).elements,
-            &mut boxes,
-        );
-        boxes
-    });
-    let has_moved = |(id, old): &&(String, Rect)| {
-        let mut places = after.iter().filter(|(other, _)| other == id).peekable();
-        places.peek().is_some()
-            && places.all(|(_, new)| {
-                let shifts =
-                    [new.x - old.x, new.y - old.y, new.width - old.width, new.height - old.height];
-                shifts.iter().any(|shift| shift.abs() > 4.0)
-            })
-    };
-    before.iter().filter(has_moved).map(|(id, _)| id.clone()).collect()
-}
-
-/// Moves each latency or failure slider of a lab's opening screen by a third. Prints the drags after which the operation does not exist.
-fn unsteady_drags(lab: &str) -> Vec<String> {
-    let opening = Opening::of(lab);
-    let Opening { design, document, still, .. } = &opening;
-    let mut problems = Vec::new();
-    let back = Finding::of(document, &still.run, &opening.keeping()).expect("valid");
-    if Still::of(still.run.clone(), &back).figure != still.figure {
-        problems.push(format!("{lab}: there and back is another picture"));
-    }
-    for control in default_controls(design, opening_controls(design, 1)) {
-        let words = ["latency", "delay", "loss", "error", "fail", "slow"];
-        let is_condition = words.iter().any(|word| control.label.to_lowercase().contains(word));
-        let Some((kind, scale)) = coarse_scale(design, control).filter(|_| is_condition) else {
-            continue;
-        };
-        let start = scale.position(kind.parse(&control.text).unwrap_or_default());
-        let third = scale.last().div_ceil(3);
-        let position = if 2 * start < scale.last() { start + third } else { start - third };
-        let value = kind.print(scale.value(position));
-        let drag = format!("{lab}, {}={value}", control.name);
-        let moved = opening.drag(&control.name, &value);
-        if still.drawing().time_map.is_some() {
-            if moved.found.is_substitute {
-                println!("{drag}: the operation does not exist");
-                continue;
-            }
-            let [from, to] = [still, &moved].map(|still| still.found.episode.pace[0].0.as_secs());
-            if moved.drawing().focus != still.drawing().focus || (from - to).abs() > 0.3 {
-                problems.push(format!("{drag}: the operation starts at {to}, not at {from}"));
-            }
-        }
-        let nodes = moved_nodes([&still.figure, &opening.steady(&moved, false)]);
-        if !nodes.is_empty() {
-            let [from, to] = [still, &moved].map(|still| &still.figure.description);
-            problems.push(format!("{drag}: {nodes:?} move, between\n  {from}\n  {to}"));
-        }
-    }
-    problems
-}
-
-/// Takes a lab for each kind of layout, or all labs under `--full`.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn a_drag_keeps_the_example_and_the_places_of_the_nodes() {
-    let sample =
-        ["start", "own-architecture", "saga-orchestration", "raft-election", "retry-rules"];
-    let problems: Vec<_> = crate::claims::selected_labs()
-        .par_iter()
-        .filter(|lab| netsplit_tests::is_full() || sample.contains(&lab.id))
-        .flat_map(|lab| unsteady_drags(lab.id))
-        .collect();
-    assert!(problems.is_empty(), "{}", problems.join("\n"));
+fn the_timeline_of_retries_keeps_its_requests() {
+    let opening = Opening::of("retry-jitter");
+    let before = opening.still.drawing();
+    for (control, value) in [("restart", "900ms"), ("jitter", "full"), ("attempts", "1")] {
+        let moved = opening.drag(control, value);
+        assert!(before.partner.is_some() && moved.drawing().partner == before.partner, "{control}");
+        assert_eq!(moved.drawing().lanes.len(), before.lanes.len(), "{control}");
+        assert_ne!(moved.drawing().lanes, before.lanes, "{control}");
+    }
 }

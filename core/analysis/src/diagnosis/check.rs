@@ -137,8 +137,10 @@ impl Check {
         if let Some(metric) = run.metric(self.id())
             && let Some(value) = value_text(metric)
         {
-            return match split_metric_id(&metric.id).0 {
-                base if base == "availability" || is_latency(base) && !base.contains('_') => {
+            return match split_metric_id(&metric.id) {
+                (base, None)
+                    if base == "availability" || is_latency(base) && !base.contains('_') =>
+                {
                     format!("{} is {value}", metric.id)
                 }
                 _ => format!("\u{201c}{}\u{201d} is {value}", metric.name),

@@ -1,0 +1,67 @@
+//! The diagnosis on a screen agrees with the numbers and the figure beside it.
+
+use netsplit_core::experiment::Run;
+use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::replay::drawing::{self, Style};
+use netsplit_core::internal::replay::set_highlight;
+use netsplit_core::internal::session::{Finding, FindingOptions};
+use netsplit_core::replay::Replay;
+use netsplit_core::time::Instant;
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+fn diagnose(replication: &Value, slo: &str, faults: &[Value]) -> (Run, Finding) {
+    let document = super::document(&json!({
+        "v": 1, "duration": "12s", "warm_up": "1s", "cool_down": "1s", "slos": [slo], "faults": faults,
+        "nodes": { "users": { "kind": "client" }, "db": { "kind": "store", "replication": replication } },
+        "calls": { "users->db": { "timeout": "500ms" } },
+        "workload": { "users": { "loop": "open", "to": "db", "rate": "30/s", "mix": { "reads": "0%", "keys": 1000 } } },
+    }));
+    let run = labs::run(&document, 1);
+    let finding = Finding::of(&document, &run, &FindingOptions::default()).expect("valid");
+    (run, finding)
+}
+
+fn crash(target: &str, at: &str, duration: &str) -> Value {
+    json!({ "fault": "crash", "target": target, "at": at, "duration": duration })
+}
+
+fn part<'a>(finding: &'a Finding, label: &str) -> &'a str {
+    let parts = &finding.diagnosis.as_ref().expect("a failed SLO").parts;
+    &parts.iter().find(|(other, _)| other == label).expect(label).1
+}
+
+#[test]
+fn a_trigger_names_its_metric_by_the_label() {
+    let replication = json!({ "mode": "leader-follower", "acknowledge": "async", "lag": "500ms" });
+    let (run, finding) = diagnose(&replication, "writes_lost <= 0", &[crash("db/1", "3s", "6s")]);
+    let name = &run.summary.metric("writes_lost").unwrap().name;
+    let trigger = part(&finding, "Trigger");
+    assert!(trigger.ends_with(&format!("“{name}” is 0.")), "{trigger}");
+}
+
+#[test]
+fn a_part_of_the_time_without_a_leader_is_not_given_as_the_whole() {
+    let replication = json!({ "mode": "raft", "election_timeout": "700ms" });
+    let (_, finding) = diagnose(&replication, "leaderless <= 1s", &[crash("db", "5s", "2s")]);
+    let cause = part(&finding, "Cause");
+    assert!(
+        cause.ends_with("% of the time without a leader.") && !cause.contains(" s "),
+        "{cause}"
+    );
+}
+
+#[test]
+fn a_harmless_crash_is_quiet_in_a_cluster_and_in_lanes() {
+    let faults = [crash("db/3", "2s", "1s"), crash("db", "5s", "5s")];
+    let (run, finding) = diagnose(&json!({ "mode": "raft" }), "leaderless <= 1s", &faults);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    measure_causes(&replay, &run);
+    set_highlight(&replay, finding.highlight());
+    let draw = |id, at| drawing::of(&replay.figure(id, Instant::from_secs(at)).unwrap()).clone();
+    let styles = [2.5, 7.0].map(|at| draw("consensus", at).cards[2].tag.style);
+    assert_eq!(styles, [Style::Idle, Style::Bad]);
+    let timeline = draw("timeline:replicas", 7.0);
+    let outages = timeline.lanes[2].bars.iter().filter(|bar| bar.label.text == "down");
+    assert_eq!(outages.map(|bar| bar.label.style).collect::<Vec<_>>(), styles);
+}

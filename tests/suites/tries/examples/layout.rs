@@ -1,0 +1,101 @@
+//! A switch or a slider that needs more room moves no node.
+
+use std::cell::RefCell;
+use std::sync::Arc;
+
+use netsplit_core::figures::Figure;
+use netsplit_core::internal::replay::drawing::Drawing;
+use netsplit_core::internal::replay::{Continuity, Gesture, Highlight};
+use netsplit_core::internal::session::FindingOptions;
+use netsplit_core::replay::Replay;
+use netsplit_core::scenario::Document;
+use netsplit_core::time::Instant;
+use netsplit_picture::diagram::Marks;
+use netsplit_picture::internal::{Diagram, Sheet, draw_adjusted};
+use netsplit_tests::labs;
+use serde_json::json;
+
+use super::Opening;
+use super::screens::{STAGE, Screen};
+
+/// A chain of services, each with two replicas. The first has few threads, and the second is slow.
+fn chain(length: usize) -> Opening {
+    let mut design = json!({
+        "v": 1, "duration": "3s", "nodes": { "users": { "kind": "client" } },
+        "workload": { "users": { "loop": "open", "to": "s0", "rate": "100/s" } },
+        "faults": [{ "fault": "slow", "target": "s1", "at": "0s", "factor": 400 }],
+    });
+    for index in 0..length {
+        let mut steps = vec![json!({ "work": "1ms" })];
+        steps.extend((index + 1 < length).then(|| json!({ "call": format!("s{}", index + 1) })));
+        design["nodes"][format!("s{index}")] =
+            json!({ "kind": "service", "replicas": 2, "handlers": { "any": steps } });
+    }
+    design["nodes"]["s0"]["concurrency"] = json!(10);
+    let options = FindingOptions { figure: Some("system".to_owned()), ..FindingOptions::default() };
+    Opening::of_design(Document::parse(&design.to_string()).expect("valid"), &options)
+}
+
+fn before_and_after(opening: &Opening, control: &str, value: &str) -> [Screen; 2] {
+    let steady = opening.steady(&opening.drag(control, value), false);
+    [&*opening.still.figure, &steady].map(Screen::of)
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_new_breaker_takes_its_room_from_the_cards_beside_it() {
+    let off = Opening::of("circuit-breaker").with("breaker", "false");
+    let opening = Opening::of_design(off, &FindingOptions::default());
+    let [before, after] = before_and_after(&opening, "breaker", "true");
+    assert!(after.labels.contains(&"half-open".to_owned()), "{:?}", after.labels);
+    for ((id, old), (_, new)) in before.boxes.iter().zip(&after.boxes) {
+        let bounds = old.united(*new);
+        assert!(
+            bounds.width + bounds.height < old.width + old.height + 1.0,
+            "{id}: {old:?}, {new:?}"
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn bulkheads_resize_only_their_own_card() {
+    let [before, after] = before_and_after(&Opening::of("bulkhead"), "pools", "40, 30, 30");
+    assert!(after.labels.iter().any(|label| label.ends_with("of 40")), "{:?}", after.labels);
+    assert_eq!(before.moved_nodes(&after), ["gateway"]);
+}
+
+#[test]
+fn a_card_splits_in_its_place() {
+    let [before, after] = before_and_after(&chain(4), "errors@s2/1", "50%");
+    // The chips of the replicas have become cards.
+    assert_eq!(before.moved_nodes(&after), ["s2/1", "s2/2"]);
+}
+
+#[test]
+fn the_diagram_keeps_a_relieved_card_open() {
+    let opening = chain(8);
+    let relieved = labs::run(&opening.with("faults.0.factor", "1"), 1);
+    let continuity = RefCell::new(Continuity::<Arc<Figure>>::default());
+    let [before, after] = [(&opening.still.run, 0), (&relieved, 1)].map(|(run, count)| {
+        let frame =
+            Replay::new(run.plan.clone(), run.recording.clone()).frame(Instant::from_secs(2.0));
+        let keep_cards = |drawing: &mut Drawing| {
+            assert_eq!(drawing.cards[1].is_small, count == 1);
+            continuity
+                .borrow_mut()
+                .steady_diagram(drawing, Gesture { count, ..Gesture::default() });
+            assert!(drawing.cards[1].rows.iter().any(|row| row.places == 20));
+        };
+        let diagram = Diagram::new(run.summary.topology.clone(), Vec::new());
+        draw_adjusted(
+            &diagram,
+            &Sheet::fixed(STAGE, &[]),
+            (&frame, Highlight::NONE),
+            &Marks::default(),
+            &keep_cards,
+        )
+        .nodes
+    });
+    assert_eq!(before, after);
+}
