@@ -11,7 +11,7 @@ use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
 use netsplit_picture::internal::{Collage, Diagram, Sheet, draw_diagnosed, draw_figure, with_tags};
 use netsplit_picture::scene::Scene;
-use netsplit_replay::internal::{Highlight, drawing, on_shared_axis};
+use netsplit_replay::internal::{Highlight, Query, drawing, on_shared_axis};
 use netsplit_session::internal::{
     Clip, FindingKey, FindingOptions, FindingRequest, Update, region_latencies,
 };
@@ -77,6 +77,8 @@ pub(crate) struct AnimationProps {
     pub title: String,
     /// Id of the figure; `None` for the architecture diagram.
     pub figure: Option<String>,
+    /// The query of the figure at the cursor, which names the operation on screen.
+    pub still_query: String,
     /// The file format. SVG and PNG show only the start of the time range.
     pub format: Format,
 }
@@ -252,10 +254,15 @@ impl ExportJob {
     fn request_picture(&self, figure: Option<&str>) {
         let run = self.run_id();
         let at = self.frame_times[self.position().1];
-        let is_playing = self.frame_times.len() > 1;
+        let query = |id: &str| match self.props.format {
+            Format::Gif => self.props.clip.query(id, at, true),
+            Format::Svg | Format::Png => {
+                Query { id, is_playing: false, ..Query::parse(&self.props.still_query) }.to_string()
+            }
+        };
         self.awaits_picture.set(true);
         self.client.request(match figure {
-            Some(id) => Request::Figure { run, at, id: self.props.clip.query(id, at, is_playing) },
+            Some(id) => Request::Figure { run, at, id: query(id) },
             None => Request::Frames { run, at: self.frame_times.clone() },
         });
     }

@@ -113,6 +113,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
             theme: state.view.theme(),
             title: subject.title.clone(),
             figure: subject.figure.clone(),
+            still_query: state.playback.figure_query(subject.figure.as_deref().unwrap_or_default()),
             format,
         };
         let animation = animation.clone();

@@ -35,6 +35,14 @@ fn overtaking(metric: &Metric, series: &[Series]) -> Option<(usize, f64)> {
     }
 }
 
+/// The value at a fraction of the track. Next to a position that has not been run, only a range is known.
+fn describe_place(at: f64, series: &Series, kind: Kind, scale: &Scale) -> String {
+    let before = series.iter().rfind(|(other, _)| *other < at).map_or(at, |(other, _)| *other);
+    let [from, to] = [before, at].map(|at| (at * f64::from(scale.last())).round() as u32);
+    let [low, high] = [from, to].map(|position| kind.print(scale.value(position)));
+    if to - from > 1 { format!("between {low} and {high}") } else { format!("at {high}") }
+}
+
 impl RaceCurves {
     pub(in crate::simple) fn of(race: &Race) -> Option<Self> {
         let sides = race.variants().iter().map(|variant| (variant.id, variant.name.clone()));
@@ -60,7 +68,8 @@ impl RaceCurves {
             .find_map(|(index, metric)| Some((index, overtaking(metric, &series_of(metric))?)));
         let (crossing_index, lead) = crossing.unzip();
         let varying = samples.iter().filter_map(|side| first_varying_metric([side, side], metrics));
-        let metric = metrics.get(crossing_index.or(varying.min()).unwrap_or(0));
+        let index = crossing_index.or(varying.min()).unwrap_or(0);
+        let metric = metrics.get(index);
         let series = metric.map(series_of).unwrap_or_default();
         let all_points = series.concat();
         let plots = metric.filter(|_| !all_points.is_empty()).map(|metric| {
@@ -74,14 +83,14 @@ impl RaceCurves {
             html! {
                 <>
                     { for series.iter().map(|points| plot::draw(points, &Series::new(), range)) }
-                    { legend(metric, false, range, &all_points) }
+                    { legend(metric, index == 0, range, &all_points) }
                     <span class="unseen">{ descriptions.collect::<String>() }</span>
                 </>
             }
         });
         let note = lead.map(|(side, at)| {
-            let value = kind.print(scale.value((at * f64::from(scale.last())).round() as u32));
-            html! { <p class="c-note">{ format!("{} overtakes at {value}", self.sides[side].1) }</p> }
+            let place = describe_place(at, &series[side], kind, scale);
+            html! { <p class="c-note">{ format!("{} overtakes {place}", self.sides[side].1) }</p> }
         });
         let point_count = series.iter().map(Vec::len).min().unwrap_or(0);
         html! {
@@ -99,6 +108,14 @@ mod tests {
     use netsplit_base::unit::Unit;
 
     use super::*;
+
+    #[test]
+    fn a_gap_in_the_curves_gives_a_range() {
+        let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
+        let series = vec![(0.0, 1.0), (0.25, 1.0), (0.75, 1.0)];
+        assert_eq!(describe_place(0.25, &series, Kind::Count, &scale), "at 2");
+        assert_eq!(describe_place(0.75, &series, Kind::Count, &scale), "between 2 and 4");
+    }
 
     #[test]
     fn a_design_overtakes_only_with_a_lasting_lead() {
