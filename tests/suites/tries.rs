@@ -5,9 +5,10 @@ mod examples;
 mod findings;
 mod introductions;
 mod openings;
+mod rests;
 
 use netsplit_core::experiment::{lint, validate_tries};
-use netsplit_core::internal::session::step_comparison;
+use netsplit_core::internal::session::{step_comparison, step_rival};
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, StepTarget, Try, changed};
 use netsplit_core::summary::{CheckOutcome, Summary, Verdict};
@@ -20,6 +21,8 @@ struct StepResult<'a> {
     before: &'a Summary,
     /// The run that the page compares the step with.
     compared: Option<Summary>,
+    /// True if both runs are on screen, side by side.
+    is_race: bool,
     after: Summary,
     design: Document,
 }
@@ -34,8 +37,10 @@ impl StepResult<'_> {
             }
         };
         let design = changed(lab, &step.set).expect("the settings are allowed");
-        let compared = step_comparison(lab, index).as_ref().map(run);
-        StepResult { before, compared, after: run(&design), design }
+        let rival = step_rival(&design, index);
+        let is_race = rival.is_some();
+        let compared = rival.or_else(|| step_comparison(lab, index)).as_ref().map(run);
+        StepResult { before, compared, is_race, after: run(&design), design }
     }
 
     /// True if a metric has another value than in the lab, or in the run that the step is compared with.
@@ -55,7 +60,9 @@ impl StepResult<'_> {
 
     fn verdict_changes(&self, id: &str) -> bool {
         let [before, after] = self.verdict_pair(id);
-        before.map(|verdict| verdict.holds) != after.map(|verdict| verdict.holds)
+        let rival = self.compared.iter().filter(|_| self.is_race).map(|run| run.verdict(id));
+        let outcome = |verdict: Option<&Verdict>| verdict.map(|verdict| verdict.holds);
+        rival.chain([before]).any(|other| outcome(other) != outcome(after))
     }
 
     /// True if a verdict is violated and has evidence.
@@ -242,6 +249,11 @@ fn an_invalid_step_is_refused_with_its_path() {
         (json!({ "set": { "rate": "9/s" }, "from": "1ms" }), "from", "a rate such as"),
         (json!({ "from": 2 }), "from", "expected a `control`"),
         (json!({ "cause": "gremlins" }), "cause", "found \"gremlins\""),
+        (json!({ "moment": "31s" }), "moment", "within the run (at most 30s)"),
+        (json!({ "at": "3s", "moment": "2s" }), "moment", "at or after `at` (3s)"),
+        (json!({ "versus": { "colour": "red" } }), "versus", "found the unknown control"),
+        (json!({ "set": { "rate": "9/s" }, "versus": { "rate": "9/s" } }), "versus", "differs"),
+        (json!({ "versus": { "rate": "9/s" }, "sides": ["Calm"] }), "sides", "two names, found 1"),
         (json!({ "at": "31s" }), "at", "within the run (at most 30s)"),
         (json!({ "shows": [{ "metric": "luck" }] }), "shows.0", "found \"luck\""),
         (json!({ "shows": [{ "verdict": "p99" }] }), "shows.0", "linearizable"),

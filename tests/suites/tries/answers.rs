@@ -135,7 +135,10 @@ pub(super) fn misquotes(step: &Try, result: &StepResult<'_>) -> Option<String> {
         texts.join("; ")
     };
     let old_tiles = result.compared.as_ref().map(tiles).unwrap_or_default();
-    let new_tiles = tiles(&result.after);
+    let mut new_tiles = tiles(&result.after);
+    if result.is_race {
+        new_tiles = format!("{old_tiles}; {new_tiles}");
+    }
     let settings = format!("{} {}", step.says, settings_text(&result.design));
     let strays = stray_figures(&step.answer, [&old_tiles, &new_tiles], &settings);
     (!strays.is_empty()).then(|| {

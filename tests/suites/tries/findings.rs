@@ -4,7 +4,9 @@ use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
 use netsplit_core::internal::scenario::Lesson;
-use netsplit_core::internal::session::{Finder, Finding, FindingOptions, step_comparison};
+use netsplit_core::internal::session::{
+    Finder, Finding, FindingOptions, opening_metrics, step_comparison, step_rival, worst_run,
+};
 use netsplit_core::link::Link;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -21,14 +23,18 @@ const MAX_SENTENCE_LENGTH: usize = 220;
 /// The most words in one sentence of an explanation.
 const MAX_WORDS: usize = 25;
 
-struct Screen {
+pub(super) struct Screen {
     run: Run,
-    finding: Finding,
+    pub finding: Finding,
     /// The length of the loop, in seconds of playback.
     loop_seconds: f64,
     /// Frames that are evenly spaced in playback.
-    frames: Vec<Drawing>,
-    still_frame: Drawing,
+    pub frames: Vec<Drawing>,
+    pub still_frame: Drawing,
+    /// These count only on a screen with a written text.
+    pub rest_problems: Vec<String>,
+    /// True if the step's own time has taken the place of its witness.
+    is_at_stated_time: bool,
     cut_callouts: Vec<String>,
 }
 
@@ -39,20 +45,37 @@ impl Screen {
         before: Option<&Document>,
         step: Option<u32>,
     ) -> Self {
+        Self::with_brief(
+            finder,
+            document,
+            before,
+            &FindingOptions { step, ..FindingOptions::default() },
+        )
+    }
+
+    fn with_brief(
+        finder: &mut Finder,
+        document: &Document,
+        before: Option<&Document>,
+        brief: &FindingOptions,
+    ) -> Self {
         let run = labs::run(document, 1);
-        let finding = finder
-            .find(document, &run, before, &FindingOptions { step, ..FindingOptions::default() })
-            .expect("valid");
+        let finding = finder.find(document, &run, before, brief).expect("valid");
         let clip = &finding.clip;
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         let design = OpenedLink::of(&Link::to(document.clone())).expect("valid").first.0;
         measure_causes(&replay, &run);
         let mut cut_callouts = Vec::new();
+        let mut fitted_callouts = Vec::new();
         let mut draw = |at, is_playing| {
             let figure =
                 replay.figure(&clip.query(&finding.figure, at, is_playing), Instant::from_secs(at));
-            cut_callouts.extend(figure.iter().flat_map(crate::figures::cut_callout_lines));
-            figure.map(|figure| drawing::of(&figure).clone()).unwrap_or_default()
+            let drawn = figure.as_ref().map(drawing::of).cloned().unwrap_or_default();
+            if !fitted_callouts.contains(&drawn.callout) {
+                fitted_callouts.push(drawn.callout.clone());
+                cut_callouts.extend(figure.iter().flat_map(crate::figures::cut_callout_lines));
+            }
+            drawn
         };
         let speed = clip.speed(&design.outline);
         Self {
@@ -60,23 +83,43 @@ impl Screen {
                 / SpeedProfile::default_speed(run.summary.duration),
             frames: speed.instants(clip.range, 24).into_iter().map(|at| draw(at, true)).collect(),
             still_frame: draw(clip.still, false),
+            rest_problems: super::rests::problems(clip, &design.outline, draw),
+            is_at_stated_time: brief
+                .step
+                .is_some_and(|index| Lesson::of(document, index as usize).moment.is_some())
+                && clip.focus.is_none(),
             cut_callouts,
             run,
             finding,
         }
     }
 
-    fn of_step(finder: &mut Finder, base: &Document, index: u32) -> Self {
-        let settings = &base.scenario().expect("valid").story.tries.0[index as usize].set;
-        Self::new(
-            finder,
-            &changed(base, settings).expect("valid"),
-            step_comparison(base, index).as_ref(),
-            Some(index),
-        )
+    pub(super) fn of_step(finder: &mut Finder, base: &Document, index: u32) -> Self {
+        Self::of_step_with(finder, base, index, false)
     }
 
-    fn of_lab(id: &str, number: u32) -> Self {
+    /// In a race, this is the side that drives playback.
+    fn of_step_with(finder: &mut Finder, base: &Document, index: u32, is_answered: bool) -> Self {
+        let scenario = base.scenario().expect("valid");
+        let design = changed(base, &scenario.story.tries.0[index as usize].set).expect("valid");
+        let brief = FindingOptions { step: Some(index), is_answered, ..FindingOptions::default() };
+        let Some(rival) = step_rival(&design, index) else {
+            return Self::with_brief(
+                finder,
+                &design,
+                step_comparison(base, index).as_ref(),
+                &brief,
+            );
+        };
+        let sides = [rival, design];
+        let summaries = sides.each_ref().map(|side| labs::run(side, 1).summary);
+        let lab = OpenedLink::of(&Link::to(base.clone())).expect("valid").original;
+        let ids = opening_metrics(&lab.outline, brief.step, &summaries[1]);
+        let headline = ids.iter().find(|id| summaries.iter().any(|side| side.metric(id).is_some()));
+        Self::with_brief(finder, &sides[worst_run(summaries.iter(), headline)], None, &brief)
+    }
+
+    pub(super) fn of_lab(id: &str, number: u32) -> Self {
         Self::of_step(
             &mut Finder::default(),
             &presets::find(id).expect("a lab").document(),
@@ -101,17 +144,25 @@ impl Screen {
         })
     }
 
+    fn sentence_problem(&self) -> Option<String> {
+        let says = &self.finding.says;
+        let is_long = says.chars().count() > MAX_SENTENCE_LENGTH
+            || says.split(". ").any(|sentence| sentence.split(' ').count() > MAX_WORDS);
+        is_long.then(|| format!("the explanation is too long: {says}"))
+    }
+
+    fn cause_problem(&self, lesson: &Lesson) -> Option<String> {
+        let Finding { cause, says, .. } = &self.finding;
+        (*cause != lesson.cause)
+            .then(|| format!("it teaches {:?}, but shows {cause:?}: {says}", lesson.cause))
+    }
+
     fn problems(&self) -> Vec<String> {
         let finding = &self.finding;
         let mut problems = self.cut_callouts.clone();
         problems.dedup();
-        if finding.cause.is_some() && !self.draws_witness() {
+        if finding.cause.is_some() && !self.is_at_stated_time && !self.draws_witness() {
             problems.push("the loop does not draw the witness".to_owned());
-        }
-        if finding.says.chars().count() > MAX_SENTENCE_LENGTH
-            || finding.says.split(". ").any(|sentence| sentence.split(' ').count() > MAX_WORDS)
-        {
-            problems.push(format!("the explanation is too long: {}", finding.says));
         }
         if !(2.0..=25.0).contains(&self.loop_seconds) {
             problems.push(format!("the loop plays for {:.1} s", self.loop_seconds));
@@ -123,42 +174,36 @@ impl Screen {
     }
 }
 
-/// Beside a written answer, the page saves the other seeds. It must still show the same cause.
-fn answered_problem(
-    finder: &mut Finder,
-    lab: &Document,
-    index: u32,
-    screen: &Screen,
-) -> Option<String> {
-    let settings = &lab.scenario().expect("a lab").story.tries.0[index as usize].set;
-    let document = changed(lab, settings).expect("valid");
-    let brief =
-        FindingOptions { step: Some(index), is_answered: true, ..FindingOptions::default() };
-    let answered = finder
-        .find(&document, &screen.run, step_comparison(lab, index).as_ref(), &brief)
-        .expect("valid");
-    let [found, expected] = [&answered.cause, &screen.finding.cause];
-    (found != expected).then(|| format!("beside its answer it shows {found:?}, not {expected:?}"))
+/// Without its written answer, a step gets a sentence that other seeds confirm. It must still show the same cause.
+fn unanswered_problems(finder: &mut Finder, lab: &Document, index: u32) -> Vec<String> {
+    let screen = Screen::of_step(finder, lab, index);
+    let mut problems = screen.problems();
+    problems.extend(screen.sentence_problem());
+    problems.extend(screen.cause_problem(&Lesson::of(lab, index as usize)));
+    problems
 }
 
 /// The problems of a lab's opening screen, which is step 0, and of its steps.
 fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let mut finder = Finder::default();
-    let opening_screen = Screen::new(&mut finder, lab, None, None);
+    let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+    let opening_screen = Screen::with_brief(&mut finder, lab, None, &brief);
     let mut by_step = vec![opening_screen.problems()];
+    by_step[0].extend(opening_screen.sentence_problem());
+    by_step[0].extend(opening_screen.rest_problems);
+    let is_on_path = presets::learning_paths().iter().any(|path| path.labs.contains(&id));
     for (step, index) in lab.scenario().expect("a lab").story.tries.0.iter().zip(0..) {
-        let screen = Screen::of_step(&mut finder, lab, index);
-        let taught = Lesson::of(lab, index as usize).cause;
+        let screen = Screen::of_step_with(&mut finder, lab, index, true);
+        let lesson = Lesson::of(lab, index as usize);
         let finding = &screen.finding;
-        let mut problems = screen.problems();
-        println!("{id}, step {}: {}", index + 1, finding.says);
-        if finding.cause != taught {
-            problems.push(format!(
-                "it teaches {taught:?}, but shows {:?}: {}",
-                finding.cause, finding.says
-            ));
+        let mut problems = [screen.problems(), screen.rest_problems.clone()].concat();
+        problems.extend(screen.cause_problem(&lesson));
+        if netsplit_tests::is_full() || is_on_path && index == 0 {
+            problems.extend(unanswered_problems(&mut finder, lab, index));
         }
-        problems.extend(answered_problem(&mut finder, lab, index, &screen));
+        if lesson.moment.is_some_and(|at| (at.as_secs() - finding.clip.still).abs() > 1e-9) {
+            problems.push(format!("it rests at {} s, not at its moment", finding.clip.still));
+        }
         if step.at.is_some_and(|at| (at.as_secs() - finding.clip.range.0).abs() > 1e-9) {
             problems.push(format!(
                 "the loop {:?} does not start at the step's time",
@@ -173,14 +218,12 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
         .collect()
 }
 
-/// Takes the labs of the learning paths, or all labs under `--full`.
+/// Plays every step beside its answer. A sample also plays without it, and all do under `--full`.
 #[test]
 #[ignore = "slow: cargo xtask test"]
-fn every_step_shows_a_witness_of_its_cause() {
-    let is_on_path = |id| presets::learning_paths().iter().any(|path| path.labs.contains(&id));
+fn every_step_shows_a_witness_of_its_cause_and_rests_at_its_moment() {
     let problems: Vec<_> = crate::claims::selected_labs()
         .par_iter()
-        .filter(|lab| netsplit_tests::is_full() || is_on_path(lab.id))
         .flat_map(|lab| lab_problems(lab.id, &lab.document()))
         .collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));
@@ -215,7 +258,7 @@ fn a_write_fails_beside_the_replica_that_is_down() {
     assert!(!run.recording.operations[still.focus.unwrap().request.unwrap() as usize].is_success());
 }
 
-fn custom_design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
+pub(super) fn custom_design(nodes: Value, rate: &str, slos: &[&str]) -> Document {
     let mut scenario = json!({
         "v": 1, "duration": "10s", "slos": slos, "network": { "latency": "20ms" },
         "workload": { "users": { "loop": "open", "to": "front", "rate": rate, "mix": { "reads": "50%", "keys": 2 } } },
@@ -270,6 +313,7 @@ fn a_custom_design_opens_on_its_failing_slo() {
         );
         assert!(finding.cause.is_some() && !finding.says.is_empty(), "{finding:?}");
         assert_eq!(screen.problems(), [""; 0], "{metric}");
+        assert_eq!(screen.sentence_problem(), None);
     }
 }
 

@@ -1,0 +1,69 @@
+//! Playback slows down at the moment that a written text describes, and rests there on the paused picture.
+
+use netsplit_core::internal::replay::drawing::{Drawing, Style};
+use netsplit_core::internal::session::{Clip, Finder};
+use netsplit_core::session::{Outline, SpeedProfile};
+use serde_json::json;
+
+use super::findings::{Screen, custom_design};
+
+const FRAMES_PER_SECOND: usize = 24;
+
+/// How the playback of a loop misses its still frame. `draw` takes an instant and whether the figure plays.
+pub(super) fn problems(
+    clip: &Clip,
+    outline: &Outline,
+    mut draw: impl FnMut(f64, bool) -> Drawing,
+) -> Vec<String> {
+    let Some(at) = clip.rest_time() else {
+        return vec!["playback does not rest".to_owned()];
+    };
+    let speed = clip.speed(outline);
+    let frame_distance = SpeedProfile::default_speed(outline.duration) / FRAMES_PER_SECOND as f64;
+    let moving_count = (speed.distance(clip.range.0, clip.range.1) / frame_distance) as usize;
+    let times = speed.instants(clip.range, moving_count + 2 * FRAMES_PER_SECOND + 2);
+    let resting_count = times.iter().filter(|time| time.total_cmp(&at).is_eq()).count();
+    let resting = draw(at, true);
+    let checks = [
+        (resting_count >= 2 * FRAMES_PER_SECOND, "the rest is shorter than two seconds"),
+        (
+            speed.advance(at - 1e-9, frame_distance) - at < frame_distance / 3.0,
+            "playback does not slow down",
+        ),
+        (resting == draw(clip.still, false), "the rest does not show the paused picture"),
+        (
+            clip.is_off_topic(&resting, at, true) == clip.hides_callouts(at),
+            "the rest hides its own callout",
+        ),
+    ];
+    checks.iter().filter(|(holds, _)| !holds).map(|(_, problem)| (*problem).to_owned()).collect()
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_snapshot_is_labelled_while_its_step_plays() {
+    let screen = Screen::of_lab("raft-replication", 6);
+    let is_labelled =
+        |frame: &&Drawing| frame.tokens.iter().any(|token| token.label.text == "InstallSnapshot");
+    assert!(screen.frames.iter().filter(is_labelled).count() >= screen.frames.len() / 6);
+}
+
+#[test]
+fn a_step_shows_only_the_callout_of_its_moment() {
+    let mut document = custom_design(json!({ "front": { "kind": "service" } }), "20/s", &[]);
+    document.intervene(json!({ "fault": "crash", "target": "front", "at": "4s" }));
+    for has_callout in [true, false] {
+        let step =
+            json!({ "says": "It is down.", "at": "3s", "moment": "4.5s", "callout": has_callout });
+        document.set("story.tries", json!([step])).unwrap();
+        let screen = Screen::of_step(&mut Finder::default(), &document, 0);
+        let clip = &screen.finding.clip;
+        assert_eq!((clip.range.0, clip.rest_time()), (3.0, Some(4.5)));
+        assert_eq!(screen.rest_problems, [""; 0]);
+        let healthy = &screen.frames[0];
+        assert_eq!(healthy.callout.style, Style::Good);
+        assert!(clip.is_off_topic(healthy, 3.0, true));
+        assert_eq!(clip.is_off_topic(healthy, 3.0, false), !has_callout);
+        assert_eq!(clip.is_off_topic(&screen.still_frame, 4.5, true), !has_callout);
+    }
+}
