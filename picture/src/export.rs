@@ -5,11 +5,12 @@ use std::sync::{Arc, OnceLock};
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Highlight, on_shared_axis, set_highlight};
+use netsplit_replay::internal::{Highlight, Query, on_shared_axis, set_highlight};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
+use netsplit_session::internal::Clip;
 
 use crate::chart::{self, ChartOptions};
 use crate::diagram::{Diagram, Marks};
@@ -33,6 +34,8 @@ pub struct Renderer<'a> {
     pub(crate) highlight: Highlight,
     /// The time axes of all sides, if the run is one side of a race.
     pub(crate) axes: Vec<TimeMap>,
+    /// The loop of a poster, which leaves out the callouts that the page hides.
+    pub(crate) clip: Option<&'a Clip>,
     sheet: Sheet,
     size: (f64, f64),
 }
@@ -60,6 +63,7 @@ impl<'a> Renderer<'a> {
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
             axes: Vec::new(),
+            clip: None,
             sheet: if height.is_some() {
                 Sheet::fixed(size, &positions)
             } else {
@@ -93,14 +97,18 @@ impl<'a> Renderer<'a> {
         set_highlight(&self.replay, &self.highlight);
         let snapshot = self.replay.figure(id, at).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
-            not_found(
-                "figure",
-                netsplit_replay::internal::Query::parse(id).id,
-                [DIAGRAM.to_owned()].into_iter().chain(ids),
-            )
+            not_found("figure", Query::parse(id).id, [DIAGRAM.to_owned()].into_iter().chain(ids))
         })?;
         let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
-        Ok(figure::draw_on(&snapshot, &self.sheet, false).0)
+        let (mut scene, _) = figure::draw_on(&snapshot, &self.sheet, false);
+        let is_playing = Query::parse(id).is_playing;
+        if self
+            .clip
+            .is_some_and(|clip| clip.is_off_topic(drawing::of(&snapshot), snapshot.at, is_playing))
+        {
+            scene.elements.retain(|layer| layer.class != "f-callout");
+        }
+        Ok(scene)
     }
 
     /// The time axis of a figure that follows one operation.

@@ -12,11 +12,12 @@ use netsplit_replay::figures;
 use netsplit_replay::internal::Highlight;
 use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{DIAGRAM, opening_text, question, value_text};
+use netsplit_scenario::internal::{DIAGRAM, Lesson, opening_text, question, value_text};
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::{Document, Scenario, Try};
 use netsplit_session::internal::{
-    Clip, Finder, Finding, FindingOptions, differing_metric, step_comparison, worst_run,
+    Clip, Differences, Finder, Finding, FindingOptions, differing_metric, opening_metrics,
+    step_comparison, step_rival, worst_run,
 };
 use netsplit_session::session::{OpenedLink, Outline};
 
@@ -83,10 +84,12 @@ impl Poster {
         for variant in &block.variants {
             let design = variant_document(variant, &document)?;
             let run = runner::run(&design, variant.seed.unwrap_or(link.seed))?;
-            runs.push((variant.name.as_str(), run, design));
+            runs.push((variant.name.clone(), run, design));
         }
         if runs.is_empty() {
-            runs.push(("", runner::run(&document, link.seed)?, document.clone()));
+            for (name, design) in step_sides(&document, index)? {
+                runs.push((name, runner::run(&design, link.seed)?, design));
+            }
         }
         let design = OpenedLink::of(&Link::to(document))?.first.0;
         let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
@@ -219,6 +222,19 @@ fn paragraph(text: &str, width: f64) -> Scene {
     scene
 }
 
+/// The named sides of the step's race, or else its one design.
+fn step_sides(design: &Document, step: Option<u32>) -> Result<Vec<(String, Document)>, Issues> {
+    let Some((index, rival)) = step.and_then(|index| Some((index, step_rival(design, index)?)))
+    else {
+        return Ok(vec![(String::new(), design.clone())]);
+    };
+    let mut names = Lesson::of(design, index as usize).sides;
+    if names.is_empty() {
+        names = Differences::of(&[&rival, design])?.names(2);
+    }
+    Ok(names.into_iter().zip([rival, design.clone()]).collect())
+}
+
 /// The step, figure and metrics that a block asks to show. `summaries` are the results of its designs.
 fn requested_brief(
     link: &Link,
@@ -230,7 +246,12 @@ fn requested_brief(
     let diagram = link.shown("view").filter(|view| *view == DIAGRAM).map(str::to_owned);
     let step_figure = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
     brief.figure = step_figure.or(brief.figure).or(diagram);
-    if brief.metrics.is_empty() && summaries.len() > 1 {
+    let is_step_race =
+        step.is_some_and(|index| !Lesson::of(&link.document, index as usize).versus.is_empty());
+    if brief.metrics.is_empty() && is_step_race {
+        brief.metrics = opening_metrics(outline, step, summaries[0]);
+        brief.metrics.retain(|id| summaries[0].metric(id).is_some());
+    } else if brief.metrics.is_empty() && summaries.len() > 1 {
         brief
             .metrics
             .extend(differing_metric(summaries, &outline.tiles).map(|metric| metric.id.clone()));
@@ -248,7 +269,7 @@ fn opening_step<'a>(block: &Resolved, scenario: &'a Scenario) -> Option<(u32, &'
 }
 
 impl Panel {
-    fn new((name, run, document): (&str, Run, Document), link: &Link, finding: &Finding) -> Self {
+    fn new((name, run, document): (String, Run, Document), link: &Link, finding: &Finding) -> Self {
         let summary = &run.summary;
         let metric = match link.shown("tiles") {
             Some(ids) => ids.split(',').find_map(|id| summary.metric(id)),
@@ -266,7 +287,7 @@ impl Panel {
             _ => PanelContent::Figure(available_figure(&finding.figure, &run)),
         };
         Self {
-            name: name.to_owned(),
+            name,
             headline_metric: headline_metric.unwrap_or_default(),
             document,
             run,
@@ -291,6 +312,7 @@ impl Panel {
         let mut renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
         renderer.highlight = self.highlight.clone();
         renderer.axes = axes.to_vec();
+        renderer.clip = self.name.is_empty().then_some(clip);
         let frame = |at: &f64| match &self.content {
             PanelContent::Figure(id) => {
                 renderer.figure(&clip.query(id, *at, instants.len() > 1), *at)

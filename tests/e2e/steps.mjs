@@ -21,7 +21,7 @@ export async function go(page, direction) {
 
 /** The selectors of all that a step must show, on the stage and in each tab. `step` is its try in the lab file, and `previous` the try before it. */
 function required(step = {}, previous = {}) {
-  const { shows = [], set = {}, control } = step;
+  const { shows = [], set = {}, control, versus } = step;
   const metrics = shows.flatMap(({ metric }) => metric ?? []);
   const hasVerdict = shows.some(({ verdict }) => verdict);
   const changed = Object.keys(set).filter((name) => set[name] !== previous.set?.[name] && !set[name].fault);
@@ -31,9 +31,11 @@ function required(step = {}, previous = {}) {
   const hasSlider = changed.includes(control) && !/^duration$|\.target$/.test(control);
   const field = hasSlider ? `.c-controls [data-control="${released(control)}"]` : ".c-controls > div:first-child > .field";
   const numbers = metrics.slice(0, 2).map((metric) => `[data-metric="${metric}"] .v`);
+  // On a phone, the sides of a race are stacked, and their sliders need scrolling.
+  const picture = versus ? [".c-design:first-child > .c-pane"] : [".c-stage", field];
   const setting = (name) => `[data-setting="${released(name)}"]${changed.length > 3 || name === "duration" ? ", .controls > .hint" : ""}`;
   return {
-    stage: [".onward", ".step-text", ".c-stage", field, ...numbers, ...(hasVerdict ? [".c-checks > summary"] : [])],
+    stage: [".onward", ".step-text", ...picture, ...numbers, ...(hasVerdict ? [".c-checks > summary"] : [])],
     tabs: {
       Metrics: [...metrics.map((metric) => `[data-number="${metric}"]`), ...(hasVerdict ? [".verdict.pointed"] : [])],
       Settings: changed.map(setting),

@@ -12,7 +12,7 @@ const labFile = (name) => JSON.parse(readFileSync(path.join(SITE, "labs", `${nam
 /** Runs in the page. Returns each text that overflows its box once its font is fitted, and the figure's callout if it is cut. */
 async function overflowingTexts() {
   await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
-  const boxes = [...document.querySelectorAll(".fitted")].filter((box) => box.scrollHeight > box.clientHeight);
+  const boxes = [...document.querySelectorAll(".fitted, .c-trade-off > .because")].filter((box) => box.scrollHeight > box.clientHeight);
   const callouts = [...document.querySelectorAll(".f-callout")].filter((callout) => callout.textContent.includes("…"));
   return [...boxes, ...callouts].map((element) => element.textContent);
 }
@@ -23,7 +23,7 @@ async function cutTexts(page, lab) {
   const { story } = labFile(lab);
   for (let step = 0; step < story.tries.length; ) {
     await go(page, "next");
-    await page.locator(".simple .because.fitted:not(.is-pending)").waitFor();
+    await page.locator(".simple .because:not(.is-pending)").waitFor();
     step = Number(await page.locator(".step").getAttribute("data-step"));
     texts.push(...(await page.evaluate(overflowingTexts)).map((text) => `${lab}, step ${step}: ${text}`));
     if (process.env.NETSPLIT_SHOTS) await page.screenshot({ path: path.join(process.env.NETSPLIT_SHOTS, `simple-${lab}-${step}.jpg`) });

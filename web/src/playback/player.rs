@@ -6,6 +6,7 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
+use netsplit_session::internal::REST_SECONDS;
 use netsplit_session::session::{Request, Response, SpeedProfile};
 use yew::UseReducerDispatcher;
 
@@ -42,6 +43,8 @@ pub(crate) struct PlaybackParams {
     pub speed: f64,
     /// The time ranges that play in slow motion.
     pub(crate) speed_profile: SpeedProfile,
+    /// The time at which playback will rest.
+    pub rest_time: Option<f64>,
 }
 
 /// Drives playback with a timer. Dropping the player stops playback.
@@ -76,7 +79,10 @@ struct FrameBuffer {
     /// True while a request is in flight.
     is_request_in_flight: bool,
     cursor: f64,
+    /// The real time of the last frame, or the end of its rest.
     last_shown_ms: f64,
+    /// The time of the rest, until its frame has been requested.
+    unrequested_rest: Option<f64>,
 }
 
 impl Player {
@@ -95,6 +101,7 @@ impl Player {
             is_request_in_flight: false,
             cursor: playback.from,
             last_shown_ms: now(),
+            unrequested_rest: playback.rest_time,
             playback,
         }));
         let loop_buffer = Rc::clone(&buffer);
@@ -159,18 +166,24 @@ impl FrameBuffer {
 
     /// Returns the frame to show now and the request for more frames, if either is needed.
     fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
+        if now < self.last_shown_ms {
+            return (None, self.next_request());
+        }
         let elapsed_secs =
             ((now - self.last_shown_ms) / 1000.0).min(self.interval.max(MAX_CATCH_UP));
         // Half an interval of tolerance keeps timer jitter from skipping frames.
         let distance = (elapsed_secs + self.interval / 2.0) * self.playback.speed;
-        let target_time = self.playback.speed_profile.advance(self.cursor, distance);
+        let reached_time = self.playback.speed_profile.advance(self.cursor, distance);
+        let target_time =
+            self.playback.rest_time.map_or(reached_time, |at| reached_time.min(at + 1e-9));
         let mut frame = None;
         while self.frames.front().is_some_and(|next| next.at <= target_time) {
             frame = self.frames.pop_front();
         }
         if let Some(frame) = &frame {
             self.cursor = frame.at;
-            self.last_shown_ms = now;
+            let rest = self.playback.rest_time.take_if(|at| *at - 1e-9 <= frame.at);
+            self.last_shown_ms = now + rest.map_or(0.0, |_| REST_SECONDS * 1000.0);
         }
         (frame, self.next_request())
     }
@@ -188,7 +201,8 @@ impl FrameBuffer {
         while frame_times.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
             let next_time =
                 self.playback.speed_profile.advance(self.requested_until, self.interval * speed);
-            self.requested_until = next_time.min(duration);
+            let rest_time = self.unrequested_rest.take_if(|at| *at <= next_time);
+            self.requested_until = rest_time.unwrap_or(next_time).min(duration);
             frame_times.push(self.requested_until);
         }
         Some(Request::Frames { run, at: frame_times })
@@ -207,6 +221,7 @@ mod tests {
                 duration: 1.0,
                 speed,
                 speed_profile: SpeedProfile::default(),
+                rest_time: None,
             },
             interval: FRAME_INTERVAL,
             frames: VecDeque::new(),
@@ -214,6 +229,7 @@ mod tests {
             is_request_in_flight: false,
             cursor: 0.0,
             last_shown_ms: 0.0,
+            unrequested_rest: None,
         }
     }
 
@@ -246,6 +262,28 @@ mod tests {
                 buffer.is_request_in_flight = false;
             }
             assert!(event_frames.abs_diff(expected) <= 1, "{event_frames} frames");
+        }
+    }
+
+    #[test]
+    fn playback_rests_on_the_exact_frame_for_two_seconds() {
+        for (rest_time, tick_ms) in [(0.0, 42.0), (0.31, 42.0), (0.31, 140.0)] {
+            let mut buffer = buffer(1.0);
+            buffer.playback.rest_time = Some(rest_time);
+            buffer.unrequested_rest = Some(rest_time);
+            let mut rested_ms = 0.0;
+            for tick in 1..100 {
+                if let (_, Some(Request::Frames { at, .. })) =
+                    buffer.tick(f64::from(tick) * tick_ms)
+                {
+                    buffer.push_frames(1, at.into_iter().map(frame).collect());
+                }
+                if (buffer.cursor - rest_time).abs() < 1e-9 {
+                    rested_ms += tick_ms;
+                }
+            }
+            assert!((2000.0..2200.0).contains(&rested_ms), "{rested_ms} ms at {rest_time}");
+            assert!(buffer.cursor >= 1.0);
         }
     }
 

@@ -49,7 +49,7 @@ pub(crate) fn draw(
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
                 <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
-                if state.race.is_active() { { race::draw(state) } }
+                if state.race.is_active() { { race::draw(state, steps::stated_answer(state, glossary)) } }
                 if let Some(editor) = slots.editor {
                     { editor }
                 } else if !state.race.is_active() {

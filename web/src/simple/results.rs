@@ -126,7 +126,7 @@ pub(super) fn metric_tile(
 
 /// The sentence to show before the user changes anything. In order of preference: the step's instruction, the run's finding, the story's cue at the
 /// cursor, or a prompt to change a setting.
-fn initial_prompt(state: &State) -> Html {
+pub(super) fn initial_prompt(state: &State) -> Html {
     match state.pending_target() {
         Some(Target::Control(control)) => {
             let label = &control.label;

@@ -29,7 +29,7 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     html! {
         <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
             if state.view.options().pictures != Pictures::Charts {
-                <div class={classes!("c-pane", lag_class(state), state.callout_repeats_statement().then_some("repeats-statement"))}>{ figure_or_diagram(state, topology, frame) }</div>
+                <div class={classes!("c-pane", lag_class(state), state.callout_repeats_statement().then_some("repeats-statement"), state.is_callout_off_topic().then_some("is-off-topic"))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
             if has_side_pane(state) && paint_stage >= PaintStage::Panel {
                 <div class="c-pane c-detail">{ chart_or_tab(state, summary) }</div>

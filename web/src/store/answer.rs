@@ -8,7 +8,9 @@ use super::State;
 impl State {
     /// True if the settings and the seed are those that the current step describes.
     pub(crate) fn is_step_run(&self) -> bool {
-        self.settings.has_step_settings() && self.seed() == self.lesson.story_seed()
+        self.settings.has_step_settings()
+            && self.seed() == self.lesson.story_seed()
+            && !self.settings.has_closed_step_race()
     }
 
     /// The step's answer, if it is the statement of the current settings.
@@ -16,7 +18,7 @@ impl State {
         self.unfolded_answer().filter(|_| self.is_step_run())
     }
 
-    /// The step's answer, if its question is on screen. The answer stays folded in a race, in a comparison with a pinned run, and in a step that
+    /// The step's answer, if its question is on screen. The answer stays folded in any race but the step's own, and in a step that
     /// asks the reader to predict a check's outcome.
     pub(crate) fn unfolded_answer(&self) -> Option<&str> {
         let answer = self.settings.current_step()?.answer.as_str();
@@ -25,7 +27,7 @@ impl State {
         } else {
             !self.workspace.is_open()
         };
-        let is_folded = self.race.is_active() || self.is_prediction();
+        let is_folded = self.race.is_active() && !self.race.is_of_step() || self.is_prediction();
         (!answer.is_empty() && shows_question && !is_folded).then_some(answer)
     }
 

@@ -2,6 +2,7 @@
 
 use std::cell::{Cell, RefCell};
 
+use netsplit_session::internal::StepScene;
 use netsplit_session::session::Design;
 
 use super::SourceText;
@@ -52,8 +53,16 @@ impl Snapshot {
 
     /// Ends the race, unless an embed's author has set it.
     pub(super) fn end_race(&mut self) {
-        if self.race.is_readers() {
+        if self.race.is_readers() || self.race.is_of_step() {
             self.race = Shared::default();
+        }
+    }
+
+    /// Opens the race that the step asks for, unless a link or a block has set another.
+    pub(super) fn start_step_race(&mut self) {
+        let scene = StepScene::of_race(&self.design, self.lesson_position.step.step_index());
+        if let Some(scene) = scene.filter(|_| !self.race.is_active()) {
+            self.race = Shared::new(RaceSetup::for_step(scene));
         }
     }
 

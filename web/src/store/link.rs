@@ -52,9 +52,10 @@ impl State {
             && settings.has_step_settings()
             && controls.is_none()
             && !is_embed
-            && !self.race.is_active();
+            && (!self.race.is_active() || self.race.is_of_step());
+        let step_index = settings.step_index().filter(|_| !settings.has_closed_step_race());
         let mut view = View {
-            step: settings.step_index().map(|index| ViewStep { index, is_applied }),
+            step: step_index.map(|index| ViewStep { index, is_applied }),
             intro: self.linked_page_number(is_embed),
             figure: self.listed_figure().map(str::to_owned),
             at,
@@ -76,6 +77,10 @@ impl State {
             title: self.pins.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
         };
+        // The step opens its race again. An embed lists the sides, so that its host reserves their height.
+        if self.race.is_of_step() && !is_embed {
+            view = View { baseline: None, earlier: None, names: [None, None], ..view };
+        }
         // The page shows every raised slider of a part, so a long link need not list it again.
         if !is_embed && view.controls.is_some() && view.address().len() > LONG_QUERY {
             let raised = raised_part_sliders(self.design());
@@ -171,7 +176,8 @@ impl State {
         let names: Vec<_> = self.shown_controls().into_iter().map(|control| control.name).collect();
         let step_controls = self.settings.step_controls(2, &self.view);
         let changed = changed_controls(self.design());
-        let defaults = self.default_row(step_controls.iter().collect(), &changed, is_embed);
+        let mut defaults = self.default_row(step_controls.iter().collect(), &changed, is_embed);
+        defaults.retain(|control| !self.race.is_of_step() || self.race.shares(&control.name));
         // A block may have to spell out its lab, which then has other defaults.
         let is_default = defaults.iter().map(|control| &control.name).eq(&names)
             && (!is_embed || self.is_plain_lab());
@@ -182,7 +188,9 @@ impl State {
     /// The ids of the numbers, unless the recipient gets them by default.
     fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
         let summary = comparison_run(self).map(|run| &run.summary).or(self.runs.summary())?;
-        let is_default = if is_embed || self.race.is_active() {
+        let is_default = if self.race.is_of_step() {
+            !is_embed
+        } else if is_embed || self.race.is_active() {
             self.is_plain_lab()
         } else {
             let opening = preferred_metrics(self, summary);

@@ -197,7 +197,10 @@ impl State {
             ids.extend(listed);
         } else if self.race.is_active() {
             ids.extend(self.lesson.highlighted().iter().filter(|_| !self.race.is_readers()));
-            ids.extend(self.race.metrics());
+            let is_measured = |id: &&String| summaries.iter().any(|run| run.metric(id).is_some());
+            if !self.race.is_of_step() || !ids.iter().any(is_measured) {
+                ids.extend(self.race.metrics());
+            }
         } else if let Some(page) = self.settings.page().filter(|page| !page.tiles.is_empty()) {
             ids.extend(&page.tiles);
         } else if let Some(summary) = summaries.first() {

@@ -2,7 +2,7 @@
 
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::internal::is_lab_design;
+use netsplit_session::internal::{StepScene, is_lab_design};
 use netsplit_session::session::{Design, LabStep, LinkRequest, OpenedLink};
 
 use super::change::TYPING_GESTURE;
@@ -105,11 +105,13 @@ impl Settings {
             SettingsMessage::EnterStep(position, design) => {
                 next.end_race();
                 (next.lesson_position, next.design) = (position, design);
+                next.start_step_race();
             }
             SettingsMessage::OpenAtStep(position, design) => {
                 let current = self.history.current_mut();
                 current.race.change().open_with(&design);
                 (current.lesson_position, current.design) = (position, design);
+                current.start_step_race();
                 return self.effects_since(&next, None, true);
             }
             SettingsMessage::Write(text, validation) => {
@@ -203,7 +205,8 @@ impl Settings {
     /// Adds a snapshot to the history, unless it changes nothing.
     fn record_snapshot(&mut self, mut next: Snapshot, input: EditInput) -> Effects {
         let before = self.history.current().clone();
-        if next.is_other_design(&before) {
+        let has_left_steps = next.lesson_position.step.step_index().is_none();
+        if next.is_other_design(&before) || has_left_steps && next.race.is_of_step() {
             next.end_race();
         }
         let is_new_gesture = !self.is_dragging();
@@ -264,6 +267,7 @@ impl Settings {
             || current.lesson_position.prepared != before.lesson_position.prepared;
         // Settings that a step prepares are not the reader's change, so they start no comparison.
         if current.is_other_design(before)
+            || current.race.is_of_step()
             || is_new_step && (!is_changed || self.awaits_target_change())
         {
             effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
@@ -418,6 +422,11 @@ impl Settings {
     /// True if the current design is the one that the step describes.
     pub(crate) fn has_step_settings(&self) -> bool {
         **self.design() == *self.lesson_position().described
+    }
+
+    /// True if the step's text is about a race, and the reader has closed it.
+    pub(super) fn has_closed_step_race(&self) -> bool {
+        !self.race().is_active() && StepScene::of_race(self.design(), self.step_index()).is_some()
     }
 
     /// True once the reader has done the last step.

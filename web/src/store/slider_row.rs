@@ -70,7 +70,7 @@ impl State {
         let is_authors = self.view.is_embed() && listed.any(|other| control_name(other) == name);
         let joining = PartSlider::parse(&name).filter(|_| !is_authors);
         let mut effects = Effects::new();
-        if self.race.is_readers() {
+        if self.race.is_active() {
             let is_in_row = self.own_controls().iter().any(|control| control.name == name);
             effects.push(RaceMessage::Scope(name.clone(), is_in_row).into());
         }

@@ -33,6 +33,23 @@ impl State {
         })
     }
 
+    /// True if the figure's callout would distract from the written text. The sides of a race have different callouts, and keep them by default.
+    pub(crate) fn is_callout_off_topic(&self) -> bool {
+        let playback = &self.playback;
+        if !self.is_about_answer()
+            && self.unchanged_page().is_none()
+            && self.opening_text().is_none()
+        {
+            return false;
+        }
+        if self.race.is_active() {
+            return playback.clip().hides_callouts(playback.cursor());
+        }
+        self.stage().drawn_figure().is_some_and(|figure| {
+            playback.clip().is_off_topic(drawing::of(&figure), figure.at, playback.is_playing())
+        })
+    }
+
     /// Adds the number that the statement speaks of. It takes the place of the second default number, but never of a chosen number.
     pub(super) fn add_stated_metric<'a>(&'a self, metrics: &mut Vec<&'a Metric>) {
         // A link opens with exactly the numbers that it lists.

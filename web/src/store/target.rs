@@ -1,7 +1,7 @@
 //! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
 
 use netsplit_model::scenario::{ControlState, Widget, read_json};
-use netsplit_session::internal::{named_controls, raised_part_sliders};
+use netsplit_session::internal::{StepScene, named_controls, raised_part_sliders};
 use netsplit_session::session::{Design, EditCommand, TrySetting};
 
 use super::screen::Screen;
@@ -55,6 +55,13 @@ pub(super) fn asks_for_click(design: &Design, step: Step) -> bool {
 /// The setting that a step leaves to the reader.
 fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Target)> {
     let setting = settings(step_design, step).find(|setting| setting.is_control)?;
+    // A race shows both values of its own difference at once, and has no single part to click.
+    if let Some(scene) = StepScene::of_race(step_design, step.step_index())
+        && (clicked_part(setting).is_some()
+            || scene.versus.iter().any(|(name, _)| *name == setting.name))
+    {
+        return None;
+    }
     if let Some(part) = clicked_part(setting) {
         return Some((setting, Target::Part(part)));
     }

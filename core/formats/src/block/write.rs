@@ -159,8 +159,12 @@ fn split_scenario(document: &Document, is_lab: bool) -> (Map<String, Value>, Opt
             ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
         });
     }
-    let mut steps =
-        story.remove("tries").and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
+    // The steps of a block cannot express these keys, so such steps stay in the story.
+    let is_plain =
+        |step: &Value| ["moment", "callout", "versus"].iter().all(|key| step.get(key).is_none());
+    let tries = story.get("tries").and_then(Value::as_array);
+    let moved = tries.is_none_or(|steps| steps.iter().all(is_plain)).then(|| story.remove("tries"));
+    let mut steps = moved.flatten().and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
     for step in steps.iter_mut().filter_map(Value::as_object_mut) {
         let text = step.remove("says").unwrap_or_default();
         step.insert("text".to_owned(), text);

@@ -83,6 +83,8 @@ fn every_screen_of_every_lab_offers_latency_and_failure_rate_under_unique_labels
                 state.shown_controls().into_iter().map(|control| control.label).collect();
             labels.extend(state.addable_controls().unwrap().into_iter().map(|(_, label)| label));
             assert_unique(&labels, &state);
+            // The sides of a step's race may differ in just that slider.
+            let state = if state.race.is_of_step() { state.after(compare()) } else { state };
             let all = with_all_sliders(Rc::clone(&state)).shown_controls();
             let lab = state.settings.lab();
             assert!(

@@ -66,11 +66,11 @@ fn swatch(index: usize) -> Html {
     html! { <i class={format!("swatch s{}", index + 1)} /> }
 }
 
-/// A side's name, which opens its own settings. An embed has no panel, so it lists them.
+/// A side's name, which opens its own settings. In an embed or a step they are fixed, so it lists them.
 pub(super) fn side_name(state: &StateHandle, index: usize) -> Html {
     let Variant { id, name, .. } = &state.race.variants()[index];
     let label = html! { <>{ swatch(index) }<span>{ name }</span>{ Icon::Down.draw() }</> };
-    if state.view.is_embed() {
+    if state.view.is_embed() || state.race.is_of_step() {
         return html! { <Popup class="c-name" is_open=false><summary><h2>{ label }</h2></summary>{ own_settings(state, index) }</Popup> };
     }
     let edit = send(state, RaceCommand::Edit(*id));
@@ -101,6 +101,9 @@ pub(crate) fn side_switch(state: &StateHandle) -> Html {
     else {
         return Html::default();
     };
+    if state.race.is_of_step() {
+        return html! { <div class="side-switch"><p>{ "This panel shows " }<b>{ &variants[edited].name }</b>{ ". Settings that the sides share act on both." }</p></div> };
+    }
     let side = variants[edited].id;
     let button = |(index, variant): (usize, &Variant)| {
         html! { <button type="button" aria-pressed={(index == edited).to_string()} onclick={send(state, RaceCommand::Edit(variant.id))}>{ swatch(index) }{ &variant.name }</button> }

@@ -44,7 +44,8 @@ pub(crate) fn use_race(state: &StateHandle, is_visible: bool) {
     statement::use_trade_off(state, is_visible);
 }
 
-pub(super) fn draw(state: &StateHandle) -> Html {
+/// `answer` is the written answer of the step, if it applies.
+pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
     let metrics = state.shown_metrics();
     let side = |(index, variant): (usize, &Variant)| {
         html! {
@@ -68,8 +69,8 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         state.race.edited().is_some() && stage::has_side_pane(state) && !pane::shows_charts(state);
     html! {
         <>
-            <section class="c-trade-off" aria-label="Results">{ statement::draw(state) }{ buttons::apply_fix(state) }</section>
-            <div class="c-race" data-designs={variants.len().to_string()}>{ for variants.iter().enumerate().map(side) }</div>
+            <section class="c-trade-off" aria-label="Results">{ statement::draw(state, answer) }{ buttons::apply_fix(state) }</section>
+            <div class={classes!("c-race", state.is_callout_off_topic().then_some("is-off-topic"))} data-designs={variants.len().to_string()}>{ for variants.iter().enumerate().map(side) }</div>
             if let Some(summary) = state.runs.summary().filter(|_| has_detail) {
                 <div class="c-pane c-detail">{ stage::chart_or_tab(state, summary.clone()) }</div>
             }

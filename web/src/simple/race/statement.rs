@@ -4,6 +4,7 @@ use gloo_timers::callback::Timeout;
 use netsplit_session::internal::TradeOffRequest;
 use yew::prelude::*;
 
+use crate::simple::results::initial_prompt;
 use crate::store::race::{RaceReport, TradeOffKey, Variant};
 use crate::store::{Action, DEBOUNCE_MS, State, StateHandle};
 use crate::workers::reader;
@@ -13,6 +14,8 @@ enum Statement<'a> {
     Pending,
     /// A statement that needs no other seeds.
     Known(&'a str),
+    /// The answer of the step, or the change that it waits for.
+    Written,
     Measured(TradeOffKey),
 }
 
@@ -25,8 +28,9 @@ fn statement(state: &State) -> Statement<'_> {
         return Statement::Known("A design has no result, so there is nothing to compare.");
     };
     match (race.fix_statement(), race.differences()) {
+        _ if state.is_about_answer() => Statement::Written,
         (Some(text), _) => Statement::Known(text),
-        (None, []) if state.view.is_embed() => Statement::Known("These designs are the same."),
+        (None, []) if !race.is_readers() => Statement::Known("These designs are the same."),
         (None, []) => {
             Statement::Known("Both sides are the same. Click a name to change its design.")
         }
@@ -73,17 +77,23 @@ fn short_name<'a>(name: &'a str, sides: &[Variant]) -> &'a str {
     if is_unique && !prefix.contains(char::is_lowercase) { prefix } else { name }
 }
 
-pub(super) fn draw(state: &State) -> Html {
+pub(super) fn draw(state: &State, answer: Option<Html>) -> Html {
     let sentence = |(side, text): &(Option<u32>, String)| {
         let variant = side.and_then(|side| state.race.variants().get(side as usize));
         html! { <>if let Some(variant) = variant { <b>{ short_name(&variant.name, state.race.variants()) }</b>{ " " } }{ text }{ " " }</> }
     };
+    let tone = if answer.is_some() {
+        Some("is-answer")
+    } else {
+        state.is_about_answer().then_some("is-idle")
+    };
     let text = match statement(state) {
         Statement::Pending => None,
+        Statement::Written => answer.or_else(|| Some(initial_prompt(state))),
         Statement::Known(text) => Some(html! { { text } }),
         Statement::Measured(key) => {
             state.race.trade_off(&key).map(|found| found.sentences.iter().map(sentence).collect())
         }
     };
-    html! { <p class={classes!("because", text.is_none().then_some("is-pending"))} role="status">{ text }</p> }
+    html! { <p class={classes!("because", text.as_ref().map_or(Some("is-pending"), |_| tone))} role="status">{ text }</p> }
 }

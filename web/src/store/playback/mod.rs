@@ -288,9 +288,12 @@ impl Playback {
         self.leave_example();
         let (from, to) = clip.range;
         let still_time = clip.still;
-        let can_continue = !clip.has_slow_motion()
-            || clip.focus == self.clip.focus
-            || clip.range == self.clip.range;
+        let has_missed_rest = clip.rest_time() != self.clip.rest_time()
+            && clip.rest_time().is_some_and(|at| at <= self.cursor);
+        let can_continue = !has_missed_rest
+            && (!clip.has_slow_motion()
+                || clip.focus == self.clip.focus
+                || clip.range == self.clip.range);
         let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
         (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
         if is_requested {
@@ -438,6 +441,13 @@ impl Playback {
 
     fn bounds(&self) -> (f64, f64) {
         self.play_range.unwrap_or((0.0, f64::INFINITY))
+    }
+
+    /// The loop's rest, if it lies ahead. Play moves on from a paused still frame at once, unless the loop starts there.
+    pub(crate) fn next_rest(&self) -> Option<f64> {
+        self.clip
+            .rest_time()
+            .filter(|at| self.cursor + 1e-9 < *at || self.cursor <= self.clip.range.0)
     }
 
     /// The time at which playing ends.

@@ -73,7 +73,8 @@ impl Race {
         let mut setup = (*self.setup).clone();
         let mut run = (settings.design().clone(), settings.seed());
         let mut mode = HistoryMode::Replace;
-        match (command, setup.home) {
+        let remaining_side = setup.home.or(setup.is_of_step.then_some(SideId(1)));
+        match (command, remaining_side) {
             (RaceCommand::Toggle, Some(side)) | (RaceCommand::Keep(side), _) => {
                 run = self.run_of(side).unwrap_or(run);
                 setup = RaceSetup::default();
@@ -164,6 +165,12 @@ impl Race {
 
     /// Decides whether a control that is about to change acts on both sides. Earlier changes keep their scope.
     pub(super) fn scope(&self, name: String, is_shared: bool) -> Effects {
+        if self.is_of_step() && self.setup.fixed.contains(&name) {
+            // The step's name for its design may no longer be true.
+            let mut setup = (*self.setup).clone();
+            setup.sides[1].name.clear();
+            return effects![SettingsMessage::AdjustRace(Shared::new(setup))];
+        }
         let is_known = self.setup.shared.contains(&name) == is_shared;
         if is_known || !self.setup.is_readers() {
             return Effects::new();

@@ -242,7 +242,11 @@ impl Race {
         self.setup.is_active()
     }
 
-    /// True for a race that the reader can end.
+    pub(crate) fn is_of_step(&self) -> bool {
+        self.setup.is_of_step
+    }
+
+    /// True for a race that the reader has opened.
     pub(crate) fn is_readers(&self) -> bool {
         self.setup.is_readers()
     }
@@ -282,12 +286,12 @@ impl Race {
 
     /// The side that is the page's design.
     pub(crate) fn edited(&self) -> Option<&Variant> {
-        self.variant(self.setup.edited?)
+        self.variant(self.setup.edited.or(self.is_of_step().then_some(SideId(1)))?)
     }
 
     /// The side that faces the page's design.
     pub(crate) fn rival(&self) -> Option<&Variant> {
-        let edited = self.setup.edited?;
+        let edited = self.edited()?.id;
         self.variants.iter().find(|variant| variant.id != edited)
     }
 

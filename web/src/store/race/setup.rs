@@ -2,7 +2,7 @@
 
 use netsplit_model::internal::View;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Fork, SideDefinition};
+use netsplit_session::internal::{Choice, Fork, SideDefinition, StepScene};
 use netsplit_session::session::{Design, OpenedLink};
 use serde_json::Value;
 
@@ -29,11 +29,13 @@ pub(crate) struct RaceSetup {
     pub(super) sides: Vec<SideSetup>,
     /// The side that is the page's design. A block has none: all its sides override that design.
     pub(super) edited: Option<SideId>,
-    /// The side that remains when the reader stops comparing; `None` in an embed's own race, which never ends.
+    /// The side that remains when the reader stops comparing; `None` in the race of an embed or a step.
     pub(super) home: Option<SideId>,
     /// The controls that have been moved in the slider row, and so act on both sides.
     pub(super) shared: Vec<String>,
-    /// The controls that a block's sides override.
+    /// True if a lesson step has set the race, which ends with that step.
+    pub(super) is_of_step: bool,
+    /// The controls that the sides of a block or a step override.
     pub(super) fixed: Vec<String>,
     /// The lab's other designs, if the race has opened on one of them.
     pub(super) choices: Vec<Choice>,
@@ -93,6 +95,21 @@ impl RaceSetup {
         setup
     }
 
+    /// The race of a step. As in a block, its rival overrides the page's design, so every change acts on both sides.
+    pub(crate) fn for_step(scene: &StepScene) -> Self {
+        let side = |id: u8, settings| SideSetup {
+            id: SideId(id),
+            name: side_name(scene.sides.get(usize::from(id)).map_or("", String::as_str)),
+            definition: SideDefinition { settings, ..SideDefinition::default() },
+        };
+        Self {
+            sides: vec![side(0, scene.versus.clone()), side(1, Vec::new())],
+            fixed: scene.versus.iter().map(|(name, _)| name.clone()).collect(),
+            is_of_step: true,
+            ..Self::default()
+        }
+    }
+
     /// Makes one side the page's design, and the other a fork of it. `runs` are in the order of the sides.
     pub(super) fn fork_from(&mut self, edited: SideId, runs: &[Seeded]) {
         let Some((_, base)) = self.sides.iter().zip(runs).find(|(side, _)| side.id == edited)
@@ -123,7 +140,11 @@ impl RaceSetup {
         !self.sides.is_empty()
     }
 
-    /// True for a race that the reader can end.
+    pub(crate) fn is_of_step(&self) -> bool {
+        self.is_of_step
+    }
+
+    /// True for a race that the reader has opened.
     pub(crate) fn is_readers(&self) -> bool {
         self.home.is_some()
     }
