@@ -46,7 +46,7 @@ function assertRounds(text, value) {
  * @param {RegExp} statement
  */
 const comparison = (lab, control, sides, statement) => async (/** @type {World} */ world) => {
-  const page = await world.open(`?lab=${lab}&intro=0`);
+  const page = await world.open(`?lab=${lab}`);
   await compare(page);
   await page.locator(".because", { hasText: statement }).waitFor({ timeout: PATIENCE });
   const box = (await slider(page, control).boundingBox()) ?? assert.fail("the slider is hidden");

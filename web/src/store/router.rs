@@ -184,7 +184,7 @@ impl State {
             Action::Evidence(action) => effects![PanelMessage::Evidence(action)],
             Action::Deselect => effects![PanelMessage::Deselect],
             Action::ShowDialog(dialog) => effects![ScreenMessage::ShowDialog(dialog)],
-            Action::Race(command) => effects![RaceMessage::Command(command)],
+            Action::Race(command) => self.race_command(command),
             Action::Compare(a, b) => effects![RaceMessage::Command(RaceCommand::between(a, b))],
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
@@ -211,6 +211,17 @@ impl State {
             Some(_) => self.explore(Some(Section::Settings)),
         };
         effects.push(InspectorMessage::Select(selection).into());
+        effects
+    }
+
+    /// An introduction leaves out the lab's trouble, and so its trade-off. Compare skips it, unless the reader has changed something.
+    fn race_command(&self, command: RaceCommand) -> Effects {
+        let mut effects = Effects::new();
+        let is_untouched = self.unchanged_page().is_some() && !self.edits.is_busy();
+        if command == RaceCommand::Toggle && is_untouched {
+            effects = self.messages_for(Action::Introduce(self.settings.pages().len()));
+        }
+        effects.push(RaceMessage::Command(command).into());
         effects
     }
 

@@ -33,6 +33,13 @@ fn conditions_and_the_row_act_on_both_sides_and_other_settings_on_one() {
 }
 
 #[test]
+fn compare_skips_an_untouched_introduction() {
+    let state = visit("?lab=quorum&intro=1").after(compare());
+    assert_eq!(state.settings.page_index(), None);
+    assert_eq!(names(&state), ["R = 2", "R = 3"]);
+}
+
+#[test]
 fn stopping_returns_to_the_readers_design_and_can_be_undone() {
     let state = race_of_attempts().after(Action::Race(RaceCommand::Edit(SideId(0))));
     assert_eq!(control_text(&state, "attempts"), "1");
