@@ -127,6 +127,15 @@ export const tests = {
     await page.waitForURL((url) => url.searchParams.has("baseline"));
   },
 
+  "a step shows its race beside its answer, and Next closes it": async (/** @type {World} */ world) => {
+    const page = await world.open("?lab=load-balancing&step=3");
+    await page.locator(".c-design svg.p-scene").nth(1).waitFor();
+    await page.locator(".c-trade-off .is-answer").waitFor();
+    assert.deepEqual(await violations(page), []);
+    await page.locator("[data-go=next]").click();
+    await page.locator(".c-race").waitFor({ state: "detached" });
+  },
+
   "both sides share the moment, a part's slider and a curve, and a name opens one side's settings": async (/** @type {World} */ world) => {
     world.prefetches = true;
     const page = await world.open("?lab=start&attempts=2&rate=50/s&controls=rate", { viewport: { width: 390, height: 667 } });
