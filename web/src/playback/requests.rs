@@ -79,6 +79,7 @@ pub(crate) fn use_playing(
         || awaits_finding
         || state.edits.is_busy()
         || !state.runs.is_current()
+        || state.race.is_pending(&state.settings)
         || state.view.dialog().is_some();
     let dependencies = (
         state.playback.is_playing() && is_visible && !should_wait && state.runs.shown_id() > 0,
