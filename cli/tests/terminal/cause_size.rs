@@ -59,7 +59,7 @@ fn a_harmless_member_of_a_series_is_no_trigger() {
     for (count, kind, slo) in [
         (6, "crash", "availability >= 99.9%"),
         (6, "pause", "p99 <= 50ms"),
-        (14, "crash", "availability >= 99.9%"),
+        (13, "crash", "availability >= 99.9%"),
     ] {
         let fault = |index: u32| {
             let replica = if index == 1 { 3 } else { index % 2 + 1 };

@@ -146,7 +146,9 @@ fn a_noisy_neighbour_gets_isolation_or_no_fix() {
     let slo = "requests: { a: { weight: 29 }, b: {} }\nslos: [p95 of a <= 50ms]";
     let flood = "app: { kind: service, threads: 100, handlers: { a: [{ call: db }], b: [{ async: [job] }] } }, \
                  job: { kind: service, handlers: { any: [{ fan_out: db, calls: 60 }] } }, db: { kind: store, threads: 1, read: 5ms }";
-    assert_sets(&design(flood, "requests: [a, b]", slo), "db.queueing.order");
+    let flood = design(flood, "requests: [a, b]", slo);
+    assert_eq!(fixes(&flood), [Value::Null]);
+    assert_sets(&flood.replace("weight: 29", "weight: 29, priority: 1"), "db.queueing.order");
     let shared =
         "app: { kind: service, threads: 1, handlers: { a: [{ work: 5ms }], b: [{ work: 5ms }] } }";
     let rest = format!(

@@ -78,7 +78,7 @@ const FAILOVER_SETTINGS: &[Setting] = &[
 
 #[rustfmt::skip]
 const OVERLOAD: &[Cure] = &[
-    Coalescing, TtlJitter, SmallerBurst, Priorities, FairQueueing, CallerQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst,
+    Coalescing, TtlJitter, SmallerBurst, Priorities, CallerQuota, LateScaleDown, ConsistentHashing, Jitter, LoadShedding, Deadlines, NewestFirst,
     LeastOutstanding, PerRequestBalancing, LongerQueue, LargerCache, ReadReplicas, Cores, Threads, Replicas, Partitions,
 ];
 

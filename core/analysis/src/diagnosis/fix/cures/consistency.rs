@@ -60,7 +60,7 @@ pub(super) fn ordered_writes(node: &Node<'_>) -> Alternatives {
 /// Sessions help only the checks that concern one user's view.
 pub(super) fn session_reads(node: &Node<'_>) -> Alternatives {
     let reads = |mode: &str, text: &str| {
-        ["any", "read-your-writes"]
+        ["any", "own-writes"]
             .map(|old| node.replace("replication.reads", [old, mode], text))
             .concat()
     };

@@ -145,7 +145,6 @@ cures! {
     Priorities: Policy, "Priority queue", "backpressure", Node(services::priorities);
     LoadShedding: Policy, "Load shedding", "backpressure", Node(services::load_shedding);
     BoundedMemory: Policy, "Load shedding", "backpressure", Node(services::bounded_memory);
-    FairQueueing: Policy, "Fair queueing", "backpressure", Node(services::fair_queueing);
     NewestFirst: Policy, "Adaptive LIFO", "backpressure", Node(services::newest_first);
     CallerQuota: Policy, "Bulkhead", "shared-database", Node(services::caller_quota);
     LateScaleDown: Policy, "Later scale-down", "autoscaling", Node(services::late_scale_down);

@@ -62,7 +62,7 @@ fn replicate(node: &Node<'_>, mut replicas: Alternatives, instance: &str) -> Alt
                     format!("{} (the fault then hits only {instance})", change.description);
             }
         }
-        spares_a_replica |= fault["target"] != node.name
+        spares_a_replica |= fault["target"] != node.name && fault["fault"] != "set"
             || fault["fault"] == "outages"
             || fault["fault"] == "rollout";
     }

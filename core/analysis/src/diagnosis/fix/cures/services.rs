@@ -103,11 +103,6 @@ pub(super) fn bounded_memory(node: &Node<'_>) -> Alternatives {
     only_if(node.has("out_of_memory"), load_shedding(node))
 }
 
-pub(super) fn fair_queueing(node: &Node<'_>) -> Alternatives {
-    let text = "Isolate the request types at {} with weighted fair queueing";
-    only_if(has_noisy_neighbour(node), node.set("queueing.order", "shares", text))
-}
-
 /// True if one kind of work can take the threads that it shares with others: a fault changes only its handler, or it arrives as a huge fan-out.
 pub(super) fn has_noisy_neighbour(node: &Node<'_>) -> bool {
     let is_changed = |handler: &&Part<'_>| {
