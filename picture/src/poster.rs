@@ -352,3 +352,24 @@ fn available_figure(requested_id: &str, run: &Run) -> String {
     let figure = figure.filter(|_| requested_id != DIAGRAM);
     figure.map_or(DIAGRAM, |name| &name.id).to_owned()
 }
+
+#[cfg(test)]
+mod tests {
+    use netsplit_formats::block::Block;
+    use netsplit_model::presets;
+
+    use super::*;
+
+    #[test]
+    fn only_the_poster_of_the_unchanged_lab_has_its_statement() {
+        let lab = presets::first();
+        let start: String = opening_text(&lab.document()).chars().take(30).collect();
+        for keys in ["", "seed: 2", "set: { rate: 10/s }", "hide: [sentence]"] {
+            let block = Block::parse(&format!("lab: start\nautoplay: false\n{keys}")).unwrap();
+            let poster = Poster::of(&block.resolve(lab.text).unwrap()).unwrap();
+            for (_, svg) in poster.files().unwrap() {
+                assert_eq!(svg.contains(&start), keys.is_empty(), "{keys}");
+            }
+        }
+    }
+}

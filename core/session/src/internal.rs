@@ -26,7 +26,9 @@ pub use crate::session::curves::{
 };
 pub use crate::session::design::{control_name, is_lab_design};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
-pub use crate::session::introduction::{Page, implied_page, introduction, page_document};
+pub use crate::session::introduction::{
+    Page, has_introduction, implied_page, introduction, page_document,
+};
 pub use crate::session::metric_groups::{chart_of, has_values, metric_group};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
 pub use crate::session::prefetch::CurveQuery;

@@ -34,7 +34,7 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
         }
     }
     let mut standard = html! { <div class="standard">{ list(&design.standard) }</div> };
-    let is_locked = state.settings.original().locks().is_some();
+    let is_locked = state.settings.defaults().locks().is_some();
     if is_locked {
         standard = lock::locked_fieldset(standard);
     }
@@ -73,7 +73,7 @@ fn edit_row(state: &StateHandle, is_sheet: bool) -> Html {
 
 /// A control with its pin. If the stage shows the control, only its name is repeated here.
 fn setting(state: &StateHandle, control: &ControlState, is_in_sight: bool) -> Html {
-    let original = state.settings.original();
+    let original = state.settings.defaults();
     let field = html! {
         if is_in_sight {
             <p class="item"><span>{ &control.label }</span><i>{ "below the figure" }</i></p>
@@ -100,7 +100,7 @@ fn definition_editor(state: &StateHandle, name: &str) -> Html {
     html! {
         <details class="part">
             <summary>{ "Range and label" }</summary>
-            <Parameters paths={vec![format!("controls.{index}")]} design={state.design().clone()} original={state.settings.original().clone()}
+            <Parameters paths={vec![format!("controls.{index}")]} design={state.design().clone()} original={state.settings.defaults().clone()}
                 entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
         </details>
     }
@@ -143,7 +143,7 @@ fn parts(state: &StateHandle) -> Option<Html> {
 fn faults(state: &StateHandle) -> Option<Html> {
     let summary = state.runs.summary()?.clone();
     let design = state.design().clone();
-    let original = state.settings.original();
+    let original = state.settings.defaults();
     let count = design.faults;
     let list = html! {
         <Faults key={state.runs.first_id()} {summary} {design} original={original.clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
@@ -159,6 +159,6 @@ fn inspector(state: &StateHandle) -> Option<Html> {
     let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
     Some(html! {
         <Inspector {selection} {summary} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
-            original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+            original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
     })
 }

@@ -27,7 +27,7 @@ use crate::workers::reader::{self, queries::PathControls};
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
-        <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
+        <Controls controls={state.shown_controls()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
             is_compact={state.settings.step_index().is_none() && !state.view.is_embed()}
@@ -174,7 +174,7 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
         let query = PathControls {
             paths,
             scenario: design.text().to_owned(),
-            original: state.settings.original().text().to_owned(),
+            original: state.settings.defaults().text().to_owned(),
         };
         reader::ask(query, move |mut controls| {
             for control in &mut controls {

@@ -1,7 +1,9 @@
 //! A lab's introduction and its opening statement. Each text describes one picture of one run, so it is shown only with that picture.
 
 use netsplit_model::internal::Pictures;
-use netsplit_session::internal::{Page, implied_page, introduction, opening_statement};
+use netsplit_session::internal::{
+    Page, has_introduction, implied_page, introduction, opening_statement,
+};
 use netsplit_session::session::{Design, OpenedLink};
 
 use super::message::{Effects, PlaybackMessage, SettingsMessage, effects};
@@ -105,7 +107,7 @@ impl State {
     pub(super) fn linked_page_number(&self, is_embed: bool) -> Option<u32> {
         let is_skipped = !is_embed
             && self.view.section().is_none()
-            && !self.settings.pages().is_empty()
+            && has_introduction(self.design())
             && self.is_at_unchanged_question();
         self.settings.page_index().map(|index| index + 1).or(is_skipped.then_some(0))
     }

@@ -64,6 +64,7 @@ pub struct Design {
     pub(super) immune_to: Vec<String>,
     pub(crate) opening_figure: String,
     pub(super) opening_text: String,
+    pub(super) page_count: u32,
     pub(super) introduction: Vec<Page>,
     pub(crate) fault_starts: Vec<f64>,
     pub(crate) first_moment: f64,
@@ -100,6 +101,7 @@ impl Design {
                 control_paths.push((control.name.clone(), path.clone()));
             }
         }
+        let pages = document.get("introduction.pages").and_then(Value::as_array);
         let positions = document.positions();
         let has_zones =
             nodes().any(|(_, node)| !node["zone"].is_null() || !node["zones"].is_null());
@@ -128,6 +130,7 @@ impl Design {
             immune_to: slider_names(document, IMMUNE_TO),
             opening_figure: opening_figure(document).to_owned(),
             opening_text: opening_text(document).to_owned(),
+            page_count: pages.map_or(0, Vec::len) as u32,
             introduction: Vec::new(),
             fault_starts: fault_starts(&scenario).collect(),
             first_moment: scenario.first_moment(),

@@ -66,6 +66,11 @@ pub fn introduction(original: &Design) -> &[Page] {
     &original.introduction
 }
 
+/// True if the lab has an introduction, even in an embed that does not show it.
+pub fn has_introduction(design: &Design) -> bool {
+    design.page_count > 0
+}
+
 /// The index of the page that a link opens without naming one. A link to a plain lab opens the first page. With a time, it opens the page that
 /// shows the lab's own run at that time.
 pub fn implied_page(link: &OpenedLink) -> Option<usize> {

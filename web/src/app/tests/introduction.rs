@@ -61,6 +61,7 @@ fn only_a_plain_link_gets_the_settings_of_the_introduction() {
         let state = open_lab(&format!("?lab=start&{parameter}"));
         assert_eq!((written(&state), &*control_text(&state, "rate")), (text, rate), "{parameter}");
     }
+    assert_eq!(open_lab("?lab=start&embed=1").screen().intro, Some(0));
     for parameters in ["intro=4", "intro=x", "intro=1&step=1"] {
         let issues = Link::follow_with(&format!("?lab=start&{parameters}"), |_| Ok(lab()));
         assert_eq!(issues.unwrap_err().0[0].path, "intro");

@@ -186,5 +186,5 @@ impl Race {
 
 fn split_request(split: Split, settings: &Settings) -> SplitRequest {
     let scenario = settings.design().text().to_owned();
-    SplitRequest { split, scenario, original: settings.original().text().to_owned() }
+    SplitRequest { split, scenario, original: settings.defaults().text().to_owned() }
 }

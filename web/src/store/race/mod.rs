@@ -223,7 +223,7 @@ impl Race {
     pub(crate) fn lineup_request(&self, settings: &Settings) -> LineupRequest {
         LineupRequest {
             scenario: settings.design().text().to_owned(),
-            original: settings.original().text().to_owned(),
+            original: settings.defaults().text().to_owned(),
             seed: settings.seed(),
             sides: self.setup.sides.iter().map(|side| side.definition.clone()).collect(),
             shared: self.setup.is_readers().then(|| self.setup.shared.clone()),
