@@ -40,6 +40,8 @@ export const tests = {
     await check(page, "passed");
     await shows(page.getByRole("row", { name: /Availability/ }), /✕ [\d.]+ %\s*✓ [\d.]+ %/);
     assert.deepEqual(await violations(page), []);
+    const columns = await page.locator(".result").evaluate((result) => getComputedStyle(result).gridTemplateColumns);
+    assert.ok(columns.split(" ").length <= 2, "an extra column squeezes the explanation");
     const link = await page.getByLabel("Link to this solution").inputValue();
     await page.getByRole("link", { name: "Next challenge" }).click();
     await shows(page.locator(".challenge h1"), "old leader");
