@@ -8,7 +8,7 @@ import path from "node:path";
 const CODE_SECTION = 10;
 
 /** Bytes of placed functions that the next one is compared with. */
-const WINDOW = 26_000;
+const WINDOW = 28_000;
 
 /** An n-gram in more functions than this is always within the window. */
 const MAX_FREQUENCY = 600;
@@ -16,6 +16,9 @@ const MAX_FREQUENCY = 600;
 const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
 
 /** @typedef {{ functions: number[], inWindow: number }} NGram */
+
+/** @type {(gram: NGram) => number} */
+const rarity = ({ functions }) => functions.length ** -0.15;
 
 /** @param {Buffer} binary */
 function functionBodies(binary) {
@@ -60,21 +63,25 @@ function nGrams(bodies) {
 
 /**
  * Greedily places the function that shares the most rare n-grams with the window, for its size.
+ * A score counts only the matches beyond those that a random window would have.
  * @param {Buffer[]} bodies
  */
 function similarityOrder(bodies) {
-  const grams = nGrams(bodies);
+  const grams = nGrams(bodies).map((all) => all.filter(({ functions }) => functions.length > 1 && functions.length <= MAX_FREQUENCY));
   const weights = grams.map(({ length }) => (length + 4) ** -0.85);
-  const scores = new Float64Array(bodies.length);
+  const windowCount = bodies.reduce((sum, { length }) => sum + length, 0) / WINDOW;
+  /** @type {(gram: NGram) => number} */
+  const chance = ({ functions }) => 1 - Math.exp((1 - functions.length) / windowCount);
+  const scores = Float64Array.from(grams, (own, index) => -weights[index] * own.reduce((sum, gram) => sum + chance(gram) * rarity(gram), 0));
   let bytes = 0;
   /** @type {(index: number, sign: 1 | -1) => void} */
   const updateWindow = (index, sign) => {
     bytes += sign * bodies[index].length;
     for (const gram of grams[index]) {
       gram.inWindow += sign;
-      if (gram.functions.length > MAX_FREQUENCY || gram.inWindow !== Math.max(sign, 0)) continue;
-      const rarity = sign / gram.functions.length ** 0.15;
-      for (const other of gram.functions) scores[other] += rarity * weights[other];
+      if (gram.inWindow !== Math.max(sign, 0)) continue;
+      const change = sign * rarity(gram);
+      for (const other of gram.functions) scores[other] += change * weights[other];
     }
   };
   const order = [];
