@@ -232,7 +232,7 @@ fn a_relieved_thread_pool_stays_on_its_card() {
 fn the_timeline_of_retries_keeps_its_requests() {
     let opening = Opening::of("retry-jitter");
     let before = opening.still.drawing();
-    for (control, value) in [("restart", "900ms"), ("jitter", "full"), ("attempts", "1")] {
+    for (control, value) in [("restart", "900ms"), ("jitter", "full"), ("attempts", "2")] {
         let moved = opening.drag(control, value);
         assert!(before.partner.is_some() && moved.drawing().partner == before.partner, "{control}");
         assert_eq!(moved.drawing().lanes.len(), before.lanes.len(), "{control}");

@@ -179,7 +179,8 @@ impl Drawing {
         self.layout = Some(Box::new(layout.clone()));
     }
 
-    /// Keeps the lanes of a waterfall or timeline, which depend on the run. A lane that is no longer needed stays empty.
+    /// Keeps the lanes of a waterfall or timeline, which depend on the run. A lane that is no longer needed stays empty, or goes to another replica
+    /// of its node.
     fn keep_lanes(&mut self, layout: &Self) {
         let is_known = |lane: &Lane| layout.lanes.iter().any(|earlier| earlier.id == lane.id);
         let has_arrows = !self.arrows.is_empty() || !layout.arrows.is_empty();
@@ -195,7 +196,10 @@ impl Drawing {
             let is_needed =
                 |id: &str| id == lane.id || lanes.as_slice().iter().any(|later| later.id == id);
             let place = (next..places.len()).find(|index| is_needed(&places[*index].id));
-            if let Some(index) = place.filter(|index| places[*index].id == lane.id) {
+            let spare = (next..place.unwrap_or(places.len())).find(|index| {
+                !is_known(&lane) && places[*index].id.split('/').next() == lane.id.split('/').next()
+            });
+            if let Some(index) = place.filter(|index| places[*index].id == lane.id).or(spare) {
                 places[index] = lane;
                 next = index;
             } else {

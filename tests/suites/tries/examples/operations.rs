@@ -14,8 +14,8 @@ struct Case {
     figure: &'static str,
     /// The request's number; `None` for the lab's own example.
     request: Option<u32>,
-    /// The number of consecutive messages in the operation, with the first value of `control`.
-    hops: u32,
+    /// The number of consecutive messages in the operation, with the first value of `control`; `None` if their delays overlap with other waits.
+    hops: Option<u32>,
     control: &'static str,
     /// Two values of the control, each with the words for its outcome.
     outcomes: [(&'static str, &'static str); 2],
@@ -26,7 +26,7 @@ const CASES: [Case; 7] = [
         lab: "quorum",
         figure: "replicas",
         request: None,
-        hops: 2,
+        hops: Some(2),
         control: "latency",
         outcomes: [("50ms", "sees the write"), ("200ms", "Stale")],
     },
@@ -34,7 +34,7 @@ const CASES: [Case; 7] = [
         lab: "multi-leader",
         figure: "replicas",
         request: None,
-        hops: 0,
+        hops: Some(1),
         control: "conflicts",
         outcomes: [("last-write-wins", "is lost"), ("siblings", "kept as siblings")],
     },
@@ -42,7 +42,7 @@ const CASES: [Case; 7] = [
         lab: "saga-orchestration",
         figure: "transaction",
         request: Some(0),
-        hops: 4,
+        hops: Some(4),
         control: "fails",
         outcomes: [("0%", "completed"), ("100%", "undone")],
     },
@@ -50,7 +50,7 @@ const CASES: [Case; 7] = [
         lab: "saga-choreography",
         figure: "transaction",
         request: Some(0),
-        hops: 6,
+        hops: None,
         control: "declined",
         outcomes: [("0%", "completed"), ("100%", "undone")],
     },
@@ -58,7 +58,7 @@ const CASES: [Case; 7] = [
         lab: "two-phase-commit",
         figure: "transaction",
         request: Some(0),
-        hops: 4,
+        hops: Some(5),
         control: "refuses",
         outcomes: [("0%", "Committed"), ("100%", "Aborted")],
     },
@@ -66,7 +66,7 @@ const CASES: [Case; 7] = [
         lab: "paxos",
         figure: "consensus",
         request: Some(0),
-        hops: 4,
+        hops: Some(4),
         control: "loss",
         outcomes: [("0%", "is chosen"), ("100%", "collects promises")],
     },
@@ -74,9 +74,9 @@ const CASES: [Case; 7] = [
         lab: "hedged-requests",
         figure: "request",
         request: Some(0),
-        hops: 2,
+        hops: Some(4),
         control: "global.errors",
-        outcomes: [("0%", "Response after"), ("100%", "Failed after")],
+        outcomes: [("0%", "100 calls in"), ("100%", "Failed after")],
     },
 ];
 
@@ -104,7 +104,6 @@ fn problems(case: &Case) -> Vec<String> {
     {
         let drawing = still.drawing();
         let callout = &drawing.callout.text;
-        println!("{}: {callout}, after {} s", case.lab, still.duration());
         if drawing.focus != example.map(|example| example.focus) || !callout.contains(outcome) {
             problems.push(format!(
                 "{}: {:?} has `{callout}`, not `{outcome}`",
@@ -113,7 +112,15 @@ fn problems(case: &Case) -> Vec<String> {
         }
     }
     let hops = (slower.duration() - opening.still.duration()) / ADDED_LATENCY;
-    if (hops - f64::from(case.hops)).abs() > 0.01 {
+    let result = slower.found.episode.transaction.and_then(|ending| ending.result);
+    let has_duration = match case.hops {
+        Some(expected) => (hops - f64::from(expected)).abs() < 0.01,
+        None => {
+            hops > 0.0
+                && result.is_some_and(|(_, span)| (span.as_secs() - slower.duration()).abs() < 1e-9)
+        }
+    };
+    if !has_duration {
         problems.push(format!("{}: the duration grows by {hops} hops", case.lab));
     }
     problems

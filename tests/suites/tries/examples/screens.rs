@@ -158,8 +158,14 @@ fn unsteady_drags(lab: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_drag_keeps_the_example_and_the_places_of_the_nodes() {
-    let sample =
-        ["start", "own-architecture", "saga-orchestration", "raft-election", "retry-rules"];
+    let sample = [
+        "start",
+        "own-architecture",
+        "saga-orchestration",
+        "raft-election",
+        "retry-rules",
+        "hedged-requests",
+    ];
     let labs = crate::claims::selected_labs();
     let problems: Vec<_> = labs
         .par_iter()

@@ -206,7 +206,7 @@ impl Painter<'_> {
         }
         bars.extend(lane.segments.iter().filter(|segment| width(segment) > 0.002).map(bar));
         if lane.depth == 0 && is_single_request && outcome_label(row).is_none() {
-            bars.push(Style::Good.label(&row.short_text).marker_at(end));
+            bars.push(Style::Good.label(format!("took {}", row.short_text)).marker_at(end));
         }
         self.drawing.lanes[index].strands =
             lane.calls.iter().map(|call| call.iter().map(bar).collect()).collect();
