@@ -338,17 +338,15 @@ fn a_saga_that_keeps_a_duplicate_reservation_is_not_undone() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn events_that_a_service_publishes_together_keep_their_names() {
-    let run = run_lab(
-        "saga-choreography",
-        &[("declined", "50%"), ("duration", "12s"), ("faults.down.enabled", "false")],
-    );
-    let mut released = still_frames(&run, "transaction");
-    released.retain(|drawing| has_bar_label(&drawing.lanes[1], "released"));
-    assert!(released.len() > 10);
-    for drawing in released {
-        let reports = drawing.all_messages().filter(|message| message.name == "inventory-reserved");
-        assert!(reports.count() <= 1, "{:?}", drawing.focus);
-    }
+    let settings = [("delivery", "until acknowledged"), ("declined", "50%")];
+    let (run, replay) = run_lab("saga-choreography", &settings);
+    // Inventory reserves and releases this order's item before it publishes either event.
+    let focus = Focus::request(&run.recording, 121);
+    let query = Query { id: "transaction", is_playing: false, focus, example: None };
+    let drawing = drawing_at(&replay, &query.to_string(), 3.0603);
+    let reports = drawing.arrows.iter().filter(|arrow| arrow.lanes == [1, 0]);
+    let names: Vec<_> = reports.map(|arrow| arrow.bar.label.text.as_str()).collect();
+    assert_eq!(names, ["inventory-reserved", "inventory-released"]);
 }
 
 #[test]
