@@ -39,12 +39,18 @@ fn every_lab_has_a_short_statement() {
 fn a_statement_has_the_numbers_and_the_cause_of_its_screen() {
     assert_no_problems(|lab| {
         let document = lab.document();
+        let settings = format!("{} {}", question(&document), settings_text(&document));
+        let text = opening_text(&document);
+        // Only a cause or a measured number needs the run.
+        if Lesson::of_opening(&document).cause.is_none()
+            && stray_figures(text, ["", ""], &settings).is_empty()
+        {
+            return Vec::new();
+        }
         let run = labs::run(&document, 1);
         let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
         let finding = Finding::of(&document, &run, &brief).expect("a lab");
         let numbers = numbers_text(&run.summary, &finding.metrics);
-        let settings = format!("{} {}", question(&document), settings_text(&document));
-        let text = opening_text(&document);
         let strays = stray_figures(text, [&numbers, &numbers], &settings);
         let unseen = Lesson::of_opening(&document)
             .cause
