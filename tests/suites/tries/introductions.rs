@@ -5,7 +5,7 @@ use netsplit_core::figures::DIAGRAM;
 use netsplit_core::internal::analysis::{fits_statement, measure_causes};
 use netsplit_core::internal::replay::drawing::{self, Delivery};
 use netsplit_core::internal::scenario::{ResolvedPage, is_lab};
-use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
+use netsplit_core::internal::session::{Finder, Finding, FindingOptions, page_document};
 use netsplit_core::link::Link;
 use netsplit_core::presets::{self, Preset};
 use netsplit_core::replay::Replay;
@@ -94,12 +94,13 @@ fn page_problems(preset: &Preset) -> Vec<String> {
     let lab = preset.document();
     let mut problems = Vec::new();
     let mut seen = String::new();
+    let mut finder = Finder::default();
     for (index, page) in (0..).zip(ResolvedPage::all(&lab)) {
         let document = page_document(&lab, &page).expect("the settings are allowed");
         let run = labs::run(&document, 1);
         let brief =
             FindingOptions { page: Some(index), is_answered: true, ..FindingOptions::default() };
-        let finding = Finding::of(&document, &run, &brief).expect("a lab");
+        let finding = finder.find(&document, &run, None, &brief).expect("a lab");
         assert_eq!(
             finding.clip.range,
             (page.from.as_secs(), page.until.as_secs()),
@@ -113,7 +114,9 @@ fn page_problems(preset: &Preset) -> Vec<String> {
         require(finding.clip.rest_time().is_some(), "playback does not rest");
         if finding.figure != DIAGRAM {
             let replay = Replay::new(run.plan.clone(), run.recording.clone());
-            measure_causes(&replay, &run);
+            if page.callout {
+                measure_causes(&replay, &run);
+            }
             let watched = watch(&replay, &finding);
             require(watched.is_moving, "nothing moves");
             require(page.follow.is_none() || watched.has_activity, "its request is not drawn");
