@@ -104,11 +104,9 @@ fn a_lab_with_five_changes_has_a_short_link_and_a_short_block() {
         let embedded = Link::follow(&as_block(&link).link.address()).unwrap();
         assert!(opened.document.scenario() == link.document.scenario(), "{url}");
         let results = |link: &Link| {
-            let summary = experiment::run(&link.document, 1).unwrap().summary;
-            (
-                summary.metrics.iter().map(|metric| metric.value).collect::<Vec<_>>(),
-                summary.digest.unwrap(),
-            )
+            let run = experiment::run(&link.document, 1).unwrap();
+            let values: Vec<_> = run.summary.metrics.iter().map(|metric| metric.value).collect();
+            (values, run.recording.digest())
         };
         assert_eq!(results(&embedded), results(&opened), "{url}");
         for copy in [opened, embedded] {
