@@ -158,7 +158,8 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
             };
             format!("{}: {value}. What happens?", control.label)
         }
-        _ => match state.action_label() {
+        // The numbers may answer a later drag, so a fault is named only if it is the only change.
+        ref controls => match state.action_label().filter(|_| controls.is_empty()) {
             Some(label) => format!("{label}. What happens?"),
             None => "What happens with these settings?".to_owned(),
         },

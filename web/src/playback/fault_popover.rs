@@ -181,7 +181,7 @@ impl Content<'_> {
                 } else {
                     <div class="buttons" role="group" aria-label="Inject a fault at the current time">
                         { buttons(&common) }
-                        <p class="fault-time">{ format!("from {:.1} s,", run.cursor) }{ part::duration_field(self.duration) }</p>
+                        <p class="fault-time">{ format!("Buttons act from {:.1} s,", run.cursor) }{ part::duration_field(self.duration) }</p>
                     </div>
                     { self.rows(crash_row.into_iter().chain(pair_row).collect()) }
                     <details><summary>{ "More faults" }</summary><div class="buttons">{ buttons(&others) }</div></details>
