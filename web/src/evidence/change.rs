@@ -129,7 +129,8 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
             .reference_run()
             .is_some_and(|baseline| baseline.run != state.runs.newest_id())
             || state.edits.queued_value().is_some();
-        return if has_change { (PENDING, Html::default()) } else { ("is-idle", fallback) };
+        let is_pending = has_change || state.awaits_opening_example();
+        return if is_pending { (PENDING, Html::default()) } else { ("is-idle", fallback) };
     };
     let all_checks_pass =
         |summary| checks(summary, state.runs.caveats()).iter().all(Check::is_plain_pass);
