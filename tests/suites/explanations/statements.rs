@@ -139,7 +139,7 @@ fn a_cause_is_reported_as_gone_only_if_it_is() {
     let design = store_with_stale_reads("Store");
     let [faster, slower] = drag(&design, "network.links.db->db.latency", "10us");
     assert!(faster.says.contains("arrive sooner"), "{}", faster.says);
-    assert!(faster.says.contains("although the read quorum of Store does not"), "{}", faster.says);
+    assert!(faster.says.contains("quorums of Store need not overlap"), "{}", faster.says);
     assert!(slower.says.contains("arrive later"), "{}", slower.says);
     let [overlapping, _] = drag(&design, "nodes.db.replication.read", "3");
     assert!(overlapping.says.contains("quorums of Store now overlap"), "{}", overlapping.says);

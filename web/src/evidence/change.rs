@@ -129,8 +129,7 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
             .reference_run()
             .is_some_and(|baseline| baseline.run != state.runs.newest_id())
             || state.edits.queued_value().is_some();
-        let is_pending = has_change || state.awaits_opening_example();
-        return if is_pending { (PENDING, Html::default()) } else { ("is-idle", fallback) };
+        return if has_change { (PENDING, Html::default()) } else { ("is-idle", fallback) };
     };
     let all_checks_pass =
         |summary| checks(summary, state.runs.caveats()).iter().all(Check::is_plain_pass);
@@ -156,7 +155,9 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
         (Some(caption), _) if has_numbers => ("is-caption", html! { { caption } }),
         (Some(caption), _) => ("is-story", html! { { caption } }),
         _ if state.unchanged_page().is_some() && state.is_settled() => ("is-idle", fallback),
-        (None, Some(answer)) if state.is_settled() => ("is-answer", answer),
+        (None, Some(answer)) if state.is_settled() && !state.awaits_opening_example() => {
+            ("is-answer", answer)
+        }
         (None, Some(_)) => (PENDING, Html::default()),
         (None, None) => measured_statement(state, fallback),
     };

@@ -57,7 +57,7 @@ const CASES: [Case; 7] = [
     Case {
         lab: "two-phase-commit",
         figure: "transaction",
-        request: Some(0),
+        request: Some(21),
         hops: Some(5),
         control: "refuses",
         outcomes: [("0%", "Committed"), ("100%", "Aborted")],

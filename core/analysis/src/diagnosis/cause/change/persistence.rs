@@ -33,6 +33,9 @@ pub(super) fn describe_improvement(
         return Some(format!("{effect}{rest}"));
     }
     let phrase = match persists(pair, growth) {
+        Some(true) if mechanism == Mechanism::DisjointQuorums => {
+            ", although the read and write quorums of @ need not overlap.".to_owned()
+        }
         Some(true) => format!(", although {state}."),
         Some(false) if mechanism == Mechanism::DisjointQuorums => {
             let overlap = growth.sentence("the read and write quorums of @ now overlap", shape);
