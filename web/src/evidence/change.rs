@@ -150,12 +150,15 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
     let has_numbers = state.has_chosen_numbers()
         || state.view.section().is_some()
         || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
-    let (tone, text) = match (state.introduction_text(), answer) {
+    // A written text waits for its run and its example.
+    let caption = state.introduction_text().map(|text| if state.is_settled() { text } else { "" });
+    let has_example = state.is_settled() && !state.playback.is_loop_provisional();
+    let (tone, text) = match (caption, answer) {
         _ if state.runs.is_aborted() => ("is-idle", html! { { ABORTED_STATEMENT } }),
         (Some(caption), _) if has_numbers => ("is-caption", html! { { caption } }),
         (Some(caption), _) => ("is-story", html! { { caption } }),
         _ if state.unchanged_page().is_some() && state.is_settled() => ("is-idle", fallback),
-        (None, Some(answer)) if state.is_settled() && !state.awaits_opening_example() => {
+        (None, Some(answer)) if has_example && !state.awaits_opening_example() => {
             ("is-answer", answer)
         }
         (None, Some(_)) => (PENDING, Html::default()),

@@ -408,7 +408,7 @@ impl Playback {
         &self.clip
     }
 
-    pub(super) fn is_loop_provisional(&self) -> bool {
+    pub(crate) fn is_loop_provisional(&self) -> bool {
         self.loop_state == LoopState::Provisional
     }
 
