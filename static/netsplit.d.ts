@@ -1548,19 +1548,49 @@ export type ScenarioFields<Short> = {
   id?: string | null;
   /** Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below the slider in use, if its curve is flat. */
   immune_to?: string[];
-  /** Follows one request of a built-in lab's default run, before the lab asks its question. */
+  /** The pages that demonstrate a built-in lab's pattern, before the lab asks its question. */
   introduction?: {
-    /** The figure follows the first request that arrives at or after this time. Range: 0s to 86400s. */
+    /** Whether the figure shows its callout beside the caption. By default, it is as in the introduction, or else true. */
+    callout?: boolean | null;
+    /** Names of up to three controls. By default, they are the introduction's, or else those that the lab opens with. */
+    controls?: string[];
+    /** The figure. By default, it is the introduction's, or else `story.figure`. */
+    figure?: string | null;
+    /** The figure follows the first request that arrives at or after this time. With `none`, it follows no request. Range: 0s to 86400s. */
     follow: string | Shorthand<Short, 0>;
     /** The start of the first page. Range: 0s to 86400s. */
     from: string | Shorthand<Short, 0>;
-    /** The pages, in order of time. Each plays in a loop. */
+    /** The pages. Each plays in a loop. */
     pages: {
+      /** Whether the figure shows its callout beside the caption. By default, it is as in the introduction, or else true. */
+      callout?: boolean | null;
+      /** Names of up to three controls. By default, they are the introduction's, or else those that the lab opens with. */
+      controls?: string[];
+      /** The figure. By default, it is the introduction's, or else `story.figure`. */
+      figure?: string | null;
+      /** Replaces the introduction's `follow` on this page. Range: 0s to 86400s. */
+      follow?: string | Shorthand<Short, 0> | null;
+      /** The start of this page. By default, it is the end of the previous page. Range: 0s to 86400s. */
+      from?: string | Shorthand<Short, 0> | null;
+      /** The playback time of one loop. By default, it is the introduction's, or else 4 s. Range: 1s to 20s. */
+      plays?: string | Shorthand<Short, 0> | null;
+      /** The settings of the run, keyed by control name or parameter path. A page's settings are added to the introduction's. */
+      set?: Record<string, unknown>;
+      /** The time at which playback rests, and that a paused figure shows. By default, it is the middle of the page. Range: 0s to 86400s. */
+      still?: string | Shorthand<Short, 0> | null;
       /** What happens in this time range. */
       text: string;
-      /** The end of this page, and the start of the next. Range: 0s to 86400s. */
+      /** Ids of up to two metrics. By default, they are the introduction's, or else `story.tiles`. */
+      tiles?: string[];
+      /** The end of this page. Range: 0s to 86400s. */
       until: string | Shorthand<Short, 0>;
     }[];
+    /** The playback time of one loop. By default, it is the introduction's, or else 4 s. Range: 1s to 20s. */
+    plays?: string | Shorthand<Short, 0> | null;
+    /** The settings of the run, keyed by control name or parameter path. A page's settings are added to the introduction's. */
+    set?: Record<string, unknown>;
+    /** Ids of up to two metrics. By default, they are the introduction's, or else `story.tiles`. */
+    tiles?: string[];
   } | null;
   /** Network latency, packet loss and bandwidth. */
   network?: {
@@ -3845,6 +3875,17 @@ export type ScenarioFields<Short> = {
     /** The SLO to check, such as `availability >= 99.9%`, `p99 <= 250ms` or the id of a correctness check (verdict). */
     want: string;
   } | Shorthand<Short, string>)[];
+  /** The statement that a built-in lab opens with. The page shows it until a setting or the seed changes. */
+  opening?: {
+    /** Whether the figure shows its callout beside the statement. Default: `true`. */
+    callout?: boolean;
+    /** The mechanism that the figure shows if the results have several causes, such as `queue` or `split-vote`. */
+    cause?: string | null;
+    /** A figure that shows one operation follows the first request that arrives at or after this time. Range: 0s to 86400s. */
+    follow?: string | Shorthand<Short, 0> | null;
+    /** A short answer to `question`, which describes `story.figure` at `story.opens_at`. */
+    text: string;
+  } | null;
   /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. A node without a position is drawn near its neighbours. Positions take precedence over `place` and never change a result. */
   positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
@@ -3892,7 +3933,7 @@ export type ScenarioFields<Short> = {
   } | Shorthand<Short, string>)[];
   /** The explanation that the page shows with the lab. */
   story?: {
-    /** The lab's introduction, which explains the pattern, the failure that the lab demonstrates and where to look. Default: `""`. */
+    /** The lab's summary, which explains the pattern, the failure that the lab demonstrates and where to look. Default: `""`. */
     claim?: string;
     /** Notable events that the lab marks on its timeline. */
     cues?: {
@@ -3942,7 +3983,7 @@ export type ScenarioFields<Short> = {
         set?: Record<string, unknown>;
       }[];
     } | null;
-    /** Ids of the metrics that the lab shows as summary tiles, most important first. A lab that is embedded in another page shows only its first three tiles. */
+    /** Ids of the metrics that the lab is about, most important first. The stage shows the first two. */
     tiles?: string[];
     /** The experiments that the lab suggests to the user, in display order. */
     tries?: (string | {
@@ -3950,6 +3991,8 @@ export type ScenarioFields<Short> = {
       answer?: string;
       /** The simulated time at which playback of this experiment starts. By default, it starts just before an example of the experiment's effect. Range: 0s to 86400s. */
       at?: string | Shorthand<Short, 0> | null;
+      /** Whether the figure shows its callout during this experiment. Default: `true`. */
+      callout?: boolean;
       /** The mechanism that this experiment teaches, such as `queue` or `split-vote`. If the results have several causes, the page shows this one. */
       cause?: string | null;
       /** The key of `set` that the reader changes; the page applies the others first. By default, it is the only setting that differs from the previous experiment. */
@@ -3960,26 +4003,32 @@ export type ScenarioFields<Short> = {
       follow?: string | Shorthand<Short, 0> | null;
       /** The value of `control` in the run that this experiment is compared with. By default, it is the scenario's value. */
       from?: unknown;
+      /** The simulated time that the answer describes. Playback slows down before it, and rests there for two seconds. By default, it is the outcome of the operation that the figure follows, or else `at`. Range: 0s to 86400s. */
+      moment?: string | Shorthand<Short, 0> | null;
       /** The text of a suggested experiment, which tells the user what to change and what to observe. */
       says?: string;
       /** The settings that this experiment applies, keyed by control name or parameter path. */
       set?: Record<string, unknown>;
-      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
+      /** The parts of the page, such as metrics or the log, that this experiment opens or highlights. The experiment must change each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
       shows?: ({
-        /** The metric whose tile is shown. */
+        /** The metric that the stage shows. */
         metric: string;
       } | {
         /** The verdict whose evidence is shown. */
         verdict: string;
       } | {
-        /** The tab that opens below the diagram. */
+        /** The detailed view that opens. */
         tab: "charts" | "latencies" | "operations" | "space-time" | "log";
       } | {
-        /** The node, instance or call that opens in the inspector. */
+        /** The node, instance or call whose settings open. */
         select: string;
       })[];
+      /** The names of the `versus` design and of the experiment's own. By default, they are named by what differs. */
+      sides?: string[];
       /** The text of a suggested experiment, which tells the user what to change and what to observe. */
       text?: string;
+      /** Shows a second design beside the experiment's: the same settings with these overrides, keyed by control name or parameter path. */
+      versus?: Record<string, unknown>;
     })[];
     /** A hint that tells the user what to watch while the simulation plays. Default: `""`. */
     watch?: string;
@@ -4426,12 +4475,27 @@ export type CanonicalScenario = {
   id?: string | null;
   immune_to?: string[];
   introduction?: {
+    callout?: boolean | null;
+    controls?: string[];
+    figure?: string | null;
     follow: string;
     from: string;
     pages: {
+      callout?: boolean | null;
+      controls?: string[];
+      figure?: string | null;
+      follow?: string | null;
+      from?: string | null;
+      plays?: string | null;
+      set?: Record<string, unknown>;
+      still?: string | null;
       text: string;
+      tiles?: string[];
       until: string;
     }[];
+    plays?: string | null;
+    set?: Record<string, unknown>;
+    tiles?: string[];
   } | null;
   network?: {
     bandwidth?: string | null;
@@ -5438,6 +5502,12 @@ export type CanonicalScenario = {
   objectives?: {
     want: string;
   }[];
+  opening?: {
+    callout?: boolean;
+    cause?: string | null;
+    follow?: string | null;
+    text: string;
+  } | null;
   positions?: Record<string, number[]>;
   provenance?: Record<string, "measured" | "declared" | "assumed">;
   question?: string;
@@ -5486,11 +5556,13 @@ export type CanonicalScenario = {
     tries?: (string | {
       answer?: string;
       at?: string | null;
+      callout?: boolean;
       cause?: string | null;
       control?: string | null;
       figure?: string | null;
       follow?: string | null;
       from?: unknown;
+      moment?: string | null;
       says: string;
       set?: Record<string, unknown>;
       shows?: ({
@@ -5502,6 +5574,8 @@ export type CanonicalScenario = {
       } | {
         select: string;
       })[];
+      sides?: string[];
+      versus?: Record<string, unknown>;
     })[];
     watch?: string;
   };

@@ -174,7 +174,7 @@ fn a_click_step_waits_on_the_page_and_in_an_embed() {
     assert!(labs.len() >= 4, "{labs:?}");
     for lab in labs {
         for view in ["", "&embed=1"] {
-            let state = open_simple_view(&format!("lab={lab}{view}"));
+            let state = open_simple_view(&format!("lab={lab}&intro=0{view}"));
             let last_step = Step::Try(state.outline().tries.len() as u32 - 1);
             let fault_count = state.design().faults;
             let state = state.after(Action::Approach(last_step));
