@@ -158,9 +158,7 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
         (Some(caption), _) if has_numbers => ("is-caption", html! { { caption } }),
         (Some(caption), _) => ("is-story", html! { { caption } }),
         _ if state.unchanged_page().is_some() && state.is_settled() => ("is-idle", fallback),
-        (None, Some(answer)) if has_example && !state.awaits_opening_example() => {
-            ("is-answer", answer)
-        }
+        (None, Some(answer)) if has_example => ("is-answer", answer),
         (None, Some(_)) => (PENDING, Html::default()),
         (None, None) => measured_statement(state, fallback),
     };

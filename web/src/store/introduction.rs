@@ -103,14 +103,6 @@ impl State {
         Some(opening_statement(self.design())).filter(|text| applies && !text.is_empty())
     }
 
-    /// True after an introduction, until the finding has chosen the example that the opening statement describes.
-    pub(crate) fn awaits_opening_example(&self) -> bool {
-        self.opening_text().is_some()
-            && has_introduction(self.design())
-            && !self.view.is_embed()
-            && !self.findings.has_finding_for(self.runs.shown_id())
-    }
-
     /// The value of a link's `intro`. The question needs one only where the link could open the introduction instead.
     pub(super) fn linked_page_number(&self, is_embed: bool) -> Option<u32> {
         let is_skipped = !is_embed
