@@ -150,9 +150,10 @@ pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) ->
     let has_numbers = state.has_chosen_numbers()
         || state.view.section().is_some()
         || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
-    // A written text waits for its run and its example.
+    // A written text waits for its run and its example. The workspace adopts no example.
     let caption = state.introduction_text().map(|text| if state.is_settled() { text } else { "" });
-    let has_example = state.is_settled() && !state.playback.is_loop_provisional();
+    let has_example =
+        state.is_settled() && (state.workspace.is_open() || !state.playback.is_loop_provisional());
     let (tone, text) = match (caption, answer) {
         _ if state.runs.is_aborted() => ("is-idle", html! { { ABORTED_STATEMENT } }),
         (Some(caption), _) if has_numbers => ("is-caption", html! { { caption } }),
