@@ -209,7 +209,7 @@ fn paragraph(text: &str, width: f64) -> Scene {
     for word in text.split_inclusive(' ') {
         match lines.last_mut() {
             Some(line) if Face::Detail.width(&[line, word].concat()) <= width - 2.0 * MARGIN => {
-                line.push_str(word)
+                line.push_str(word);
             }
             _ => lines.push(word.to_owned()),
         }

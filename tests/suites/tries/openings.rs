@@ -23,7 +23,7 @@ pub(super) fn assert_no_problems(problems_of: fn(&Preset) -> Vec<String>) {
 }
 
 pub(super) fn numbers_text(summary: &Summary, ids: &[String]) -> String {
-    Vec::from_iter(ids.iter().filter_map(|id| tile_text(summary.metric(id)?))).join("; ")
+    ids.iter().filter_map(|id| tile_text(summary.metric(id)?)).collect::<Vec<_>>().join("; ")
 }
 
 #[test]

@@ -56,8 +56,9 @@ impl ClearedFaults {
         let is_explained = |slo: &str| {
             matches!(family, Family::Failures | Family::Backlog) && Family::of(slo) == family
         };
-        let own = self.0.iter().find(|(slo, _)| slo == id);
-        own.or_else(|| self.0.iter().find(|(slo, _)| is_explained(slo)))
+        let exact = self.0.iter().find(|(slo, _)| slo == id);
+        exact
+            .or_else(|| self.0.iter().find(|(slo, _)| is_explained(slo)))
             .map_or(&[], |(_, faults)| faults)
     }
 }

@@ -75,7 +75,10 @@ fn a_page_has_its_own_stage_and_next_leads_to_the_lab() {
     assert_eq!(control_names(&first), ["rate", "global.loss"]);
     let third = settle(first.after(Action::Introduce(2)));
     assert_eq!(control_names(&third), ["latency@app"]);
-    assert_eq!(Vec::from_iter(third.drawn_metrics().iter().map(|metric| &metric.id)), ["goodput"]);
+    assert_eq!(
+        third.drawn_metrics().iter().map(|metric| &metric.id).collect::<Vec<_>>(),
+        ["goodput"]
+    );
     assert_eq!(third.stage().wanted_figure(), "diagram");
     assert!(third.comparison.reference_run().is_none() && !third.settings.can_undo());
     let changed = settle(third.after(set_control("rate", "30/s", false)).after(Action::Seed(2)));

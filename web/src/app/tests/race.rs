@@ -34,9 +34,10 @@ fn conditions_and_the_row_act_on_both_sides_and_other_settings_on_one() {
 
 #[test]
 fn compare_skips_an_untouched_introduction() {
-    let state = visit("?lab=quorum&intro=1").after(compare());
+    let state = visit("?lab=retry-jitter&intro=1").after(compare());
     assert_eq!(state.settings.page_index(), None);
-    assert_eq!(names(&state), ["R = 2", "R = 3"]);
+    assert!(state.race.is_active());
+    assert_eq!(names(&state), names(&visit("?lab=retry-jitter&intro=0").after(compare())));
 }
 
 #[test]

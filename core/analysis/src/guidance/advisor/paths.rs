@@ -37,7 +37,7 @@ fn set_at(parent: &mut Value, keys: &[&str], value: Value) {
             }
         }
         (map @ (Value::Object(_) | Value::Null), [key, rest @ ..]) => {
-            set_at(&mut map[*key], rest, value)
+            set_at(&mut map[*key], rest, value);
         }
         _ => {}
     }

@@ -79,8 +79,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
         (card.rows, card.notes) = (rows, notes);
     }
     if let (2.., Label { style, text }, cause) = worst_status {
-        let text = capitalize(&text);
-        drawing.set_callout(Label { style, text }, cause, moment.plan);
+        drawing.set_callout(style.label(capitalize(&text)), cause, moment.plan);
         drawing.subject = None;
     }
     drawing
