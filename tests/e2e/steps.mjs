@@ -31,8 +31,9 @@ function required(step = {}, previous = {}) {
   const hasSlider = changed.includes(control) && !/^duration$|\.target$/.test(control);
   const field = hasSlider ? `.c-controls [data-control="${released(control)}"]` : ".c-controls > div:first-child > .field";
   const numbers = metrics.slice(0, 2).map((metric) => `[data-metric="${metric}"] .v`);
-  // On a phone, the sides of a race are stacked, and their sliders need scrolling.
-  const picture = versus ? [".c-design:first-child > .c-pane"] : [".c-stage", field];
+  // A race that shows both values of the step's control leaves nothing to change.
+  const isRaced = versus && (!control || control in versus);
+  const picture = [versus ? ".c-design:first-child > .c-pane" : ".c-stage", ...(isRaced ? [] : [field])];
   const setting = (name) => `[data-setting="${released(name)}"]${changed.length > 3 || name === "duration" ? ", .controls > .hint" : ""}`;
   return {
     stage: [".onward", ".step-text", ...picture, ...numbers, ...(hasVerdict ? [".c-checks > summary"] : [])],
