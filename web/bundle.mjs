@@ -1,6 +1,7 @@
 // Bundles the scripts of the workspace and of the search box with their npm packages, and minifies the page.
 
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { build, transformSync } from "esbuild";
 
@@ -27,10 +28,27 @@ export async function bundle(site) {
 }
 
 /**
+ * Joins the page's style sheets, which compress a quarter better as one file.
+ * @param {string} site
+ */
+function joinStyleSheets(site) {
+  const page = path.join(site, "index.html");
+  const html = readFileSync(page, "utf8");
+  const link = /<link rel="stylesheet" href="\.\/([\w-]+\.css)"\/>/g;
+  const names = [...html.matchAll(link)].map(([, name]) => name);
+  const style = names.map((name) => readFileSync(path.join(site, name), "utf8")).join("\n");
+  const joined = `style-${createHash("sha256").update(style).digest("hex").slice(0, 16)}.css`;
+  for (const name of names) rmSync(path.join(site, name));
+  writeFileSync(path.join(site, joined), style);
+  writeFileSync(page, html.replaceAll(link, (tag, name) => (name === names[0] ? tag.replace(name, joined) : "")));
+}
+
+/**
  * Minifies the scripts and style sheets that a page links to.
  * @param {string} site
  */
 export function minifyPage(site) {
+  joinStyleSheets(site);
   const links = readFileSync(path.join(site, "index.html"), "utf8").matchAll(/(?:href|src)="\.\/([\w-]+\.(css|js))"/g);
   for (const [, name, type] of links) {
     const file = path.join(site, name);
