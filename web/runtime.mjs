@@ -40,9 +40,9 @@ function addLabs(folder) {
   for (const name of ["revisions", "challenges"]) cpSync(`core/model/${name}`, folder, { recursive: true });
   const labs = filesIn("core/model/presets").map((name) => {
     const text = readFileSync(path.join("core/model/presets", name), "utf8");
-    const { id, title, opening } = JSON.parse(text);
+    const { id, title } = JSON.parse(text);
     writeFileSync(path.join(folder, `${id}.json`), text);
-    return [id, [title, hash(text), opening?.text ?? ""]];
+    return [id, [title, hash(text)]];
   });
   return Object.fromEntries(labs);
 }

@@ -29,6 +29,17 @@ function renderedNames(setup) {
 }
 
 /**
+ * @param {string} lab
+ * @param {Setup} setup
+ * @returns {Promise<string | undefined>}
+ */
+async function openingStatement(lab, setup) {
+  if (!canFetch(setup)) return undefined;
+  const file = await fetch(`${setup.home}labs/${lab}.json`).then((response) => response.json()).catch(() => undefined);
+  return file?.opening?.text;
+}
+
+/**
  * @param {string} address Without extension.
  */
 function picture(address) {
@@ -60,7 +71,7 @@ export async function preview({ url, src, source, steps }, setup) {
   const isEmpty = !url.hash && !src && document.readyState !== "loading";
   const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (isEmpty ? "start" : "");
   const block = peek(file.text ?? `lab: ${linked}`);
-  const [labTitle, labHash, statement] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
+  const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
   const scenario = block.src ? (await readFile(block.src, file.url)).text : undefined;
   const hasStory = block.steps === "true" || (steps && !block.keys.includes("steps"));
   const story = hasStory && labHash && canFetch(setup) ? (await readFile(`${home}labs/${block.lab}.json`)).text : (scenario ?? file.text);
@@ -73,5 +84,6 @@ export async function preview({ url, src, source, steps }, setup) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
     if ((await renderedNames(setup)).includes(name)) return { ...found, poster: picture(`${home}posters/${name}`) };
   }
-  return labHash && block.keys.every(isNeutral) ? { ...found, statement, poster: picture(`${home}posters/${block.lab}`) } : found;
+  if (!labHash || !block.keys.every(isNeutral)) return found;
+  return { ...found, poster: picture(`${home}posters/${block.lab}`), statement: await openingStatement(block.lab ?? "", setup) };
 }

@@ -9,8 +9,8 @@ export interface Setup {
   site: string;
   version: string;
   engine: string;
-  /** By id: the title, the hash of the lab's text, and its opening statement. */
-  labs: Record<string, [string, string, string]>;
+  /** By id: the title, and the hash of the lab's text. */
+  labs: Record<string, [string, string]>;
 }
 
 /** The settings that decide the height. */
