@@ -7,7 +7,7 @@ import path from "node:path";
 import { pathToFileURL } from "node:url";
 import { deflateRawSync } from "node:zlib";
 import { FULL, RELEASE, SITE } from "../harness.mjs";
-import { BUTTON, afterRun, button, cursor, metrics, small, violations } from "../page.mjs";
+import { BUTTON, afterRun, button, cursor, metrics, rendered, shows, small, violations } from "../page.mjs";
 import { shareAsFile } from "../share.mjs";
 import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } from "../post.mjs";
 
@@ -201,6 +201,8 @@ export const tests = {
   "a downloaded lab runs from a file, with its steps": downloaded("?lab=quorum&seed=7&step=1", async (file) => {
     await file.locator("[data-go=next]").click();
     await file.locator('html[data-state=ready] [data-step="2"]').waitFor();
+    await shows(file.locator(".because"), /now passes/);
+    await rendered(file);
     assert.deepEqual(await violations(file), []);
   }),
 

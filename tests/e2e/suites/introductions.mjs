@@ -8,7 +8,7 @@ export const tests = {
     const page = await world.open("?lab=raft-election");
     assert.deepEqual(await violations(page), []);
     await page.locator("[data-go=next]").focus();
-    for (const text of [/consensus/, /election timer/, /becomes a candidate/, /one vote/, /majority/, /sending heartbeats/, /crash it/]) {
+    for (const text of [/consensus/, /election timer/, /becomes a candidate/, /one vote/, /majority/, /or heartbeats/, /crash it/]) {
       await shows(page.locator(".because"), text);
       assert.equal(await page.locator(".c-checks").filter({ visible: true }).count(), 0);
       await page.keyboard.press("Enter");
@@ -44,13 +44,14 @@ export const tests = {
   },
 
   "the waiting screen has the text and the poster of its link": async (world) => {
-    const page = await world.fresh();
-    await page.route("**/*.wasm", () => {});
     for (const [link, text, poster] of /** @type {const} */ ([
       ["?lab=quorum", /called replicas/, "quorum.intro"],
       ["?lab=quorum&embed=1", /do not overlap/, "quorum"],
       ["?lab=start", /App 2 is down/, "start"],
     ])) {
+      // Leaving a page would abort its held download, which the page reports.
+      const page = await world.fresh();
+      await page.route("**/*.wasm", () => {});
       await page.goto(world.address(link));
       await page.locator(`.c-poster[src*="/${poster}.svg"]`).waitFor();
       await page.locator("#shell .because > span", { hasText: text }).waitFor();
