@@ -13,7 +13,7 @@ const GATE_MARGIN: f64 = 1.25;
 /// A card is not legible with less than this fraction of the size that a new layout gives it.
 const MIN_SIZE_RATIO: f64 = 0.6;
 
-fn cards_by_cell(drawing: &Drawing) -> impl Iterator<Item = &[Card]> {
+pub(super) fn cards_by_cell(drawing: &Drawing) -> impl Iterator<Item = &[Card]> {
     drawing.cards.chunk_by(|card, next| card.cell == next.cell)
 }
 

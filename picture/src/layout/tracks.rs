@@ -3,6 +3,7 @@
 use netsplit_replay::internal::drawing::{Drawing, Wire};
 
 use super::grid::Grid;
+use super::kept::cards_by_cell;
 use super::{Placement, free};
 use crate::curve::{Curve, s_curve};
 use crate::geometry::{Point, Rect};
@@ -170,10 +171,11 @@ impl Router<'_> {
 
     /// The middle of all cells of a card's node, in the cross direction.
     fn node_center(&self, card: u32) -> f64 {
-        let vertices = self.grid.vertices.iter().filter(|vertex| {
-            !vertex.cards.is_empty()
-                && self.node_of(vertex.cards.start as u32) == self.node_of(card)
-        });
+        // A kept grid has this drawing's cells, but the card indexes of an earlier drawing.
+        let vertices = cards_by_cell(self.drawing)
+            .filter(|cards| cards[0].node == self.node_of(card))
+            .flat_map(|cards| &self.grid.vertices[self.grid.trails[cards[0].cell as usize].clone()])
+            .filter(|vertex| !vertex.cards.is_empty());
         let (sum, count) =
             vertices.fold((0.0, 0.0), |(sum, count), vertex| (sum + vertex.center, count + 1.0));
         sum / count

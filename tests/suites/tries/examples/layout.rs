@@ -73,6 +73,17 @@ fn a_card_splits_in_its_place() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_kept_layout_draws_more_or_fewer_replicas() {
+    let six = Opening::of("layered-architecture").with("apps", "6");
+    let opening = Opening::of_design(six, &FindingOptions::default());
+    for count in 2..=7 {
+        let [_, after] = before_and_after(&opening, "apps", &count.to_string());
+        assert_eq!(after.boxes.iter().filter(|(id, _)| id.starts_with("app/")).count(), count);
+    }
+}
+
+#[test]
 fn the_diagram_keeps_a_relieved_card_open() {
     let opening = chain(8);
     let relieved = labs::run(&opening.with("faults.0.factor", "1"), 1);
