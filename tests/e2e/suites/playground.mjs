@@ -63,7 +63,7 @@ export const tests = {
   "a run counts as shown only once its figure and its tiles are drawn": async (world) => {
     const page = await world.open(link(), DESKTOP);
     const watcher = await page.evaluateHandle(() => {
-      const read = () => [".c-stage", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
+      const read = () => [".c-stage > .c-pane", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
       const seen = { before: read(), read };
       new MutationObserver(() => (seen.counted ??= document.documentElement.dataset.run === "2" ? read() : undefined))
         .observe(document.documentElement, { attributeFilter: ["data-run"] });
