@@ -1,10 +1,9 @@
 // Retakes the manual's pictures and the README's animation from the site in `dist/` or `NETSPLIT_DIST`. Needs ImageMagick.
 
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
-import path from "node:path";
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { recordAnimation } from "./animation.mjs";
 import { PREFIX, launch, serve } from "./harness.mjs";
 import { BUTTON, afterRun, button, dialog, settled, slider } from "./page.mjs";
 import { write } from "./workspace.mjs";
@@ -12,7 +11,6 @@ import { write } from "./workspace.mjs";
 /** @typedef {import("playwright-core").Page} Page */
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
-const FRAME_MS = 120;
 
 /**
  * Saves a screenshot with a palette, which is about a third of the size.
@@ -38,56 +36,21 @@ async function explained(page) {
 }
 
 /**
- * Records frames from Chromium's screencast. Screenshots are too slow for motion.
- * @param {Page} page
- * @param {number} count
- */
-async function film(page, count) {
-  let latest = await page.screenshot();
-  const session = await page.context().newCDPSession(page);
-  session.on("Page.screencastFrame", ({ data, sessionId }) => {
-    latest = Buffer.from(data, "base64");
-    void session.send("Page.screencastFrameAck", { sessionId });
-  });
-  await session.send("Page.startScreencast", { format: "png" });
-  const frames = [];
-  while (frames.length < count) {
-    await page.waitForTimeout(FRAME_MS);
-    frames.push(latest);
-  }
-  await session.send("Page.stopScreencast");
-  return frames;
-}
-
-/**
- * Follows docs/start.md, and returns the frames of the animation.
+ * Follows docs/start.md.
  * @param {Page} page
  */
 async function firstSteps(page) {
   await page.locator(".is-goal").first().waitFor();
   await settled(page);
-  const frames = await film(page, 14);
   await afterRun(page, () => page.locator("[data-go=do]").click());
   await explained(page);
   await still(page, "crash");
-  frames.push(...(await film(page, 28)));
   await button(page, /^next$/i).click();
   await page.locator('.step[data-step="1"] [data-go=do]').waitFor();
   await settled(page);
   await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
   await explained(page);
   await still(page, "retry");
-  frames.push(...(await film(page, 28)));
-  return frames;
-}
-
-/** @param {Buffer[]} frames */
-function animate(frames) {
-  const folder = mkdtempSync(path.join(tmpdir(), "netsplit-frames-"));
-  const files = frames.map((_, index) => path.join(folder, `${index}.png`));
-  frames.forEach((frame, index) => writeFileSync(files[index], frame));
-  execFileSync("convert", ["-delay", String(FRAME_MS / 10), ...files, "+dither", "+remap", "-layers", "optimize", `${DOCS}slider.gif`]);
-  rmSync(folder, { recursive: true });
 }
 
 /** @param {Page} page */
@@ -111,14 +74,14 @@ const [site, browser] = await Promise.all([serve(), launch()]);
 try {
   const page = await browser.newPage({ viewport: { width: 1120, height: 680 }, serviceWorkers: "block" });
   await page.goto(site.origin + PREFIX);
-  const frames = await firstSteps(page);
+  await firstSteps(page);
   await page.setViewportSize({ width: 1280, height: 800 });
   await shareDialog(page);
   await page.goto(`${site.origin}${PREFIX}?lab=start&t=12s`);
   await settled(page);
   await tutorial(page);
   await page.close();
-  animate(frames);
+  await recordAnimation(browser, site.origin + PREFIX, `${DOCS}slider.gif`);
 } finally {
   await browser.close();
   site.close();
