@@ -83,9 +83,10 @@ fn draw_cards(
 ) {
     let boxes = &placement.cards;
     let longest_log = super::logs::longest_log(&drawing.cards);
+    let ranked_tokens = markers::by_importance(&drawing.tokens);
     for (frame, index) in frames.iter().zip(0..) {
-        let mut tokens = markers::by_importance(&drawing.tokens);
-        tokens.retain(|token| !token.is_on_wire && token.place == index);
+        let inside = ranked_tokens.iter().filter(|token| !token.is_on_wire && token.place == index);
+        let tokens: Vec<_> = inside.copied().collect();
         frame.draw(canvas, &tokens, longest_log);
         if let Some(shard) = frame.card.shard {
             keys::draw_shard_stripe(canvas, shard, frame.rect);

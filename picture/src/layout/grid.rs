@@ -268,7 +268,7 @@ fn claims(drawing: &Drawing, is_vertical: bool) -> Vec<Claim> {
         })
         .collect();
     let mut first = 0;
-    for cards in drawing.cards.chunk_by(|card, next| card.cell == next.cell) {
+    for cards in super::kept::cards_by_cell(drawing) {
         let range = first..first + cards.len();
         let shares_column = |other: usize| {
             other < drawing.cards.len()

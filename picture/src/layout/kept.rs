@@ -69,7 +69,7 @@ impl Placement {
     }
 
     /// Converts between the sheet and coordinates in which x follows the flow.
-    fn orient(&self, rect: Rect) -> Rect {
+    pub(super) fn orient(&self, rect: Rect) -> Rect {
         if self.is_vertical { rect.transposed() } else { rect }
     }
 

@@ -42,8 +42,7 @@ impl Placement {
             return free::track(&self.cards, wire.ends, self.em);
         };
         let ports = ports.map(|port| orient(port, self.is_vertical));
-        let boxes = wire.ends.map(|card| self.cards[card as usize]);
-        let boxes = boxes.map(|rect| if self.is_vertical { rect.transposed() } else { rect });
+        let boxes = wire.ends.map(|card| self.orient(self.cards[card as usize]));
         let [from, to] = wire.ends.map(|card| drawing.column_of(card));
         let router = Router { grid, drawing, wire };
         let (points, middle) = match from.cmp(&to) {
