@@ -20,7 +20,7 @@ const MAX_LINES: usize = 30;
 /// The notices that even the shortest report prints.
 const MIN_NOTICES: usize = 3;
 
-/// How much of a report is spelled out.
+/// A report's level of detail.
 #[derive(Clone, Copy)]
 struct Layout {
     is_dense: bool,

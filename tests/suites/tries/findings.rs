@@ -218,7 +218,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
         .collect()
 }
 
-/// Plays every step beside its answer. A sample also plays without it, and all do under `--full`.
+/// Checks every step with its written answer. Generated statements are checked for a sample, or for all steps under `--full`.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_step_shows_a_witness_of_its_cause_and_rests_at_its_moment() {
