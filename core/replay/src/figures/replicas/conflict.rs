@@ -248,7 +248,9 @@ impl MultiLeaderSource {
         for (side, position) in sides.iter().zip(0..) {
             let mut lane = self.store.lane(plan, side.write.replica);
             let harm = self.describe_harm(side, sides[1 - position as usize].write);
-            lane.bars = self.state_bars(side, &axis, harm.is_some());
+            // The value that wins a register is valid, unlike a count or a set that lacks an update.
+            let ends_wrong = harm.is_some() && side.write.update.is_some();
+            lane.bars = self.value_bars(side, &axis, ends_wrong);
             let write_x = axis.x_at(side.states.get(1).map_or(side.write.at, |state| state.at));
             lane.bars.push(self.write_label(plan, recording, side.write).marker_at(write_x));
             let other = &sides[1 - position as usize];
@@ -279,20 +281,23 @@ impl MultiLeaderSource {
         drawing
     }
 
-    /// A bar for each state of a replica. With `is_harmed`, the last one is wrong.
-    fn state_bars(&self, side: &ConflictSide<'_>, axis: &Axis, is_harmed: bool) -> Vec<Bar> {
-        let mut bars = Vec::new();
+    /// A bar for each value that a replica holds.
+    fn value_bars(&self, side: &ConflictSide<'_>, axis: &Axis, ends_wrong: bool) -> Vec<Bar> {
+        let mut bars: Vec<Bar> = Vec::new();
         let ends = side.states[1..].iter().map(|state| axis.x_at(state.at)).chain([1.0]);
         for (index, (state, to)) in side.states.iter().zip(ends).enumerate() {
             let from = if index == 0 { 0.0 } else { axis.x_at(state.at) };
             let style = match index {
-                _ if is_harmed && to >= 1.0 => Style::Bad,
+                _ if ends_wrong && to >= 1.0 => Style::Bad,
                 0 => Style::Plain,
                 _ => Style::Active,
             };
-            bars.extend(
-                (from < to).then(|| style.label(self.content_text(state)).bar_over(from, to)),
-            );
+            let label = style.label(self.content_text(state));
+            match bars.last_mut() {
+                Some(last) if last.label == label => last.to = to,
+                _ if from < to => bars.push(label.bar_over(from, to)),
+                _ => {}
+            }
         }
         bars
     }
