@@ -110,7 +110,7 @@ impl<'a> LabelWriter<'a> {
                     || !short.text.is_empty() && writer.write_inside(&short, rect)
                     || is_urgent
                         && writer.times_written(label) == 0
-                        && writer.write_beside(label, rect)
+                        && writer.write_beside_bar(label, rect)
             });
         }
     }
@@ -119,6 +119,18 @@ impl<'a> LabelWriter<'a> {
         self.canvas.place_label_over_lines(None, &mut |canvas| {
             canvas.try_label_beside(label, around, &self.sides)
         })
+    }
+
+    /// Keeps off the other coloured bars, where the label would read as their name.
+    fn write_beside_bar(&mut self, label: &Label, around: Rect) -> bool {
+        let plot = self.plot;
+        let coloured = plot.bars_or_marks(false).filter(|(bar, _)| bar.label.style != Style::Plain);
+        let first = self.canvas.taken.len();
+        self.canvas.taken.extend(coloured.map(|(bar, y)| plot.bar_bounds(bar, y).grown(-3.0)));
+        let reserved = first..self.canvas.taken.len();
+        let is_placed = self.write_beside(label, around);
+        self.canvas.taken.drain(reserved);
+        is_placed
     }
 
     /// Writes a label in a bar, as near to its middle as arrows and marks allow.

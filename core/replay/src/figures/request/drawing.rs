@@ -133,7 +133,9 @@ impl Painter<'_> {
                 lane.segments.iter().map(|segment| self.x_at(segment.1)).fold(to, f64::max);
             let mut index = path.last().copied().unwrap_or(0);
             if row.kind == RowKind::Backoff {
-                wait = Some(Style::Repeat.label("backoff").bar_over(from, to));
+                // The bar lies between the attempts, in the callee's lane.
+                let bar = Style::Repeat.label("caller's backoff").bar_over(from, to);
+                wait = Some(Bar { short: "backoff".to_owned(), ..bar });
             } else if row.kind == RowKind::Throttling {
                 let throttle_bars = lane.segments.iter().map(|segment| {
                     Style::Waiting
