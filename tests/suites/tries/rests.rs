@@ -24,7 +24,14 @@ pub(super) fn problems(
     let times = speed.instants(clip.range, moving_count + 2 * FRAMES_PER_SECOND + 2);
     let resting_count = times.iter().filter(|time| time.total_cmp(&at).is_eq()).count();
     let resting = draw(at, true);
+    let opening_time = clip.opening_time(outline);
+    let lead_in_frames = speed.distance(opening_time, at) / frame_distance;
+    let is_drawn_whole = !resting.lanes.is_empty() && opening_time == clip.range.0;
     let checks = [
+        (
+            is_drawn_whole || (0.0..2.0 * FRAMES_PER_SECOND as f64).contains(&lead_in_frames),
+            "an opening would not reach the rest within two seconds",
+        ),
         (resting_count >= 2 * FRAMES_PER_SECOND, "the rest is shorter than two seconds"),
         (
             speed.advance(at - 1e-9, frame_distance) - at < frame_distance / 3.0,

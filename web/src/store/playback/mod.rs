@@ -286,7 +286,9 @@ impl Playback {
             return self.follow_example(clip, design);
         }
         self.leave_example();
-        let (from, to) = clip.range;
+        let is_opening = self.is_loop_provisional() && self.step == Step::Introduction(0);
+        let from = if is_opening { clip.opening_time(&design.outline) } else { clip.range.0 };
+        let to = clip.range.1;
         let still_time = clip.still;
         let has_missed_rest = clip.rest_time() != self.clip.rest_time()
             && clip.rest_time().is_some_and(|at| at <= self.cursor);

@@ -7,6 +7,10 @@ use serde::{Deserialize, Serialize};
 
 use super::{Clip, ClipTiming, episode_time_range};
 use crate::finding::witness::WitnessPicker;
+use crate::session::{Outline, SpeedProfile};
+
+/// Seconds of playback from the opening of a lab to the moment that its statement describes.
+const OPENING_SECONDS: f64 = 1.5;
 
 /// A loop restarts as soon as it reaches its end, so it rests at least this many seconds earlier.
 const END_MARGIN: f64 = 5e-7;
@@ -63,6 +67,17 @@ impl Clip {
     /// The instant at which playback rests.
     pub fn rest_time(&self) -> Option<f64> {
         self.rest.as_ref().map(|_| self.still.min(self.range.1 - END_MARGIN).max(self.range.0))
+    }
+
+    /// The instant at which an opening lab enters the loop: shortly before the rest. A single operation is drawn whole, and plays from its start.
+    pub fn opening_time(&self, outline: &Outline) -> f64 {
+        let from = self.range.0;
+        let Some(rest_time) = self.rest_time().filter(|_| !self.is_excerpt) else {
+            return from;
+        };
+        let speed = self.speed(outline);
+        let lead_in = OPENING_SECONDS * SpeedProfile::default_speed(outline.duration);
+        speed.advance(from, (speed.distance(from, rest_time) - lead_in).max(0.0))
     }
 
     /// True if playback draws the paused picture at this instant.
