@@ -27,8 +27,13 @@ impl Disc {
         Rect::around(self.center, 2.0 * self.radius, 2.0 * self.radius)
     }
 
-    fn has_room_for_term(self, canvas: &Canvas, card: &Card) -> bool {
-        canvas.label_font(Style::Plain).width(&card.notes[0].text) < self.radius * 1.65
+    /// The font in which the term fits the disc, if any. A second digit may need a smaller font.
+    fn term_font(self, canvas: &Canvas, card: &Card) -> Option<Font> {
+        let usual = canvas.label_font(Style::Plain);
+        let smaller = Font { size: (usual.size * 0.85).floor().max(usual.size.min(14.0)), ..usual };
+        [usual, smaller]
+            .into_iter()
+            .find(|font| font.width(&card.notes[0].text) < self.radius * 1.65)
     }
 }
 
@@ -211,15 +216,9 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     if let Some(left) = card.timer {
         symbols::draw_timer(canvas, center, radius + canvas.em * 0.22, left);
     }
-    if disc.has_room_for_term(canvas, card) {
+    if let Some(font) = disc.term_font(canvas, card).filter(|_| !card.notes[0].text.is_empty()) {
         let below = (center.shifted(0.0, radius * 0.33), Anchor::Middle);
-        canvas.draw_text(
-            canvas.label_font(Style::Plain),
-            class,
-            below,
-            2.0 * radius,
-            &card.notes[0].text,
-        );
+        canvas.draw_text(font, class, below, 2.0 * radius, &card.notes[0].text);
         center.y -= radius * 0.3;
     }
     let font = Font { size: (radius * 0.72).round().max(canvas.em), is_bold: true };
@@ -261,7 +260,7 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     let is_contender = matches!(card.tag.style, Style::Good | Style::Waiting);
     let with_term =
         Label { style: card.tag.style, text: format!("{}, {}", card.tag.text, card.notes[0].text) };
-    if is_contender && !disc.has_room_for_term(canvas, card) {
+    if is_contender && disc.term_font(canvas, card).is_none() {
         if canvas.label_font(Style::Plain).width(&with_term.text) < width {
             labels[0] = &with_term;
         } else if disc.radius > canvas.em {

@@ -112,6 +112,26 @@ fn last_write_wins_draws_no_version_vectors() {
 }
 
 #[test]
+fn the_value_that_wins_a_conflict_is_one_valid_bar() {
+    let store = json!({ "mode": "multi-leader", "replicas": 2, "conflicts": "last-write-wins" });
+    let drawings = still_frames(&run_store(&store, "50ms", "0%", &json!([])), "replicas");
+    assert!(drawings.iter().any(|drawing| drawing.callout.style == Style::Bad));
+    for lane in drawings.iter().flat_map(|drawing| &drawing.lanes) {
+        let values: Vec<_> = lane.bars.iter().filter(|bar| bar.from < bar.to).collect();
+        assert!(values.iter().all(|bar| bar.label.style != Style::Bad), "{values:?}");
+        assert!(values.windows(2).all(|pair| pair[0].label != pair[1].label), "{values:?}");
+    }
+}
+
+#[test]
+fn servers_show_a_term_from_the_first_election_on() {
+    let (_, replay) = run_store(&json!({ "mode": "raft", "replicas": 3 }), "2ms", "0%", &json!([]));
+    for (at, expected) in [(0.01, ""), (2.0, "term 1")] {
+        assert_eq!(drawing_at(&replay, "consensus", at).cards[0].notes[0].text, expected);
+    }
+}
+
+#[test]
 fn an_overlap_by_chance_is_not_presented_as_a_rule() {
     for (read, is_chance) in [(1, true), (2, false)] {
         let store = json!({ "mode": "quorum", "replicas": 3, "write": 2, "read": read });

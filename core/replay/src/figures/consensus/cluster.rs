@@ -179,6 +179,8 @@ impl ClusterPainter<'_> {
             self.view.reachable[replica as usize] & self.view.role_mask(ReplicaRole::Leader) != 0;
         // A timer that runs out faster would flicker with each heartbeat.
         let is_timer_slow = self.view.store.max_timeout >= playback_second(self.cursor.plan) * 2;
+        // Terms are numbered from the first election on.
+        let has_term = self.view.store.elections.state_at(replica, self.cursor.at).term > 0;
         Card {
             id: member.id.clone(),
             name: status.style.label(&member.name),
@@ -186,7 +188,7 @@ impl ClusterPainter<'_> {
             timer: member.timer.filter(|_| is_timer_slow || !hears_leader),
             rows: vec![self.log_row(replica, first_index)],
             notes: vec![
-                Style::Plain.label(&member.term),
+                Style::Plain.label(if has_term { &member.term } else { "" }),
                 self.role_note(replica),
                 self.log_note(replica),
             ],

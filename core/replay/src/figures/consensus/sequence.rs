@@ -194,7 +194,7 @@ impl<'a> BallotDiagram<'a> {
                 }
                 (_, Some(letter)) => (
                     Style::Good.label(format!("holds {letter}, promised {name}")),
-                    format!("{letter}, {name}"),
+                    format!("holds {letter}"),
                 ),
                 (_, None) => (promise_style.label(format!("promised {name}")), name),
             };
