@@ -120,7 +120,7 @@ fn a_retry_commits_twice_unless_its_key_is_known() {
     assert_eq!(without_keys.rows_containing("write committed").len(), 2);
     without_keys.row_containing("committed again");
     let with_keys =
-        RequestFigure::after_change("idempotency-keys", &[("keys", "on")], "Retry deduplicated");
+        RequestFigure::after_change("idempotency-keys", &[("keys", "on")], "Write deduplicated");
     assert!(
         with_keys.row_containing("write committed").to <= with_keys.row_containing("key known").to
     );

@@ -228,7 +228,7 @@ impl OrdinaryRequest<'_> {
         );
         let has_duplicate =
             self.traced.notes.iter().any(|note| matches!(note.kind, NoteKind::Duplicate));
-        (!has_duplicate).then(|| caption("Retry deduplicated", reason, Tone::Good))
+        (!has_duplicate).then(|| caption("Write deduplicated", reason, Tone::Good))
     }
 
     fn outbox_caption(&self) -> Option<(Caption, CaptionTopic)> {

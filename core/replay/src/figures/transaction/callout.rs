@@ -36,6 +36,12 @@ pub(super) fn build(
         let wait = index.lock_wait_of(record).filter(|wait| wait.time_queued().contains(&at))?;
         Some(Mechanism::Spent(Delay::Lock).at(wait.prepare.to))
     };
+    if let Some(vote) = change(State::VotedNo).filter(|_| stage == Stage::Aborted) {
+        return (
+            Style::Bad.label(format!("Aborted: {} votes no", moment.name(vote.process))),
+            veto,
+        );
+    }
     let (style, effect, cause) = match stage {
         Stage::Preparing => match unresponsive_at(at) {
             None => (Style::Waiting, caption.headline.as_str(), lock_wait_at(at)),

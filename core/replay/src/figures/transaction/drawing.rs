@@ -4,7 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::vocabulary::RequestKind;
+use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
 
 use super::index::{self, StateChange, TransactionIndex, TransactionRecord};
@@ -177,24 +177,17 @@ fn add_messages(
     let lane = |process| record.lane_index(process);
     let messages = &record.messages;
     for (position, message) in messages.iter().enumerate() {
-        let (word, tone) = state::message_label(message.kind, index.protocol);
-        let message_name = message.topic.map_or(word, |topic| plan.shape.topic_name(topic));
-        let mut earlier = messages[..position]
-            .iter()
-            .filter(|other| (other.from, other.to) == (message.from, message.to));
-        let last_copy =
-            earlier.rfind(|other| (other.kind, other.topic) == (message.kind, message.topic));
-        let label = match (last_copy, tone) {
-            // The painter writes a word only a few times, and this copy must not go unnamed.
-            (Some(copy), _) if copy.is_dropped => {
-                Style::Repeat.label(format!("{message_name} again"))
-            }
-            // Two branches at one shard each get a message at the same instant, and neither is a repeat.
-            (Some(copy), _) if copy.sent == message.sent => Style::Network.label(""),
-            (Some(_), _) => Style::Repeat.label(message_name),
-            (None, Tone::Plain | Tone::Busy) => Style::Network.label(message_name),
-            (None, _) => Style::from(tone).label(message_name),
+        // In 3PC, a participant that replaces the coordinator sends its own state to its peers.
+        let is_takeover =
+            message.kind == MessageKind::Prepare && record.participants.contains(&message.from);
+        let ((word, tone), meaning) = if is_takeover {
+            (("takes over", Tone::Busy), "The participant replaces the silent coordinator.")
+        } else {
+            let meaning = state::explain_message(message.kind, index.protocol);
+            (state::message_label(message.kind, index.protocol), meaning)
         };
+        let message_name = message.topic.map_or(word, |topic| plan.shape.topic_name(topic));
+        let label = arrow_label(message, &messages[..position], message_name, tone);
         let is_down = index.outage_delay(message.to, message.arrives) == Some(Delay::Downtime);
         let bar = label.bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
         let message_info = Message::new(
@@ -203,8 +196,7 @@ fn add_messages(
             [message.from, message.to],
             (message.sent, message.arrives),
         );
-        let message_info =
-            message_info.meaning(state::explain_message(message.kind, index.protocol));
+        let message_info = message_info.meaning(meaning);
         let mut arrow =
             bar.arrow_between(lane(message.from), lane(message.to)).carrying(message_info);
         arrow.is_lost = message.is_lost || is_down;
@@ -226,6 +218,33 @@ fn add_messages(
             }
         }
         drawing.arrows.push(arrow);
+    }
+}
+
+/// Names a message, and sets it off if it repeats an earlier one.
+fn arrow_label(
+    message: &index::Message,
+    earlier: &[index::Message],
+    message_name: &str,
+    tone: Tone,
+) -> Label {
+    let mut same_route =
+        earlier.iter().filter(|other| (other.from, other.to) == (message.from, message.to));
+    let last_copy =
+        same_route.rfind(|other| (other.kind, other.topic) == (message.kind, message.topic));
+    match (last_copy, tone) {
+        // The painter writes a word only a few times, and this copy must not go unnamed.
+        (Some(copy), _) if copy.is_dropped || copy.is_lost && !message.is_lost => {
+            Style::Repeat.label(format!("{message_name} again"))
+        }
+        (Some(copy), _) if copy.sent == message.sent && message.topic.is_some() => {
+            Style::Repeat.label("duplicate")
+        }
+        // Two branches at one shard each get a message at the same instant, and neither is a repeat.
+        (Some(copy), _) if copy.sent == message.sent => Style::Network.label(""),
+        (Some(_), _) => Style::Repeat.label(message_name),
+        (None, Tone::Plain | Tone::Busy) => Style::Network.label(message_name),
+        (None, _) => Style::from(tone).label(message_name),
     }
 }
 
