@@ -12,3 +12,8 @@ pub use crate::params::suggestion::{MAX_LISTED_NAMES, NameSource, nearest_key};
 pub use crate::result_names::{
     COMPARISON_SIGNS, names_verdict, result_id, result_names, split_metric_id,
 };
+
+/// True if all samples are equal.
+pub fn is_constant(sampler: &crate::random::Sampler) -> bool {
+    sampler.constant.is_some()
+}

@@ -22,7 +22,7 @@ struct Component {
 pub struct Sampler {
     components: Box<[Component]>,
     /// The value of every sample if the distribution is constant, as the latency of most network links is.
-    constant: Option<Span>,
+    pub(crate) constant: Option<Span>,
 }
 
 impl Sampler {

@@ -3,6 +3,7 @@
 //! Each of these zones lies in a band that runs along the flow. A zone that has its columns to itself spans all bands, and one that
 //! starts with the clients shares the band of one that starts after its end.
 
+use netsplit_base::internal::is_constant;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::Topology;
@@ -122,25 +123,32 @@ fn ordered_zones<'a>(topology: &Topology, places: &[Vec<&'a str>]) -> Vec<&'a st
 pub fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
     let profiles = plan.shape.distances.iter().zip(&settings_at(plan, at).profiles);
     let tenths = profiles.filter_map(|((_, distance), profile)| {
-        Some((distance, (profile.latency.mean()? * 1e4).round() as u64))
+        Some((
+            distance,
+            (profile.latency.mean()? * 1e4).round() as u64,
+            is_constant(&profile.latency),
+        ))
     });
-    let mut routes: Vec<_> = tenths.filter(|(distance, _)| **distance != Distance::Zone).collect();
+    let mut routes: Vec<_> = tenths.filter(|(distance, ..)| **distance != Distance::Zone).collect();
     sort::ascending(&mut routes);
-    let has_regions = routes.last().is_some_and(|(distance, _)| **distance != Distance::Region);
+    let has_regions = routes.last().is_some_and(|(distance, ..)| **distance != Distance::Region);
     // A route may have a latency of its own, so the median route speaks for a pair.
     let mut pairs: Vec<_> = routes
         .chunk_by(|route, next| route.0 == next.0)
         .map(|routes| routes[routes.len() / 2])
         .collect();
-    let longest = pairs.iter().map(|(_, latency)| *latency).max().unwrap_or(0);
-    pairs.retain(|(distance, latency)| {
+    let longest = pairs.iter().map(|(_, latency, _)| *latency).max().unwrap_or(0);
+    pairs.retain(|(distance, latency, _)| {
         latency * 8 >= longest && has_regions != (**distance == Distance::Region)
     });
-    let describe = |(distance, latency): &(&Distance, u64)| {
+    let describe = |(distance, latency, is_fixed): &(&Distance, u64, bool)| {
         let millis = *latency as f64 / 10.0;
+        let prefix = if *is_fixed { "" } else { "avg " };
         match distance {
-            Distance::Wide(first, second) => format!("{first} \u{2194} {second} {millis} ms"),
-            Distance::Region | Distance::Zone => format!("{millis} ms between zones"),
+            Distance::Wide(first, second) => {
+                format!("{first} \u{2194} {second} {prefix}{millis} ms")
+            }
+            Distance::Region | Distance::Zone => format!("{prefix}{millis} ms between zones"),
         }
     };
     pairs.iter().take(MAX_ZONES).map(describe).collect()
