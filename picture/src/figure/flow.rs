@@ -104,9 +104,10 @@ fn draw_cards(
     }
     let mut partition_points = places::draw_partition_lines(canvas, drawing, placement);
     // If no adjacent cards are on opposite sides, the partition's label goes on a blocked wire.
-    let wire_curves = drawing.wires.iter().zip(tracks);
-    let partitioned_wires = wire_curves.filter(|(wire, _)| wire.is_cut);
-    partition_points.extend(partitioned_wires.map(|(_, track)| track.curve.point_at(track.middle)));
+    if partition_points.is_empty() {
+        let blocked = drawing.wires.iter().zip(tracks).filter(|(wire, _)| wire.is_cut);
+        partition_points.extend(blocked.map(|(_, track)| track.curve.point_at(track.middle)));
+    }
     canvas.draw_avoiding(boxes, &|canvas| {
         symbols::label_partition(canvas, &partition_points);
         wires::draw_labels(canvas, drawing, tracks);

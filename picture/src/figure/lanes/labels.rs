@@ -116,9 +116,20 @@ impl<'a> LabelWriter<'a> {
     }
 
     fn write_beside(&mut self, label: &Label, around: Rect) -> bool {
-        self.canvas.place_label_over_lines(None, &mut |canvas| {
+        let is_placed = self.canvas.place_label_over_lines(None, &mut |canvas| {
             canvas.try_label_beside(label, around, &self.sides)
-        })
+        });
+        if is_placed {
+            self.add_margin(0.0);
+        }
+        is_placed
+    }
+
+    /// Keeps other labels away from the last one. Without a margin, two names would read as a phrase.
+    fn add_margin(&mut self, extra_height: f64) {
+        if let Some(text) = self.canvas.taken.last_mut() {
+            *text = Rect::around(text.center(), text.width + 14.0, text.height + extra_height);
+        }
     }
 
     /// Keeps off the other coloured bars, where the label would read as their name.
@@ -177,9 +188,8 @@ impl<'a> LabelWriter<'a> {
             } else {
                 place(writer.canvas)
             };
-            // Without a margin, two names would read as a phrase.
-            if let Some(text) = writer.canvas.taken.last_mut().filter(|_| is_placed) {
-                *text = Rect::around(text.center(), text.width + 14.0, text.height + 4.0);
+            if is_placed {
+                writer.add_margin(4.0);
             }
             is_placed
         });

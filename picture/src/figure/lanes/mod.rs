@@ -348,7 +348,10 @@ fn draw_arrows<'a>(
 fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     let is_crowded = plot.bars_or_marks(true).count() > MAX_MARKS;
     let mut crosses = Path::default();
-    for (mark, y) in plot.bars_or_marks(true) {
+    // Failures come last, so that no other mark covers one.
+    let is_failure = |&(mark, _): &(&Bar, f64)| mark.label.style == Style::Bad;
+    let others = plot.bars_or_marks(true).filter(|placed| !is_failure(placed));
+    for (mark, y) in others.chain(plot.bars_or_marks(true).filter(is_failure)) {
         let center = Point::new(plot.x(mark.from), y);
         if is_crowded && mark.label.style == Style::Bad {
             canvas.taken.push(Rect::around(center, 2.0, plot.mark_radius));
