@@ -153,7 +153,12 @@ impl ResolvedTarget {
         for (target, processes) in targets.zip(&self.found) {
             let name = |process: &u32| plan.process_label(*process).to_owned();
             let names: Vec<_> = processes.iter().map(name).collect();
+            let is_alone = |process: &u32| {
+                let node = plan.shape.processes[*process as usize].node;
+                plan.shape.topology.nodes[node as usize].members() == 1
+            };
             let names = match names.split_first() {
+                Some((name, [])) if processes.iter().all(is_alone) => name.clone(),
                 Some((leader, [])) => format!("{leader} (leader)"),
                 Some((leader, followers)) => format!("{leader} (leader), {}", followers.join(", ")),
                 None => "the leader (none elected)".to_owned(),
