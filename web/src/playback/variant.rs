@@ -27,10 +27,16 @@ pub(crate) struct Wanted {
     pub figure: Option<String>,
     /// True if a figure needs the frame too, as the popover of a paused figure does.
     pub needs_frame: bool,
-    /// The finding, if this side's finding controls the race's playback.
-    pub finding: Option<FindingKey>,
+    pub finding: Option<WantedFinding>,
     /// The slider in use, and the points that its curve lacks.
     pub points: Option<(String, CurveQuery)>,
+}
+
+#[derive(Clone, PartialEq)]
+pub(crate) struct WantedFinding {
+    pub key: FindingKey,
+    /// If false, the finding only annotates the side's figure.
+    pub controls_playback: bool,
 }
 
 /// The last picture of a side.
@@ -56,6 +62,9 @@ struct WorkerState {
     completed_run: Option<Shared<Baseline>>,
     figures: Option<Vec<FigureName>>,
     picture: Picture,
+    controls_playback: bool,
+    /// The number of findings so far. Each may change the picture.
+    finding_count: u32,
 }
 
 /// Runs the side whenever its design, its seed or `attempt` changes.
@@ -88,13 +97,17 @@ pub(crate) fn use_variant(
         client.request(request);
     }
     let requests = worker.borrow_mut().picture_requests(wanted);
-    use_memo(requests, |requests| {
+    let finding_count = worker.borrow().finding_count;
+    use_memo((requests, finding_count), |(requests, _)| {
         for request in requests {
             client.request(request.clone());
         }
     });
-    use_memo(wanted.finding.clone(), |key| {
-        if let Some((key, run)) = key.clone().zip(variant.run()) {
+    use_memo(wanted.finding.clone(), |finding| {
+        if let Some((WantedFinding { key, controls_playback }, run)) =
+            finding.clone().zip(variant.run())
+        {
+            worker.borrow_mut().controls_playback = controls_playback;
             let run = (run.design.text().to_owned(), run.seed);
             client.find(&FindingRequest { key, run, before: None });
         }
@@ -156,7 +169,10 @@ impl WorkerState {
                 let curve = Curve { control, points: vec![(text, point)] };
                 return Some(Action::Raced(RaceReport::Points(side, run, curve)));
             }
-            Report::Update(update) => return Some(Action::Updated(update)),
+            Report::Update(found @ Update::Found(_)) => {
+                self.finding_count += 1;
+                return self.controls_playback.then_some(Action::Updated(found));
+            }
             Report::Failed(reason) => {
                 // Stop also ends the job that waits, which would otherwise start at once.
                 self.current_job = self.current_job.take().and(self.wanted_job.clone());

@@ -3,14 +3,14 @@
 use netsplit_model::internal::Pictures;
 use netsplit_replay::internal::drawing::{self, TimeMap};
 use netsplit_replay::internal::{Gesture, on_shared_axis};
-use netsplit_session::internal::CurveQuery;
+use netsplit_session::internal::{CurveQuery, FindingKey};
 use yew::prelude::*;
 
 use crate::controls::hint::missing_points;
 use crate::playback::diagram::{Diagram, evidence_processes_at};
 use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
 use crate::playback::figure::FigureView;
-use crate::playback::variant::{Picture, Wanted, use_variant};
+use crate::playback::variant::{Picture, Wanted, WantedFinding, use_variant};
 use crate::simple::stage::{FittedChart, menu_target};
 use crate::store::race::{RaceCommand, RaceReport, SideId, Variant};
 use crate::store::{Action, Dispatch, State, StateHandle, finding};
@@ -37,8 +37,7 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
             .allows_figure()
             .then(|| state.playback.figure_query(state.stage().wanted_figure())),
         needs_frame: !state.playback.is_playing(),
-        finding: finding::wanted_key(state)
-            .filter(|key| key.variant == Some(index as u32) && !state.settings.is_dragging()),
+        finding: wanted_finding(state, index),
         points: wanted_points(state, variant.id),
     };
     let chart = variant.run().filter(|_| shows_chart).map(|run| {
@@ -49,6 +48,16 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     gesture.is_active |= state.race.is_pending(&state.settings);
     let rival_axes = state.race.rival_axes(variant.id);
     html! { <Pane {variant} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+}
+
+/// The side that controls playback goes first. Each other side follows, because its figure needs the causes that a finding measures.
+fn wanted_finding(state: &State, index: usize) -> Option<WantedFinding> {
+    let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging())?;
+    let variant = Some(index as u32);
+    let controls_playback = key.variant == variant;
+    let run = state.race.variants()[index].run()?.run;
+    (controls_playback || state.findings.has_finding_for(key.run))
+        .then_some(WantedFinding { key: FindingKey { run, variant, ..key }, controls_playback })
 }
 
 fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
