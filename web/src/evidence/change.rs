@@ -111,6 +111,8 @@ fn unseen_change(state: &State) -> Option<String> {
         [(label, [old, new])] => {
             format!("{label}: {} \u{2192} {}.", word(old.as_str()), word(new.as_str()))
         }
+        // The step's question names the change.
+        _ if state.stated_answer().is_some() => return None,
         [] if fault_count(old_design) < fault_count(state.design()) => {
             "Without \u{2192} with the new fault.".to_owned()
         }

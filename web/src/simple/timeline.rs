@@ -22,12 +22,13 @@ const MAX_TICKS: u32 = 8;
 /// A line is not named after a metric that exceeds all plotted values by this factor.
 const MAX_METRIC_TO_PEAK_RATIO: f64 = 1.25;
 
-/// Finds the first of `metrics` that has a time series, falling back to availability. Returns the metric with its chart and line.
+/// Finds the first shown metric that has a time series, with its chart and line. The fallback is availability, except in an introduction, which may not have explained it.
 fn find_time_series<'a>(
+    state: &'a StateHandle,
     summary: &'a Summary,
-    metrics: &[&'a Metric],
 ) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
-    let mut candidates = metrics.iter().copied().chain(summary.metric("availability"));
+    let fallback = summary.metric("availability").filter(|_| state.settings.page().is_none());
+    let mut candidates = state.shown_metrics().into_iter().chain(fallback);
     candidates.find_map(|metric| {
         let (chart, line) = summary.line_of(metric)?;
         line.values.iter().any(|value| !value.is_nan()).then_some((metric, chart, line))
@@ -80,7 +81,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let cursor = state.playback.cursor();
     let duration = summary.duration;
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
-    let time_series = find_time_series(runs.first().unwrap_or(summary), &state.shown_metrics());
+    let time_series = find_time_series(state, runs.first().unwrap_or(summary));
     let metric = time_series.map(|(metric, ..)| metric);
     let reference_summary =
         finding::comparison_run(state).map(|reference| reference.summary.clone());

@@ -30,7 +30,10 @@ impl State {
                 control = part_control(&slider, design, &summary.topology);
             }
             let earlier = declared.iter().copied().take_while(|other| other.name != control.name);
-            if earlier.chain(&row).any(|other| other.label == control.label) {
+            // A step may set a field of a call policy, such as a bulkhead's "Queue".
+            let is_ambiguous =
+                self.settings.current_step().is_some() && control.name.starts_with("calls.");
+            if is_ambiguous || earlier.chain(&row).any(|other| other.label == control.label) {
                 control.label = setting_name(design, slider_paths(design, &control.name)[0]);
             }
             row.push(control);
