@@ -54,14 +54,19 @@ fn with_tooltips(text: &str, props: &ExplainedProps) -> Html {
     for (from, to, index) in first_occurrences(text, glossary) {
         let id = format!("{id_prefix}-{index}");
         let term = &glossary[index];
-        parts.push(color_names(&text[end..from], &props.names));
+        // A line may break beside any button, so punctuation stays inside the term.
+        let before = text[end..from].trim_end_matches('(');
+        let start = end + before.len();
+        end = text.len() - text[to..].trim_start_matches([')', ',', '.', ':', ';', '\'']).len();
+        parts.push(color_names(before, &props.names));
         parts.push(html! {
             <span class="term">
+                { &text[start..from] }
                 <button type="button" aria-describedby={id.clone()}>{ &text[from..to] }</button>
+                { &text[to..end] }
                 <span class="tip" role="tooltip" {id}><b>{ &term.word }</b>{ " " }{ &term.says }</span>
             </span>
         });
-        end = to;
     }
     parts.push(color_names(&text[end..], &props.names));
     parts.into_iter().collect()
