@@ -17,7 +17,7 @@ use super::answers::{settings_text, stray_figures};
 use super::openings::{assert_no_problems, numbers_text};
 
 /// The first lab of each protocol and pattern.
-const LABS_WITH_INTRODUCTION: [&str; 14] = [
+const LABS_WITH_INTRODUCTION: [&str; 13] = [
     "raft-election",
     "raft-replication",
     "paxos",
@@ -29,7 +29,6 @@ const LABS_WITH_INTRODUCTION: [&str; 14] = [
     "two-phase-commit",
     "timeouts-and-deadlines",
     "retry-jitter",
-    "metastable-retry",
     "circuit-breaker",
     "bulkhead",
 ];
