@@ -5,7 +5,7 @@ use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_scenario::internal::is_accounting;
 
 /// The number of characters that a line of failed checks has room for.
-const MAX_HEADLINE_LENGTH: usize = 42;
+const MAX_HEADLINE_LENGTH: usize = 44;
 
 /// An SLO or a verdict.
 #[derive(Clone, Debug)]
@@ -96,8 +96,7 @@ impl Check<'_> {
         let both = match others {
             [] => return Some(first.failure.clone()),
             [second] if second.subject() != first.subject() => {
-                let kind = if first.is_slo && second.is_slo { "SLOs" } else { "checks" };
-                Some(format!("{} and {} {kind} fail", name(first), name(second)))
+                Some(format!("{} and {} checks fail", name(first), name(second)))
             }
             _ => None,
         };
@@ -189,7 +188,7 @@ mod tests {
         let headline = |count| Check::failure_headline(&failed.each_ref()[..count], &runs[0].0);
         assert_eq!(headline(0), None);
         assert_eq!(headline(1).unwrap(), "Availability above 5%");
-        assert_eq!(headline(2).unwrap(), "Availability and p99 latency SLOs fail");
+        assert_eq!(headline(2).unwrap(), "Availability and p99 latency checks fail");
         assert_eq!(headline(3).unwrap(), "Availability above 5%, and 2 more");
     }
 
