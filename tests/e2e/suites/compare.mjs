@@ -136,6 +136,11 @@ export const tests = {
     await page.locator(".c-race").waitFor({ state: "detached" });
   },
 
+  "the side that does not control playback draws its lost writes too": async (/** @type {World} */ world) => {
+    const page = await world.open("?lab=leader-follower&step=2");
+    await page.locator(".c-design .figure").nth(1).getByText("8 writes lost", { exact: true }).waitFor();
+  },
+
   "both sides share the moment, a part's slider and a curve, and a name opens one side's settings": async (/** @type {World} */ world) => {
     world.prefetches = true;
     const page = await world.open("?lab=start&attempts=2&rate=50/s&controls=rate", { viewport: { width: 390, height: 667 } });
