@@ -180,3 +180,10 @@ fn a_lost_commit_that_is_restored_is_atomic() {
     let report = check_seed(326);
     assert!(report.agreements.contains(&("atomic", Agreement::TruePass)));
 }
+
+/// The outbox publishes the event only after the second failover has brought back its row.
+#[test]
+fn the_event_of_a_restored_commit_is_no_phantom() {
+    let report = check_seed(12);
+    assert!(report.agreements.contains(&("rows-and-events", Agreement::TruePass)));
+}

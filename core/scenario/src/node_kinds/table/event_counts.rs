@@ -3,9 +3,10 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::observer::{Derived, EvaluationContext};
-use netsplit_engine::vocabulary::{Observed, RequestKind, TransactionChange};
+use netsplit_engine::vocabulary::{Observed, RequestKind};
 use netsplit_machines::events::EventChange;
 
+use super::rows::lost_commit_counts;
 use crate::node_kinds::broker::observer::expected_events;
 use crate::node_kinds::database::outboxes;
 
@@ -51,8 +52,15 @@ impl Derived for EventCounts {
                 count.writes += delta;
                 if !matches!(observation.what, Observed::Repeated { .. }) {
                     count.commits += delta;
-                    count.has_lost |= delta < 0;
                 }
+            }
+        }
+        for (outbox, topic) in outboxes {
+            for (&request, &lost) in &lost_commit_counts(facts, outbox) {
+                let count = counts.entry((request, topic)).or_default();
+                count.writes -= i64::from(lost);
+                count.commits -= i64::from(lost);
+                count.has_lost = true;
             }
         }
         let mut totals = Self::default();
@@ -79,10 +87,7 @@ impl Derived for EventCounts {
 fn change_in_writes(observed: Observed) -> Option<(u32, i64)> {
     match observed {
         Observed::Stored { value, .. } => Some((writer_of(value)?, 1)),
-        Observed::Repeated { request }
-        | Observed::Transaction { request, change: TransactionChange::Lost { .. } } => {
-            Some((request, -1))
-        }
+        Observed::Repeated { request } => Some((request, -1)),
         _ => None,
     }
 }

@@ -2,7 +2,8 @@
 
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{applied_writes, writer_of};
+use netsplit_base::topology::NodeShape;
+use netsplit_engine::internal::{applied_writes, stored_commits, writer_of};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, TransactionChange, Verb};
@@ -60,14 +61,50 @@ fn table_rows(facts: &EvaluationContext<'_>) -> SortedMap<(u32, u16), Row> {
             {
                 let row = Row { at: observation.at, commits: 0 };
                 rows.entry((request, node)).or_insert(row).commits += 1;
-            } else if let Observed::Transaction { request, change } = observation.what
-                && matches!(change, TransactionChange::Lost { .. })
-                && let Some(row) = rows.get_mut(&(request, node))
-            {
-                row.commits = row.commits.saturating_sub(1);
+            }
+        }
+        for (&request, &lost) in &lost_commit_counts(facts, table) {
+            if let Some(row) = rows.get_mut(&(request, node)) {
+                row.commits = row.commits.saturating_sub(lost as usize);
             }
         }
     }
     rows.retain(|_, row| row.commits > 0);
     rows
+}
+
+/// For each request, the number of its commits that a table has lost for good. A second failover can restore a commit, which only the final log shows.
+pub(super) fn lost_commit_counts(
+    facts: &EvaluationContext<'_>,
+    table: &NodeShape,
+) -> SortedMap<u32, u32> {
+    let mut lost: SortedMap<u32, u32> = SortedMap::new();
+    let mut unmatched: SortedMap<u32, u32> = SortedMap::new();
+    for observation in facts.observations_of(table) {
+        let (counts, request) = match observation.what {
+            Observed::Transaction { request, change: TransactionChange::Lost { .. } } => {
+                (&mut lost, Some(request))
+            }
+            // A transaction without writes can be logged too, and must not stand in for a lost row.
+            Observed::Transaction {
+                request,
+                change: TransactionChange::Committed { commit: 0 },
+            } => (&mut unmatched, Some(request)),
+            Observed::Stored { value, .. } => (&mut unmatched, writer_of(value)),
+            _ => continue,
+        };
+        if let Some(request) = request {
+            *counts.entry(request).or_default() += 1;
+        }
+    }
+    let node = facts.plan.shape.processes[table.first as usize].node;
+    let final_log = stored_commits(facts.recording, node).unwrap_or_default();
+    for request in final_log.iter().filter_map(|(_, value, _)| writer_of(*value)) {
+        if let Some((lost, unmatched)) = lost.get_mut(&request).zip(unmatched.get_mut(&request)) {
+            *unmatched = unmatched.saturating_sub(1);
+            *lost = (*lost).min(*unmatched);
+        }
+    }
+    lost.retain(|_, count| *count > 0);
+    lost
 }
