@@ -63,6 +63,11 @@ export const tests = {
   "a run counts as shown only once its figure and its tiles are drawn": async (world) => {
     const page = await world.open(link(), DESKTOP);
     const watcher = await page.evaluateHandle(() => {
+      // The run's finding would annotate the figure at any time afterwards.
+      const { postMessage } = Worker.prototype;
+      Worker.prototype.postMessage = function (message, ...others) {
+        if (!message?.find) postMessage.call(this, message, ...others);
+      };
       const read = () => [".c-stage > .c-pane", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
       const seen = { before: read(), read };
       new MutationObserver(() => (seen.counted ??= document.documentElement.dataset.run === "2" ? read() : undefined))
