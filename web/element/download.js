@@ -9,9 +9,12 @@ async function get(name) {
   return response;
 }
 
-/** The main binary, compressed with gzip and encoded as Base64. */
-async function packedEngine() {
-  const { body } = await get(document.querySelector("script[data-page-wasm]")?.getAttribute("data-page-wasm") ?? "");
+/**
+ * A file, compressed with gzip and encoded as Base64.
+ * @param {string} name
+ */
+async function packed(name) {
+  const { body } = await get(name);
   const reader = new FileReader();
   reader.readAsDataURL(await new Response(body?.pipeThrough(new CompressionStream("gzip"))).blob());
   await new Promise((onload, onerror) => Object.assign(reader, { onload, onerror }));
@@ -26,10 +29,11 @@ export async function standaloneHtml(link) {
   const { search: query, hash: fragment, searchParams } = new URL(link);
   const text = async (/** @type {string} */ name) => (await get(name)).text();
   const version = new URL(import.meta.url).search;
-  const [engine, style, script] = await Promise.all([packedEngine(), text(`embed-frame.css${version}`), text(`embed-frame.js${version}`)]);
+  const binary = document.querySelector("script[data-page-wasm]")?.getAttribute("data-page-wasm") ?? "";
+  const [engine, style, script] = await Promise.all([packed(binary), packed(`embed-frame.css${version}`), text(`embed-frame.js${version}`)]);
   const lab = `labs/${searchParams.get("lab")}.json`;
   const files = searchParams.has("lab") ? { [lab]: await text(lab) } : {};
-  const data = JSON.stringify({ query, fragment, site: new URL("./", link), files, engine }).replaceAll("<", "\\u003c");
+  const data = JSON.stringify({ query, fragment, site: new URL("./", link), files, engine, style }).replaceAll("<", "\\u003c");
   return `<!doctype html>
 <html lang="en" data-state="loading" data-link="embed">
 <meta charset="utf-8">
@@ -37,7 +41,7 @@ export async function standaloneHtml(link) {
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
 <title>Netsplit</title>
 <link rel="icon" href="data:,">
-<style>${style}</style>
+<meta name="color-scheme" content="light dark">
 <body>
 <noscript>This simulation needs JavaScript and WebAssembly. Open the file in a browser.</noscript>
 <div id="app"></div><div id="shell"><progress aria-label="Loading the simulator"></progress></div>
