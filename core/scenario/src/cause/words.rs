@@ -334,7 +334,7 @@ fn mechanism_state(mechanism: Mechanism) -> Option<&'static str> {
         M::Merged => "the replicas of @ merge|merged concurrent versions of a value",
         M::Unflushed => "@ acknowledges|acknowledged writes before they are|were durable",
         M::EmptyDisk => "* loses|lost its disk",
-        M::StaleHolder => "writes from @ are|were accepted without fencing",
+        M::StaleHolder => "@ does|did no fencing",
         M::SlowHolder => "the holder of a lock at @ outlasts|outlasted its lease",
         M::Fenced => "@ rejects|rejected a stale fencing token",
         M::Deadlock => "transactions deadlock|deadlocked at @",
