@@ -67,6 +67,7 @@ const PARTS = {
 
   async gallery(page) {
     await page.goto(`${home}labs/`);
+    await page.locator("netsplit-poster").first().evaluate((poster) => poster.scrollIntoView());
     await delay(3000);
     row("the gallery", await cpuUse(page, 15));
   },

@@ -148,7 +148,6 @@ async function main() {
   const frames = await playing(world);
   console.log(`| a picture while playing, p50 and p95 of ${FRAMES} | ${percentiles(frames)} |`);
   console.log(`| edit to picture at 60 nodes, p50 and p95 | ${await timed(await editing(world, 60), (page) => edit(page, MOVES))} |`);
-  console.log(`| slider to complete result with A pinned, p50 and p95 | ${await timed(await world.open("?lab=start&controls=rate&baseline=attempts%3D2"), async (page) => (await drag(page, "rate", MOVES, 0.1)).map((move) => move.complete))} |`);
   console.log(`| first page, raw | ${(raw / 1024).toFixed(0)} KB |\n| first page, gzip | ${(gzip / 1024).toFixed(0)} KB |`);
   const stages = ["adjacent moves", "jumps"].flatMap((moves) => [`${moves}: first picture, p50 and p95`, `${moves}: numbers`, `${moves}: complete result`]);
   const columns = ["lab", "slider", ...stages, "fast drag: pictures, numbers and results per second", "sentence of a clear effect"];
