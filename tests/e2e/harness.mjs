@@ -165,11 +165,11 @@ const PERMISSIONS = process.env.FIREFOX ? {} : { permissions: ["clipboard-read",
 /** Drawing every frame of the playback takes a quarter of a test's CPU time, so only `--full` does that in all tests. */
 const MOTION = FULL || process.env.FIREFOX ? {} : { reducedMotion: "reduce" };
 
-/** Keeps the page's hints from its worker, which then neither prefetches nor sends early frames. */
-function dropHints() {
+/** Keeps one kind of message from the page's workers. Without hints, a worker neither prefetches nor sends early frames. */
+export function dropWorkerMessages(kind) {
   const { postMessage } = Worker.prototype;
   Worker.prototype.postMessage = function (message, ...others) {
-    if (!message?.hint) postMessage.call(this, message, ...others);
+    if (!message?.[kind]) postMessage.call(this, message, ...others);
   };
 }
 
@@ -233,7 +233,7 @@ export class World {
     if (warm && viewport) await page.setViewportSize(viewport);
     if (warm && colorScheme) await page.emulateMedia({ colorScheme });
     if (this.moves && MOTION.reducedMotion && !options.reducedMotion) await page.emulateMedia({ reducedMotion: "no-preference" });
-    if (!this.prefetches) await page.addInitScript(dropHints);
+    if (!this.prefetches) await page.addInitScript(dropWorkerMessages, "hint");
     if (this.explores) await page.addInitScript(chooseExplore);
     await this.#watch(context, page);
     this.pages.push(page);

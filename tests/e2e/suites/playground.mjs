@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
+import { dropWorkerMessages } from "../harness.mjs";
 import { afterRun, button, control, dialog, explore, goToTry, inspector, metrics, selectNode, showFigure, slider, small, stageMetrics, typed, violations } from "../page.mjs";
 
 const DESKTOP = { viewport: { width: 1440, height: 900 } };
@@ -62,12 +63,9 @@ export const tests = {
 
   "a run counts as shown only once its figure and its tiles are drawn": async (world) => {
     const page = await world.open(link(), DESKTOP);
+    // The run's finding would annotate the figure at any time afterwards.
+    await page.evaluate(dropWorkerMessages, "find");
     const watcher = await page.evaluateHandle(() => {
-      // The run's finding would annotate the figure at any time afterwards.
-      const { postMessage } = Worker.prototype;
-      Worker.prototype.postMessage = function (message, ...others) {
-        if (!message?.find) postMessage.call(this, message, ...others);
-      };
       const read = () => [".c-stage > .c-pane", "[data-metric=p50] .v"].map((part) => document.querySelector(part).innerHTML);
       const seen = { before: read(), read };
       new MutationObserver(() => (seen.counted ??= document.documentElement.dataset.run === "2" ? read() : undefined))
