@@ -50,7 +50,7 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     html! { <Pane {variant} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
 }
 
-/// The side that controls playback goes first. Each other side follows, because its figure needs the causes that a finding measures.
+/// The finding to request for a side, whose figure needs its measured causes. The side that controls playback is served first.
 fn wanted_finding(state: &State, index: usize) -> Option<WantedFinding> {
     let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging())?;
     let variant = Some(index as u32);

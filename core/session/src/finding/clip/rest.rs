@@ -69,7 +69,7 @@ impl Clip {
         self.rest.as_ref().map(|_| self.still.min(self.range.1 - END_MARGIN).max(self.range.0))
     }
 
-    /// The instant at which an opening lab enters the loop: shortly before the rest. A single operation is drawn whole, and plays from its start.
+    /// The time at which playback starts when a lab opens: shortly before the pause, or at the start of a single operation.
     pub fn opening_time(&self, outline: &Outline) -> f64 {
         let from = self.range.0;
         let Some(rest_time) = self.rest_time().filter(|_| !self.is_excerpt) else {
