@@ -133,11 +133,12 @@ impl Canvas {
     }
 
     /// Draws labels that must also stay clear of these boxes.
-    pub(crate) fn draw_avoiding(&mut self, boxes: &[Rect], draw: &dyn Fn(&mut Self)) {
+    pub(crate) fn draw_avoiding<T>(&mut self, boxes: &[Rect], draw: &dyn Fn(&mut Self) -> T) -> T {
         let first = self.taken.len();
         self.taken.extend(boxes);
-        draw(self);
+        let result = draw(self);
         self.taken.drain(first..first + boxes.len());
+        result
     }
 
     pub(crate) fn push(&mut self, element: Element) {

@@ -95,7 +95,7 @@ impl<'a> LabelWriter<'a> {
             });
             self.write(label, |writer| {
                 calls.is_some_and(|calls| writer.canvas.try_label_beside(label, calls, &SIDES[..2]))
-                    || writer.write_beside(label, around)
+                    || writer.write_beside(label, around, &[])
             });
         }
         for (bar, y) in plot.bars_or_marks(false).filter(is_in_pass) {
@@ -115,9 +115,11 @@ impl<'a> LabelWriter<'a> {
         }
     }
 
-    fn write_beside(&mut self, label: &Label, around: Rect) -> bool {
-        let is_placed = self.canvas.place_label_over_lines(None, &mut |canvas| {
-            canvas.try_label_beside(label, around, &self.sides)
+    fn write_beside(&mut self, label: &Label, around: Rect, avoided: &[Rect]) -> bool {
+        let is_placed = self.canvas.draw_avoiding(avoided, &|canvas| {
+            canvas.place_label_over_lines(None, &mut |canvas| {
+                canvas.try_label_beside(label, around, &self.sides)
+            })
         });
         if is_placed {
             self.add_margin(0.0);
@@ -136,12 +138,8 @@ impl<'a> LabelWriter<'a> {
     fn write_beside_bar(&mut self, label: &Label, around: Rect) -> bool {
         let plot = self.plot;
         let coloured = plot.bars_or_marks(false).filter(|(bar, _)| bar.label.style != Style::Plain);
-        let first = self.canvas.taken.len();
-        self.canvas.taken.extend(coloured.map(|(bar, y)| plot.bar_bounds(bar, y).grown(-3.0)));
-        let reserved = first..self.canvas.taken.len();
-        let is_placed = self.write_beside(label, around);
-        self.canvas.taken.drain(reserved);
-        is_placed
+        let bounds: Vec<_> = coloured.map(|(bar, y)| plot.bar_bounds(bar, y).grown(-3.0)).collect();
+        self.write_beside(label, around, &bounds)
     }
 
     /// Writes a label in a bar, as near to its middle as arrows and marks allow.
