@@ -66,7 +66,7 @@
     const { opening } = await (await fetch(address(`./labs/${lab}.json`))).json();
     const statement = Object.assign(document.createElement("p"), { className: "because is-story" });
     statement.appendChild(document.createElement("span")).textContent = opening.text;
-    document.querySelector(framed ? "#shell" : "#shell .c-results")?.append(statement);
+    document.querySelector(framed ? "#shell" : "#shell .c-results")?.prepend(statement);
   };
 
   /** Until the simulator has drawn, shows the lab's moving poster, unless the link changes the run or its picture. */
@@ -166,6 +166,44 @@
     trackProgress(response.clone().body).catch(() => {});
     return response;
   };
+
+  /** The element that a browser's translator has put in the place of each text node. The program still holds that node. @type {WeakMap<Node, Element>} */
+  const translations = new WeakMap();
+  /** @type {WeakSet<Node>} */
+  const knownTranslations = new WeakSet();
+
+  /** Puts a text node back, and the translator then translates it again. @param {Node} node */
+  const restoreText = (node) => {
+    translations.get(node)?.replaceWith(node);
+    translations.delete(node);
+    return node;
+  };
+
+  /** Lets the program move, remove and insert beside a text node that was replaced. */
+  let redirectEdits = () => {
+    redirectEdits = () => {};
+    const { insertBefore, removeChild } = Node.prototype;
+    Node.prototype.insertBefore = function (node, next) {
+      return insertBefore.call(this, restoreText(node), translations.get(next) ?? next);
+    };
+    Node.prototype.removeChild = function (node) {
+      return removeChild.call(this, restoreText(node));
+    };
+  };
+
+  const textObserver = new MutationObserver((records) => {
+    for (const { type, target, addedNodes, removedNodes, previousSibling, nextSibling } of records) {
+      if (type === "characterData") restoreText(target);
+      if (!(removedNodes[0] instanceof Text)) continue;
+      const translation = [addedNodes[0], previousSibling, nextSibling].find((node) => node?.nodeName === "FONT" && !knownTranslations.has(node));
+      if (!translation) continue;
+      redirectEdits();
+      knownTranslations.add(translation);
+      translations.set(removedNodes[0], translation);
+      textObserver.observe(removedNodes[0], { characterData: true });
+    }
+  });
+  textObserver.observe(root, { childList: true, subtree: true });
 
   const start = async () => {
     if (location.protocol === "file:") {

@@ -4,13 +4,14 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
+use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{self, TimeMap};
 use netsplit_replay::internal::{Highlight, Query, on_shared_axis, set_highlight};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
-use netsplit_session::internal::Clip;
+use netsplit_session::internal::{Callout, Clip};
 
 use crate::chart::{self, ChartOptions};
 use crate::diagram::{Diagram, Marks};
@@ -34,8 +35,8 @@ pub struct Renderer<'a> {
     pub(crate) highlight: Highlight,
     /// The time axes of all sides, if the run is one side of a race.
     pub(crate) axes: Vec<TimeMap>,
-    /// The loop of a poster, which leaves out the callouts that the page hides.
-    pub(crate) clip: Option<&'a Clip>,
+    /// The loop of a poster, and the callouts that its screen has.
+    pub(crate) callout: Option<(&'a Clip, &'a Callout)>,
     sheet: Sheet,
     size: (f64, f64),
 }
@@ -63,7 +64,7 @@ impl<'a> Renderer<'a> {
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
             axes: Vec::new(),
-            clip: None,
+            callout: None,
             sheet: if height.is_some() {
                 Sheet::fixed(size, &positions)
             } else {
@@ -78,7 +79,7 @@ impl<'a> Renderer<'a> {
     /// # Errors
     /// If the run has no such figure.
     pub fn figure(&self, id: &str, at: f64) -> Result<Scene, Issue> {
-        let at = Instant::from_secs(at);
+        let (seconds, at) = (at, Instant::from_secs(at));
         if id == DIAGRAM {
             let diagram = self.diagram.get_or_init(|| {
                 let topology = &self.run.summary.topology;
@@ -93,22 +94,26 @@ impl<'a> Renderer<'a> {
                 .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight, &|_| {})
                 .scene);
         }
-        netsplit_analysis::internal::measure_causes(&self.replay, self.run);
-        set_highlight(&self.replay, &self.highlight);
-        let snapshot = self.replay.figure(id, at).ok_or_else(|| {
+        let snapshot = self.snapshot(id, seconds).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
             not_found("figure", Query::parse(id).id, [DIAGRAM.to_owned()].into_iter().chain(ids))
         })?;
         let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
         let (mut scene, _) = figure::draw_on(&snapshot, &self.sheet, false);
         let is_playing = Query::parse(id).is_playing;
-        if self
-            .clip
-            .is_some_and(|clip| clip.is_off_topic(drawing::of(&snapshot), snapshot.at, is_playing))
-        {
+        if self.callout.is_some_and(|(clip, callout)| {
+            callout.is_hidden(clip, Some(&snapshot), snapshot.at, is_playing)
+        }) {
             scene.elements.retain(|layer| layer.class != "f-callout");
         }
         Ok(scene)
+    }
+
+    /// The content of a figure other than the diagram.
+    pub(crate) fn snapshot(&self, id: &str, at: f64) -> Option<Figure> {
+        netsplit_analysis::internal::measure_causes(&self.replay, self.run);
+        set_highlight(&self.replay, &self.highlight);
+        self.replay.figure(id, Instant::from_secs(at))
     }
 
     /// The time axis of a figure that follows one operation.

@@ -9,6 +9,7 @@ use netsplit_replay::internal::drawing::{Drawing, Tag};
 
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
+pub use crate::linked::{LinkedScreen, Side};
 pub use crate::poster::Poster;
 pub use crate::svg::collage::Collage;
 

@@ -3,26 +3,22 @@
 use std::fmt::Write as _;
 
 use netsplit_base::params::{Issue, Issues};
-use netsplit_base::summary::Summary;
 use netsplit_formats::block::Resolved;
 use netsplit_formats::internal::variant_document;
-use netsplit_model::internal::{Pictures, View, starting_design};
-use netsplit_model::link::{DEFAULT_SEED, Link};
-use netsplit_replay::figures;
+use netsplit_model::internal::{View, ViewStep, reference_run};
+use netsplit_model::link::Link;
 use netsplit_replay::internal::Highlight;
 use netsplit_replay::internal::drawing::TimeMap;
-use netsplit_scenario::editing::changed;
-use netsplit_scenario::internal::{DIAGRAM, Lesson, opening_text, question, value_text};
+use netsplit_scenario::internal::{DIAGRAM, Lesson, question, value_text};
 use netsplit_scenario::runner::{self, Run};
-use netsplit_scenario::scenario::{Document, Scenario, Try};
+use netsplit_scenario::scenario::Document;
 use netsplit_session::internal::{
-    Clip, Differences, Finder, Finding, FindingOptions, differing_metric, opening_metrics,
-    step_comparison, step_rival, worst_run,
+    Callout, Clip, Differences, RaceKind, Screen, Venue, step_document, step_rival,
 };
-use netsplit_session::session::{OpenedLink, Outline};
 
 use crate::export::{Renderer, scale_to_fit};
 use crate::geometry::Point;
+use crate::linked::{LinkedScreen, Side, available_figure, still_query};
 use crate::scene::{Anchor, Element, Scene};
 use crate::svg;
 use crate::typography::Face;
@@ -48,8 +44,10 @@ pub struct Poster {
     /// The index in `frame_times` of the frame that is shown when animation is off.
     still_frame_index: usize,
     has_captions: bool,
-    /// The written text above the figure; empty if none describes it.
+    view: View,
+    /// The text above the figure; empty if the poster leaves it out.
     statement: String,
+    callout: Callout,
 }
 
 struct Panel {
@@ -73,38 +71,18 @@ impl Poster {
     /// # Errors
     /// If a design cannot be planned.
     pub fn of(block: &Resolved) -> Result<Self, Issues> {
-        let link = &block.link;
-        let scenario = link.document.scenario()?;
-        let (index, step) = opening_step(block, &scenario).unzip();
-        let document = match step {
-            Some(step) => changed(&link.document, &step.set)?,
-            None => link.document.clone(),
-        };
-        let mut runs = Vec::new();
-        for variant in &block.variants {
-            let design = variant_document(variant, &document)?;
-            let run = runner::run(&design, variant.seed.unwrap_or(link.seed))?;
-            runs.push((variant.name.clone(), run, design));
-        }
-        if runs.is_empty() {
-            for (name, design) in step_sides(&document, index)? {
-                runs.push((name, runner::run(&design, link.seed)?, design));
-            }
-        }
-        let design = OpenedLink::of(&Link::to(document))?.first.0;
-        let summaries: Vec<_> = runs.iter().map(|run| &run.1.summary).collect();
-        let mut brief = requested_brief(link, &design.outline, index, &summaries);
-        let statement = written_statement(block, &brief);
-        brief.is_opening = statement.is_some() && brief.page.is_none();
-        brief.is_answered |= statement.is_some() && brief.page.is_some();
-        let statement = statement.filter(|_| block.hide.iter().all(|part| part != "sentence"));
-        let (_, run, worst_design) = &runs[worst_run(summaries.into_iter(), brief.metrics.first())];
-        let baseline = index
-            .filter(|_| runs.len() == 1)
-            .and_then(|index| step_comparison(&link.document, index));
-        let finding = Finder::default().find(worst_design, run, baseline.as_ref(), &brief)?;
-        let mut panels: Vec<_> =
-            runs.into_iter().map(|run| Panel::new(run, link, &finding)).collect();
+        let link = &opening_link(block)?;
+        let view = View::read(&link.view);
+        let (kind, designs) = sides(block, link, &view)?;
+        let runs = designs.iter().map(|(_, document, seed)| runner::run(document, *seed));
+        let runs = runs.collect::<Result<Vec<_>, _>>()?;
+        let side = |((name, document, seed), run)| Side { name, document, seed, run };
+        let named = designs.iter().map(|(name, document, seed)| (name.as_str(), document, *seed));
+        let sides: Vec<_> = named.zip(&runs).map(side).collect();
+        let venue = if block.steps > 0 { Venue::Quiz } else { Venue::Lesson };
+        let LinkedScreen { screen, finding, speed } = LinkedScreen::of(link, &sides, kind, venue)?;
+        let panel = |((name, document, _), run)| Panel::new((name, run, document), link, &screen);
+        let mut panels: Vec<_> = designs.into_iter().zip(runs).map(panel).collect();
         if let [only] = &mut panels[..] {
             only.highlight = finding.highlight().clone();
         }
@@ -112,11 +90,11 @@ impl Poster {
         let (from, to) = finding.clip.range;
         let autoplays = link.shown("autoplay").map_or(link.at.is_none(), |value| value == "1");
         let instants = if autoplays && from < to {
-            clip.speed(&design.outline).instants((from, to), FRAME_COUNT)
+            speed.instants((from, to), FRAME_COUNT)
         } else {
             vec![link.at.unwrap_or(clip.still)]
         };
-        Ok(Self {
+        let poster = Self {
             panels,
             still_frame_index: instants
                 .partition_point(|at| *at < clip.still)
@@ -124,16 +102,30 @@ impl Poster {
             frame_times: instants,
             clip: finding.clip,
             has_captions: true,
-            statement: statement.unwrap_or_default(),
-        })
+            view,
+            statement: screen.statement.text(),
+            callout: screen.callout,
+        };
+        let hides_statement = block.hide.iter().any(|part| part == "sentence");
+        Ok(if hides_statement { poster.without_statement() } else { poster })
+    }
+
+    /// The text above the figure.
+    pub fn statement(&self) -> &str {
+        &self.statement
+    }
+
+    /// Leaves out the statement, and so draws the callout that would repeat it.
+    fn without_statement(self) -> Self {
+        let callout =
+            if self.callout == Callout::OnTopic { Callout::OnTopic } else { Callout::All };
+        Self { statement: String::new(), callout, ..self }
     }
 
     /// Leaves out the names, numbers and statement above the figures.
     #[must_use]
-    pub fn without_captions(mut self) -> Self {
-        self.has_captions = false;
-        self.statement.clear();
-        self
+    pub fn without_captions(self) -> Self {
+        Self { has_captions: false, ..self.without_statement() }
     }
 
     /// The poster for a text column and for a phone, each as `(file name suffix, SVG text)`. The URL fragment `#still` turns the animation off.
@@ -152,11 +144,14 @@ impl Poster {
     fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
         let has_captions = self.has_captions
             && self.panels.iter().any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
-        let statement = paragraph(&self.statement, size.0);
+        let statement = paragraph(&self.statement, size.0 * columns as f64);
         let caption_height = if has_captions { CAPTION_HEIGHT } else { 0.0 };
-        let top = caption_height + statement.height;
+        // The statement of a race stands above all sides, and that of one run below its number.
+        let is_race = self.panels.len() > 1;
+        let heading = if is_race { statement.height } else { 0.0 };
+        let top = caption_height + statement.height - heading;
         let rows = self.panels.len().div_ceil(columns);
-        let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
+        let (width, height) = (size.0 * columns as f64, heading + (top + size.1) * rows as f64);
         let mut out = format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
              <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\n"
@@ -164,19 +159,22 @@ impl Poster {
         let mut write_translated = |(x, y): (f64, f64), svg: &str| {
             let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
         };
-        let sides = self.panels.iter().filter(|_| self.panels.len() > 1);
+        let sides = self.panels.iter().filter(|_| is_race);
         let still = self.frame_times[self.still_frame_index];
         let axes: Vec<_> = sides.filter_map(|side| side.axis(&self.clip, still)).collect();
         if !self.statement.is_empty() {
-            write_translated((0.0, caption_height), &svg::to_text(&statement));
+            let y = if is_race { 0.0 } else { caption_height };
+            write_translated((0.0, y), &svg::to_text(&statement));
         }
         for (index, panel) in self.panels.iter().enumerate() {
-            let (x, y) =
-                (size.0 * (index % columns) as f64, (top + size.1) * (index / columns) as f64);
+            let (x, y) = (
+                size.0 * (index % columns) as f64,
+                heading + (top + size.1) * (index / columns) as f64,
+            );
             if has_captions {
                 write_translated((x, y), &svg::to_text(&panel.caption(size.0)));
             }
-            let frames = panel.render_frames(size, &self.frame_times, &self.clip, &axes)?;
+            let frames = panel.render_frames(size, self, &axes)?;
             let Scene { width, height, .. } = frames[self.still_frame_index];
             let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
             let corner =
@@ -185,22 +183,6 @@ impl Poster {
         }
         Ok(svg::with_fragments(&(out + "</svg>")))
     }
-}
-
-/// The lab's opening statement or the caption of its page, if the block shows the run and the figure that it describes.
-fn written_statement(block: &Resolved, brief: &FindingOptions) -> Option<String> {
-    let link = &block.link;
-    let is_described = link.lab.is_some()
-        && link.seed == DEFAULT_SEED
-        && block.variants.is_empty()
-        && brief.step.is_none()
-        && brief.figure.is_none()
-        && brief.window.is_none()
-        && View::read(&link.view).pictures != Pictures::Charts
-        && link.document.scenario() == starting_design(link).scenario();
-    let page = brief.written_page(&link.document);
-    is_described
-        .then(|| page.map_or_else(|| opening_text(&link.document).to_owned(), |page| page.text))
 }
 
 /// Breaks a text into lines. The scene is as tall as they need.
@@ -222,59 +204,63 @@ fn paragraph(text: &str, width: f64) -> Scene {
     scene
 }
 
-/// The named sides of the step's race, or else its one design.
-fn step_sides(design: &Document, step: Option<u32>) -> Result<Vec<(String, Document)>, Issues> {
-    let Some((index, rival)) = step.and_then(|index| Some((index, step_rival(design, index)?)))
-    else {
-        return Ok(vec![(String::new(), design.clone())]);
+/// The name, the scenario and the seed of a side.
+type Entrant = (String, Document, u32);
+
+/// The sides of the block's race, of the link's or of the step's, or else the one design.
+fn sides(block: &Resolved, link: &Link, view: &View) -> Result<(RaceKind, Vec<Entrant>), Issues> {
+    let design = &link.document;
+    if !block.variants.is_empty() {
+        let sides = block.variants.iter().map(|variant| {
+            Ok((
+                variant.name.clone(),
+                variant_document(variant, design)?,
+                variant.seed.unwrap_or(link.seed),
+            ))
+        });
+        return Ok((RaceKind::Authors, sides.collect::<Result<_, Issues>>()?));
+    }
+    let of_link = reference_run(link).filter(|_| view.baseline.is_some());
+    let of_link = of_link
+        .map(|rival| (RaceKind::Authors, rival, view.names.iter().flatten().cloned().collect()));
+    let of_step = || {
+        let index = view.step?.index;
+        Some((
+            RaceKind::Step,
+            (step_rival(design, index)?, link.seed),
+            Lesson::of(design, index as usize).sides,
+        ))
     };
-    let mut names = Lesson::of(design, index as usize).sides;
-    if names.is_empty() {
-        names = Differences::of(&[&rival, design])?.names(2);
+    let Some((kind, rival, mut names)) = of_link.or_else(of_step) else {
+        return Ok((RaceKind::Authors, vec![(String::new(), design.clone(), link.seed)]));
+    };
+    if names.len() < 2 {
+        names = Differences::of(&[&rival.0, design])?.with_seeds(&[rival.1, link.seed]).names(2);
     }
-    Ok(names.into_iter().zip([rival, design.clone()]).collect())
+    let sides = names.into_iter().zip([rival, (design.clone(), link.seed)]);
+    Ok((kind, sides.map(|(name, (document, seed))| (name, document, seed)).collect()))
 }
 
-/// The step, figure and metrics that a block asks to show. `summaries` are the results of its designs.
-fn requested_brief(
-    link: &Link,
-    outline: &Outline,
-    step: Option<u32>,
-    summaries: &[&Summary],
-) -> FindingOptions {
-    let mut brief = FindingOptions { step, ..FindingOptions::of(link) };
-    let diagram = link.shown("view").filter(|view| *view == DIAGRAM).map(str::to_owned);
-    let step_figure = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
-    brief.figure = step_figure.or(brief.figure).or(diagram);
-    let is_step_race =
-        step.is_some_and(|index| !Lesson::of(&link.document, index as usize).versus.is_empty());
-    if brief.metrics.is_empty() && is_step_race {
-        brief.metrics = opening_metrics(outline, step, summaries[0]);
-        brief.metrics.retain(|id| summaries[0].metric(id).is_some());
-    } else if brief.metrics.is_empty() && summaries.len() > 1 {
-        brief
-            .metrics
-            .extend(differing_metric(summaries, &outline.tiles).map(|metric| metric.id.clone()));
+/// The block's link at the step that it names. That defaults to the first step, unless an introduction precedes it.
+fn opening_link(block: &Resolved) -> Result<Link, Issues> {
+    let mut link = block.link.clone();
+    let story = &link.document.scenario()?.story;
+    let has_introduction = !story.claim.is_empty() || !question(&link.document).is_empty();
+    let view = View::read(&link.view);
+    let first =
+        (block.steps > 0 && !has_introduction).then_some(ViewStep { index: 0, is_applied: true });
+    let step = view.step.or(first).filter(|step| (step.index as usize) < story.tries.0.len());
+    if let Some(step) = step.filter(|step| step.is_applied) {
+        link.document = step_document(&link.document, &link.document, step.index)?;
     }
-    brief
-}
-
-/// The lab step that the block names. Defaults to the first step, unless an introduction precedes it.
-fn opening_step<'a>(block: &Resolved, scenario: &'a Scenario) -> Option<(u32, &'a Try)> {
-    let has_introduction =
-        !scenario.story.claim.is_empty() || !question(&block.link.document).is_empty();
-    let requested_step = block.link.shown("step").and_then(|step| step.parse::<usize>().ok());
-    let number = requested_step.or((block.steps > 0 && !has_introduction).then_some(1))?;
-    (0..).zip(&scenario.story.tries.0).nth(number.checked_sub(1)?)
+    link.view = View { step, ..view }.parameters();
+    Ok(link)
 }
 
 impl Panel {
-    fn new((name, run, document): (String, Run, Document), link: &Link, finding: &Finding) -> Self {
+    fn new((name, run, document): (String, Run, Document), link: &Link, screen: &Screen) -> Self {
         let summary = &run.summary;
-        let metric = match link.shown("tiles") {
-            Some(ids) => ids.split(',').find_map(|id| summary.metric(id)),
-            None => finding.metrics.iter().find_map(|id| summary.metric(id)),
-        };
+        let metric = screen.numbers.iter().find_map(|id| summary.metric(id));
         let headline_metric =
             metric.and_then(|metric| Some(format!("{} {}", metric.name, value_text(metric)?)));
         let subject = match link.shown("view") {
@@ -284,7 +270,10 @@ impl Panel {
                     link.shown("chart").or(first_chart).unwrap_or_default().to_owned(),
                 )
             }
-            _ => PanelContent::Figure(available_figure(&finding.figure, &run)),
+            Some(DIAGRAM) if link.shown("figure").is_none() => {
+                PanelContent::Figure(DIAGRAM.to_owned())
+            }
+            _ => PanelContent::Figure(available_figure(&screen.figure, &run)),
         };
         Self {
             name,
@@ -305,17 +294,20 @@ impl Panel {
     fn render_frames(
         &self,
         size: (f64, f64),
-        instants: &[f64],
-        clip: &Clip,
+        poster: &Poster,
         axes: &[TimeMap],
     ) -> Result<Vec<Scene>, Issue> {
         let mut renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
         renderer.highlight = self.highlight.clone();
         renderer.axes = axes.to_vec();
-        renderer.clip = self.name.is_empty().then_some(clip);
+        let Poster { frame_times: instants, clip, .. } = poster;
+        renderer.callout = self.name.is_empty().then_some((clip, &poster.callout));
         let frame = |at: &f64| match &self.content {
+            PanelContent::Figure(id) if instants.len() > 1 => {
+                renderer.figure(&clip.query(id, *at, true), *at)
+            }
             PanelContent::Figure(id) => {
-                renderer.figure(&clip.query(id, *at, instants.len() > 1), *at)
+                renderer.figure(&still_query(clip, id, &poster.view, *at), *at)
             }
             PanelContent::Chart(id) => renderer.chart(id, Some(*at)),
         };
@@ -345,26 +337,19 @@ impl Panel {
     }
 }
 
-/// The id of the figure to draw. If the design lacks the requested figure, its most specific figure is used, as on the page.
-fn available_figure(requested_id: &str, run: &Run) -> String {
-    let names = figures::names(&run.plan);
-    let figure = names.iter().find(|name| name.matches(requested_id)).or(names.first());
-    let figure = figure.filter(|_| requested_id != DIAGRAM);
-    figure.map_or(DIAGRAM, |name| &name.id).to_owned()
-}
-
 #[cfg(test)]
 mod tests {
     use netsplit_formats::block::Block;
     use netsplit_model::presets;
+    use netsplit_scenario::internal::opening_text;
 
     use super::*;
 
     #[test]
-    fn only_the_poster_of_the_unchanged_lab_has_its_statement() {
+    fn only_the_poster_of_the_unchanged_lab_has_its_opening() {
         let lab = presets::first();
         let start: String = opening_text(&lab.document()).chars().take(30).collect();
-        for keys in ["", "seed: 2", "set: { rate: 10/s }", "hide: [sentence]"] {
+        for keys in ["", "seed: 2", "set: { rate: 10/s }", "hide: [sentence]", "t: 1s"] {
             let block = Block::parse(&format!("lab: start\nautoplay: false\n{keys}")).unwrap();
             let poster = Poster::of(&block.resolve(lab.text).unwrap()).unwrap();
             for (_, svg) in poster.files().unwrap() {

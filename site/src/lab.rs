@@ -5,6 +5,7 @@ use std::sync::Arc;
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::scenario::{ResolvedPage, opening_text, question};
 use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
 use netsplit_core::link::DEFAULT_SEED;
@@ -73,7 +74,7 @@ impl Still {
         let document = page_document(lab, &page)?;
         let run = experiment::run(&document, DEFAULT_SEED)?;
         let brief =
-            FindingOptions { page: Some(0), is_answered: true, ..FindingOptions::default() };
+            FindingOptions { page: Some(0), ..FindingOptions::about(Subject::Written(None)) };
         Ok(Some((page.text, Self::of(&document, &run, &brief)?)))
     }
 }
@@ -92,7 +93,7 @@ impl Snapshot {
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
         let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
-        let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+        let brief = FindingOptions::about(Subject::Written(None));
         let still = Still::of(&document, &run, &brief).map_err(describe_error)?;
         let introduction = Still::of_first_page(&document).map_err(describe_error)?;
         let measured_metrics = run.summary.metrics.iter().filter(|metric| metric.value.is_some());

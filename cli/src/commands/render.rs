@@ -5,7 +5,7 @@ mod posters;
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::DIAGRAM;
 use netsplit_core::internal::model::linked_step;
-use netsplit_core::internal::session::{Finder, Finding, FindingOptions, step_comparison};
+use netsplit_core::internal::session::{RaceKind, Screen, Venue};
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::replay::narration;
@@ -14,7 +14,7 @@ use netsplit_core::session::SpeedProfile;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Span;
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
-use netsplit_picture::internal::show_diagnosis;
+use netsplit_picture::internal::{LinkedScreen, Side, show_diagnosis};
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -92,9 +92,9 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let footer_height = if args.animate { FOOTER_HEIGHT } else { 0.0 };
     let height = args.height.map(|height| height - footer_height);
     let mut renderer = Renderer::new(&link.document, run, args.width, height)?;
-    let finding = compute_finding(args, link, run)?;
+    let LinkedScreen { screen, finding, .. } = linked_screen(args, link, run)?;
     show_diagnosis(&mut renderer, &finding);
-    let subject = choose_picture(args, link, run, &finding);
+    let subject = choose_picture(args, link, run, &screen);
     let clip = &finding.clip;
     let still_time = times.cursor.unwrap_or(clip.still).clamp(times.range.0, times.range.1);
     let scene_at = |at: Option<f64>| match subject {
@@ -125,20 +125,22 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     Ok(svg::file(&frames, still_index, theme, scale_to_fit(size, args.width, args.height)))
 }
 
-/// Computes the finding that the web page would show for this link.
-fn compute_finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
-    let mut brief = FindingOptions::of(link);
-    brief.figure = args.figure.clone().or(brief.figure);
-    let comparison = brief.step.and_then(|index| step_comparison(&link.original, index));
-    Finder::default().find(&link.document, run, comparison.as_ref(), &brief)
+/// The screen that the web page would show for this link's run.
+fn linked_screen(args: &Render, link: &Link, run: &Run) -> Result<LinkedScreen, Issues> {
+    let mut link = link.clone();
+    if let Some(figure) = &args.figure {
+        link.view.insert(0, ("figure".to_owned(), figure.clone()));
+    }
+    let side = Side { name: "", document: &link.document, seed: link.seed, run };
+    LinkedScreen::of(&link, &[side], RaceKind::Authors, Venue::Lesson)
 }
 
-/// Chooses the picture to draw. Flags override the link, which overrides the finding.
+/// Chooses the picture to draw. Flags override the link, which overrides the lesson.
 fn choose_picture<'a>(
     args: &'a Render,
     link: &'a Link,
     run: &'a Run,
-    finding: &'a Finding,
+    screen: &'a Screen,
 ) -> PictureChoice<'a> {
     let view = link.shown("view");
     let first_chart = run.summary.charts.first().filter(|_| view == Some("charts"));
@@ -148,7 +150,7 @@ fn choose_picture<'a>(
         link.shown("chart").map(PictureChoice::Chart),
         first_chart.map(|chart| PictureChoice::Chart(&chart.id)),
         link.shown("figure").map(PictureChoice::Figure),
-        (view != Some("diagram")).then_some(PictureChoice::Figure(&finding.figure)),
+        (view != Some("diagram")).then_some(PictureChoice::Figure(&screen.figure)),
     ];
     choices.into_iter().flatten().next().unwrap_or(PictureChoice::Figure(DIAGRAM))
 }

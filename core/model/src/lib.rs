@@ -50,6 +50,7 @@ pub mod planner;
 pub mod presets;
 pub mod scenario;
 mod story;
+mod subject;
 mod view;
 
 #[doc(inline)]

@@ -1,7 +1,7 @@
 //! What is on a screen. The address, the iframe, the element, the block and the HTML file all serialise one [`View`].
 
 use netsplit_base::time::Span;
-use netsplit_replay::internal::Focus;
+use netsplit_replay::internal::{Example, Focus};
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::Tab;
 
@@ -12,6 +12,7 @@ use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, wr
 use crate::link::introduction::INTRO;
 use crate::link::step::IN_STEP;
 use crate::link::view::parse_time_range;
+use crate::subject::Subject;
 
 /// A screen without its results. `None` stands for the default, which no format writes. Times are in seconds.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -30,16 +31,16 @@ pub struct View {
     pub baseline: Option<String>,
     /// The names of the two sides.
     pub names: [Option<String>; 2],
+    /// The statement of the fix that the comparison shows.
+    pub fix: Option<String>,
     /// The id of the figure.
     pub figure: Option<String>,
     /// The time at which playback is paused.
     pub at: Option<f64>,
-    /// The key of the example that the figure keeps.
-    pub example: Option<String>,
+    /// What the screen is about.
+    pub subject: Subject,
     /// The request that a paused figure draws.
     pub follow: Option<Focus>,
-    /// The time of the reader's last fault, and the request that was drawn then.
-    pub acted: Option<(f64, Option<Focus>)>,
     /// The start of playback.
     pub from: Option<Span>,
     /// The end of playback.
@@ -124,6 +125,8 @@ impl View {
         let step = |name, is_applied| {
             Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })
         };
+        let fault = value(ACTED).and_then(read_acted);
+        let example = value("example").and_then(Example::parse);
         let mut pictures = [Pictures::Both, Pictures::Diagram, Pictures::Charts].into_iter();
         Self {
             step: step("step", true).or(step(IN_STEP, false)),
@@ -132,9 +135,9 @@ impl View {
             baseline: text("baseline"),
             names: [text("name-a"), text("name-b")],
             figure: text("figure"),
-            example: text("example"),
+            fix: text("fix"),
+            subject: text("check").map_or_else(|| Subject::of(fault, example), Subject::Check),
             follow: value(FOLLOW).and_then(read_follow),
-            acted: value(ACTED).and_then(read_acted),
             from: time("from"),
             to: time("to"),
             tiles: list("tiles"),
@@ -181,8 +184,10 @@ impl View {
             ("name-b", self.names[1].clone()),
             ("baseline", self.baseline.clone()),
             (CHANGED_FROM, self.earlier.clone()),
-            ("example", self.example.clone()),
-            (ACTED, self.acted.map(write_acted)),
+            ("fix", self.fix.clone()),
+            ("check", self.subject.check().map(str::to_owned)),
+            ("example", self.subject.example().map(String::from)),
+            (ACTED, self.subject.fault().map(write_acted)),
             (FOLLOW, self.follow.map(write_follow)),
         ];
         parameters.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
@@ -196,6 +201,13 @@ impl View {
     /// The index of the page of the introduction.
     pub fn page_index(&self) -> Option<u32> {
         self.intro?.checked_sub(1)
+    }
+
+    /// The time range to play, in seconds.
+    pub fn window(&self) -> Option<(f64, f64)> {
+        self.from.or(self.to)?;
+        Some((self.from.map_or(0.0, Span::as_secs), self.to.map_or(f64::INFINITY, Span::as_secs)))
+            .filter(|(from, to)| from < to)
     }
 
     /// The index of the step whose settings apply.
@@ -232,7 +244,8 @@ mod tests {
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
             "chart=latency&figure=diagram&tiles=p99,availability&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&name-a=Old&name-b=New&baseline=seed%3D2",
-            "changed-from=&acted=5.85s,5.82s,37&follow=5.82s,37",
+            "baseline=&fix=Retry+once.&check=availability",
+            "changed-from=&example=5-t7&acted=5.85s,5.82s,37&follow=5.82s,37",
         ] {
             let link = Link::follow(&format!("?lab=start&{query}")).unwrap();
             assert_eq!(View::read(&link.view).parameters(), link.view, "{query}");

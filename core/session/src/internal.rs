@@ -15,16 +15,26 @@ pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
 pub use crate::message_fault::{MessageTiming, is_message_fault};
 pub use crate::race::differences::{Difference, Differences};
-pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition};
-pub use crate::race::numbers::{DOES_NOT_APPLY, differing_metric, is_noticeable, race_metrics};
+pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition, design_of};
+pub use crate::race::numbers::{DOES_NOT_APPLY, is_noticeable, race_metrics};
 pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
 pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
+pub use crate::screen::cue::story_cue;
+pub use crate::screen::lesson::{Lesson, Step, Venue};
+pub use crate::screen::results::{EarlierRun, Progress, Race, RaceKind, Results};
+pub use crate::screen::statement::{Statement, Words};
+pub use crate::screen::target::{
+    Target, clicked_part, find_control, preparation_edit, scripted_faults, step_settings,
+    target_setting,
+};
+pub use crate::screen::{Callout, NO_RESULT, Screen, misses_own_slo};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, coarse_scale, home_edit,
     is_clear_change,
 };
 pub use crate::session::design::{control_name, is_lab_design};
+pub use crate::session::edit_command::step_document;
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::introduction::{
     Page, has_introduction, implied_page, introduction, page_document,

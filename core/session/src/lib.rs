@@ -12,4 +12,5 @@ mod finding;
 pub mod internal;
 mod message_fault;
 mod race;
+mod screen;
 pub mod session;

@@ -75,7 +75,7 @@ export const tests = {
     const sent = await story(page);
     assert.notEqual(sent[2], question);
     const recipient = await world.open(await shared(page));
-    assert.deepEqual(await story(recipient), sent.with(0, `Attempts: 1 → 2. ${sent[0]}`), "the recipient has not seen the old run");
+    assert.deepEqual(await story(recipient), sent);
     await slider(recipient, "latency").hover();
     await control(recipient, "latency").locator(".c-line").waitFor({ state: "attached" });
   },
@@ -159,9 +159,35 @@ export const tests = {
     await shows(page.locator(".c-failed"), /^Availability for B below 99%, and 1 more/);
   },
 
+  "a text gives way outside its loop, and a button leads back": async (world) => {
+    const page = await world.open("?lab=outbox&intro=0&t=3s");
+    await page.locator(".because.is-headline").waitFor();
+    assert.equal(await page.locator(".step-text").innerText(), "What happens at this moment?");
+    await button(page, /^Back to the example/).click();
+    await page.locator(".because.is-answer").waitFor();
+  },
+
+  "a translated page keeps its numbers and its statement up to date": async (world) => {
+    const [plain, translated] = [await world.open("?lab=start&t=15s"), await world.open("?lab=start&t=15s")];
+    const results = async (page, key) => {
+      await afterRun(page, () => slider(page, "attempts").press(key));
+      return [await explained(page), await number(page, "availability").innerText()];
+    };
+    for (const key of ["End", "Home"]) {
+      await translated.locator(".c-results").evaluate((root) => {
+        const walker = document.createTreeWalker(root, NodeFilter.SHOW_TEXT), texts = [];
+        while (walker.nextNode()) texts.push(walker.currentNode);
+        for (const text of texts.filter(({ parentNode }) => parentNode.nodeName !== "FONT")) {
+          text.replaceWith(Object.assign(document.createElement("font"), { textContent: text.data }));
+        }
+      });
+      assert.deepEqual(await results(translated, key), await results(plain, key));
+    }
+  },
+
   "an answer gives way to the measured sentence and returns, which shifts nothing": async (world) => {
     for (const screen of [SCREENS.phone, { viewport: { width: 1280, height: 800 } }]) {
-      const page = await world.open("?lab=cap&t=10s&step=1", screen);
+      const page = await world.open("?lab=cap&step=1&autoplay=0", screen);
       const answer = page.locator(".because.is-answer");
       // On a phone, focusing a slider scrolls the page.
       const places = () => page.evaluate(() => scrollTo(0, 0)).then(() => boxes(page));

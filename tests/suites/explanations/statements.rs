@@ -1,4 +1,4 @@
-//! After a drag, the statement is short, names one effect, and agrees with the numbers beside it.
+//! After a drag, the statement is short, names one effect and its price, and agrees with the numbers beside it.
 
 use netsplit_core::internal::analysis::MAX_STATEMENT_WORDS;
 use netsplit_core::internal::session::{
@@ -16,7 +16,7 @@ use serde_json::json;
 const SAMPLED_LABS: [&str; 3] = ["quorum", "raft-election", "saga-orchestration"];
 
 /// The words with which a full explanation adds a second effect or a setting.
-const ASIDES: [&str; 5] = [". But ", ". Also, ", "In this run:", "This is due to", "goes from"];
+const ASIDES: [&str; 4] = [". Also, ", "In this run:", "This is due to", "goes from"];
 
 fn with_setting(document: &Document, name: &str, value: &str) -> Document {
     let mut changed = document.clone();
@@ -54,7 +54,8 @@ fn problems(finding: &Finding, summaries: [&Summary; 2]) -> Vec<String> {
         let mut named = summaries[1].metrics.iter().filter(|metric| metric.name == name).peekable();
         named.peek().is_some()
             && !named.any(|metric| {
-                finding.metrics.iter().chain(&finding.topic.metric).any(|id| *id == metric.id)
+                let stated = finding.topic.metric.iter().chain(&finding.topic.opposed_metric);
+                finding.metrics.iter().chain(stated).any(|id| *id == metric.id)
             })
     };
     let is_about_verdict = says.contains("now passes") || says.contains("now fails");
@@ -63,6 +64,10 @@ fn problems(finding: &Finding, summaries: [&Summary; 2]) -> Vec<String> {
         ("it is too long", words.len() > MAX_STATEMENT_WORDS),
         ("it shows a path or an id", words.iter().any(is_id)),
         ("it has a second effect", ASIDES.iter().any(|aside| says.contains(aside))),
+        (
+            "its price has no number",
+            says.contains(". But ") && !is_about_verdict && finding.topic.opposed_metric.is_none(),
+        ),
         ("it quotes a value that is not shown", words.windows(2).any(is_stray_value)),
         ("it names a number that is not shown", says.split(['“', '”']).any(is_absent_metric)),
         (
@@ -155,6 +160,20 @@ fn a_fault_of_both_runs_is_stated_by_its_change() {
     let [longer, shorter] = drag(&design, "faults.0.duration", "3s");
     assert_eq!(longer.says, "target is down for longer. More requests fail.");
     assert_eq!(shorter.says, "target is down for less time. Fewer requests fail.");
+}
+
+#[test]
+fn a_replica_returns_fewer_errors_only_if_its_error_rate_falls() {
+    let mut target = super::service(&json!([{ "work": "1ms" }]));
+    target["replicas"] = json!(3);
+    let design = super::document(&super::design(&json!([{ "call": "target" }]), &target));
+    let flaky = with_setting(&design, "errors@target/2", "80%");
+    let [lower, _] = drag(&flaky, "errors@target/2", "30%");
+    assert!(lower.says.contains("returns fewer errors"), "{}", lower.says);
+    for finding in drag(&flaky, "nodes.target.replicas", "9") {
+        let claims = ["fewer errors", "more errors"];
+        assert!(!claims.iter().any(|claim| finding.says.contains(claim)), "{}", finding.says);
+    }
 }
 
 #[test]

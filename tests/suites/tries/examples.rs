@@ -10,6 +10,7 @@ use std::sync::Arc;
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::Figure;
 use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
 use netsplit_core::internal::replay::{Continuity, FinalState, Gesture, Occurrence, occurrence};
 use netsplit_core::internal::session::{
@@ -86,7 +87,9 @@ impl Opening {
     }
 
     fn keeping(&self) -> FindingOptions {
-        FindingOptions { example: self.finding.clip.example(), ..FindingOptions::default() }
+        FindingOptions::about(
+            self.finding.clip.example().map_or(Subject::Diagnosis, Subject::Example),
+        )
     }
 
     /// The picture during a drag, or after it.
@@ -204,17 +207,18 @@ fn a_harm_that_the_example_lacks_is_shown_on_request() {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     measure_causes(&replay, &run);
     let mut finder = Finder::default();
-    let [kept, shown] = [false, true].map(|wants_harm| {
-        let brief = FindingOptions { wants_harm, ..opening.keeping() };
-        let Finding { clip, figure, hides_harm, says, .. } =
-            finder.find(&document, &run, Some(&before), &brief).unwrap();
+    let mut find = |options: &FindingOptions| {
+        let finding = finder.find(&document, &run, Some(&before), options).unwrap();
+        let Finding { clip, figure, .. } = &finding;
         let still =
-            replay.figure(&clip.query(&figure, clip.still, false), Instant::from_secs(clip.still));
-        let is_stale = drawing::of(&still.unwrap()).callout.style == Style::Bad;
-        assert_eq!((hides_harm, is_stale), (!wants_harm, wants_harm), "{says}");
-        says
-    });
-    assert_eq!(kept, shown);
+            replay.figure(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
+        (drawing::of(&still.unwrap()).callout.style == Style::Bad, finding)
+    };
+    let (is_stale, kept) = find(&opening.keeping());
+    assert!(!is_stale, "{}", kept.says);
+    let offered = kept.harm_example.expect("an example of the harm");
+    let (is_stale, shown) = find(&FindingOptions::about(Subject::Example(offered)));
+    assert_eq!((is_stale, shown.harm_example, shown.says), (true, None, kept.says));
 }
 
 #[test]

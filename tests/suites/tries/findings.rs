@@ -2,6 +2,7 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
 use netsplit_core::internal::scenario::Lesson;
 use netsplit_core::internal::session::{
@@ -102,7 +103,8 @@ impl Screen {
     fn of_step_with(finder: &mut Finder, base: &Document, index: u32, is_answered: bool) -> Self {
         let scenario = base.scenario().expect("valid");
         let design = changed(base, &scenario.story.tries.0[index as usize].set).expect("valid");
-        let brief = FindingOptions { step: Some(index), is_answered, ..FindingOptions::default() };
+        let subject = if is_answered { Subject::Written(None) } else { Subject::Diagnosis };
+        let brief = FindingOptions { step: Some(index), ..FindingOptions::about(subject) };
         let Some(rival) = step_rival(&design, index) else {
             return Self::with_brief(
                 finder,
@@ -186,7 +188,7 @@ fn unanswered_problems(finder: &mut Finder, lab: &Document, index: u32) -> Vec<S
 /// The problems of a lab's opening screen, which is step 0, and of its steps.
 fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let mut finder = Finder::default();
-    let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+    let brief = FindingOptions::about(Subject::Written(None));
     let opening_screen = Screen::with_brief(&mut finder, lab, None, &brief);
     let mut by_step = vec![opening_screen.problems()];
     by_step[0].extend(opening_screen.sentence_problem());
@@ -336,11 +338,26 @@ fn a_loop_stops_short_of_the_next_steps_event() {
 fn a_failed_check_shows_its_counterexample() {
     let document = presets::find("quorum").unwrap().document();
     let run = labs::run(&document, 1);
-    let brief =
-        FindingOptions { check: Some("linearizable".to_owned()), ..FindingOptions::default() };
+    let brief = FindingOptions::about(Subject::Check("linearizable".to_owned()));
     let focus = Finding::of(&document, &run, &brief).unwrap().clip.focus.unwrap();
     let evidence = run.summary.verdict("linearizable").unwrap().evidence.as_ref().unwrap();
     assert!(evidence.requests.contains(&focus.request.unwrap()), "{focus:?}: {evidence:?}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_read_inversion_draws_both_reads_under_a_red_headline() {
+    let document = netsplit_core::link::Link::open("lab=quorum&r=3", "").document;
+    let run = labs::run(&document, 1);
+    let brief = FindingOptions::about(Subject::Check("linearizable".to_owned()));
+    let Finding { clip, figure, .. } = Finding::of(&document, &run, &brief).unwrap();
+    let query = clip.query(&figure, clip.still, false);
+    let still = Replay::new(run.plan, run.recording).figure(&query, Instant::from_secs(clip.still));
+    let still = still.unwrap();
+    let drawn = drawing::of(&still);
+    assert_eq!(drawn.callout.style, Style::Bad, "{}", drawn.callout.text);
+    let bars = drawn.lanes.iter().flat_map(|lane| &lane.bars);
+    assert_eq!(bars.filter(|bar| bar.label.text == "read").count(), 2);
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use netsplit_core::experiment::validate_tries;
 use netsplit_core::figures::DIAGRAM;
 use netsplit_core::internal::analysis::{fits_statement, measure_causes};
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Delivery};
 use netsplit_core::internal::scenario::{ResolvedPage, is_lab};
 use netsplit_core::internal::session::{Finder, Finding, FindingOptions, page_document};
@@ -99,7 +100,7 @@ fn page_problems(preset: &Preset) -> Vec<String> {
         let document = page_document(&lab, &page).expect("the settings are allowed");
         let run = labs::run(&document, 1);
         let brief =
-            FindingOptions { page: Some(index), is_answered: true, ..FindingOptions::default() };
+            FindingOptions { page: Some(index), ..FindingOptions::about(Subject::Written(None)) };
         let finding = finder.find(&document, &run, None, &brief).expect("a lab");
         assert_eq!(
             finding.clip.range,

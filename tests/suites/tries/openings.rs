@@ -1,6 +1,7 @@
 //! Every lab opens on a short written statement that its run bears out.
 
 use netsplit_core::internal::analysis::fits_statement;
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::scenario::{Lesson, opening_text, question};
 use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::presets::{self, Preset};
@@ -48,7 +49,7 @@ fn a_statement_has_the_numbers_and_the_cause_of_its_screen() {
             return Vec::new();
         }
         let run = labs::run(&document, 1);
-        let brief = FindingOptions { is_opening: true, ..FindingOptions::default() };
+        let brief = FindingOptions::about(Subject::Written(None));
         let finding = Finding::of(&document, &run, &brief).expect("a lab");
         let numbers = numbers_text(&run.summary, &finding.metrics);
         let strays = stray_figures(text, [&numbers, &numbers], &settings);

@@ -70,6 +70,7 @@ pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visibl
 fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dispatch) {
     match report {
         Report::Failed(reason) => dispatch.dispatch(Action::WorkerFailed(reason)),
+        Report::Ran(result) => dispatch.dispatch(Action::Ran(result)),
         Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Written { format, text, .. }, _) => {
@@ -129,17 +130,15 @@ pub(crate) fn request_export(state: &State, client: &SessionClient, format: Form
 
 /// Installs the keyboard shortcuts.
 #[hook]
-pub(crate) fn use_keys(state: &StateHandle, client: &SessionClient) {
-    let latest_state = use_mut_ref(|| state.clone());
-    latest_state.replace(state.clone());
-    let client = client.clone();
+pub(crate) fn use_keys(dispatch: Dispatch, client: SessionClient) {
     use_listener("keydown", move |event: &KeyboardEvent| {
+        let state = dispatch.latest();
         let command = KeyPress::read(event).and_then(|press| press.command());
-        if let Some(command) = command
-            .filter(|command| !latest_state.borrow().view.is_embed() || command.works_in_embeds())
+        if let Some(command) =
+            command.filter(|command| !state.view.is_embed || command.works_in_embeds())
         {
             event.prevent_default();
-            execute_shortcut(command, &latest_state.borrow(), &client);
+            execute_shortcut(command, &state, &client);
         }
     });
 }
@@ -208,7 +207,7 @@ pub(crate) fn use_root(state: &StateHandle, is_drawn: bool, has_long_run: bool) 
     use_effect_with(state.stage().pictured_run(), |run| {
         let _ = browser::root().set_attribute("data-picture", &run.to_string());
     });
-    use_effect_with(state.view.theme(), |theme| theme.show());
+    use_effect_with(state.layout.theme(), |theme| theme.show());
     use_effect_with(state.heading(), |title| {
         browser::document().set_title(&format!("{title} - Netsplit"));
     });

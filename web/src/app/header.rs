@@ -5,7 +5,7 @@ use yew::prelude::*;
 use crate::browser::address;
 use crate::browser::theme::Theme;
 use crate::explore;
-use crate::store::{Action, Dialog, Dispatch, DispatchExt};
+use crate::store::{Action, Dialog, Dispatch};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::popup::Popup;
 

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::offline::Offline;
 use super::shortcuts::BINDINGS;
-use crate::store::{Action, Dispatch, DispatchExt, Topic};
+use crate::store::{Action, Dispatch, Topic};
 use crate::ui::modal::Modal;
 use crate::ui::scene;
 

@@ -28,7 +28,7 @@ use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
 use crate::simple::controls::{use_default_curves, use_path_controls};
 use crate::simple::{self, Slots};
-use crate::store::{Dialog, StateHandle};
+use crate::store::{Dialog, Dispatch, Follows, StateHandle, use_store};
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -46,20 +46,46 @@ pub(crate) struct AppProps {
     pub opening: InitialLink,
 }
 
+/// Creates the store. It has no state of its own, so it renders once.
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
-    let state = use_reducer(|| effects::initial_state(props.opening.clone()));
-    let client = props.opening.client.clone();
-    let is_embed = state.view.is_embed();
+    let dispatch = use_memo((), |()| Dispatch::new(effects::initial_state(props.opening.clone())));
+    html! { <Session dispatch={(*dispatch).clone()} client={props.opening.client.clone()} /> }
+}
+
+#[derive(Properties, PartialEq)]
+struct SessionProps {
+    dispatch: Dispatch,
+    client: SessionClient,
+    /// Receives whether the page is on screen.
+    #[prop_or_default]
+    on_visible: Callback<bool>,
+}
+
+/// Sends the worker's requests after every action and frame, before the page renders.
+#[component]
+fn Session(props: &SessionProps) -> Html {
+    let is_visible = use_state_eq(|| false);
+    let state = use_store(&props.dispatch, Follows::Frames);
+    effects::use_session(&state, &props.client, *is_visible);
+    let on_visible = use_callback(is_visible.setter(), |is_visible, setter| setter.set(is_visible));
+    html! { <Page dispatch={props.dispatch.clone()} client={props.client.clone()} {on_visible} /> }
+}
+
+#[component]
+fn Page(props: &SessionProps) -> Html {
+    let state = use_store(&props.dispatch, Follows::Actions);
+    let client = props.client.clone();
+    let is_embed = state.view.is_embed;
     let (node_ref, (width, height)) = use_size();
     let is_narrow = *use_memo(width as u32, |_| crate::ui::is_narrow());
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
     let is_visible = use_is_on_screen(&node_ref) && is_drawn;
-    effects::use_session(&state, &client, is_visible);
+    use_memo(is_visible, |is_visible| props.on_visible.emit(*is_visible));
     use_address(&state);
     designs::use_resume(&state, !is_embed);
-    effects::use_keys(&state, &client);
+    effects::use_keys(state.dispatcher(), client.clone());
     let progress = long_runs::use_progress();
     effects::use_root(&state, is_drawn, progress.is_some());
     use_drop(&state, !is_embed);
@@ -78,8 +104,10 @@ pub(crate) fn App(props: &AppProps) -> Html {
         let client = client.clone();
         Callback::from(move |format| effects::request_export(&state, &client, format))
     };
-    let on_step = use_step(&state, client);
-    let is_exploring = state.view.section().is_some();
+    let on_step = use_callback(state.dispatcher(), move |forward, dispatch| {
+        requests::step_to_event(&dispatch.latest(), &client, forward)
+    });
+    let is_exploring = state.layout.section().is_some();
     let is_editing = state.workspace.is_open() && !is_embed;
     let slots = Slots {
         heading: heading(&state, &glossary),
@@ -97,26 +125,15 @@ pub(crate) fn App(props: &AppProps) -> Html {
         <div {class} ref={node_ref}>
             if !is_embed { { page_header(&state, is_narrow) } }
             { label }
-            { simple::draw(&state, slots, &glossary, paint_stage, &on_step) }
+            { simple::draw(&state, slots, &glossary, paint_stage, on_step) }
             { explore::draw(&state, is_narrow) }
             { active_dialog(&state, on_write) }
         </div>
     }
 }
 
-/// A callback that steps to the next or previous event. It is memoised, because a new callback would re-render the timeline.
-#[hook]
-fn use_step(state: &StateHandle, client: SessionClient) -> Callback<bool> {
-    let dependencies =
-        (state.runs.shown_id(), state.playback.cursor(), requests::steps_by_message(state));
-    let state = state.clone();
-    use_callback(dependencies, move |forward, _| {
-        requests::step_to_event(&state, &client, forward);
-    })
-}
-
 fn heading(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
-    if state.view.is_embed() {
+    if state.view.is_embed {
         return embed::header_and_step(state);
     }
     challenge::draw(state).unwrap_or_else(|| {
@@ -130,16 +147,16 @@ fn heading(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
 
 fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
-        <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.view.theme()}
+        <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.layout.theme()}
             changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
-            is_exploring={state.view.section().is_some()} {is_narrow} compare={simple::race::buttons::compare(state)}
+            is_exploring={state.layout.section().is_some()} {is_narrow} compare={simple::race::buttons::compare(state)}
             status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }
 
 fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
     let dispatch = state.dispatcher();
-    match state.view.dialog() {
+    match state.layout.dialog() {
         None => Html::default(),
         Some(Dialog::Labs) => {
             html! { <Gallery lab={state.settings.lab().map(str::to_owned)} {dispatch} /> }

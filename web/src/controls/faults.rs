@@ -5,7 +5,7 @@ use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::parameters::Parameters;
-use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput};
+use crate::store::{Action, Dispatch, FaultList, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 

@@ -6,7 +6,7 @@ use netsplit_scenario::internal::{PartSetting, PartSlider};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use crate::store::{Action, ActiveSlider, Dispatch, DispatchExt, FieldInput};
+use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
 use crate::ui::input_value;
 use netsplit_session::internal::Scale;
 

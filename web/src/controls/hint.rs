@@ -3,8 +3,8 @@
 use netsplit_session::internal::{CurveQuery, coarse_scale};
 use netsplit_session::session::{EditCommand, Hint};
 
-use crate::store::target::Target;
 use crate::store::{ActiveSlider, State};
+use netsplit_session::internal::Target;
 
 /// The number of positions that are prefetched for a slider in Explore.
 const PANEL_POSITIONS: usize = 48;
@@ -64,12 +64,12 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
 fn likely_changes(state: &State) -> Vec<EditCommand> {
     let active = state.sliders.active();
     let mut changes = active.map_or_else(Vec::new, |slider| {
-        let is_in_panel = state.view.section().is_some()
+        let is_in_panel = state.layout.section().is_some()
             && state.shown_controls().iter().all(|control| control.name != slider.name);
         slider.likely_moves(if is_in_panel { PANEL_POSITIONS } else { STAGE_POSITIONS })
     });
     if let Some(Target::Control(control)) =
-        state.pending_target().filter(|_| state.view.has_acted())
+        state.pending_target().filter(|_| state.layout.has_acted())
     {
         changes.push(EditCommand::Set(control.name, control.text));
     }
@@ -94,7 +94,7 @@ pub(crate) fn missing_points(
     is_known: &dyn Fn(&str) -> bool,
 ) -> Option<Vec<EditCommand>> {
     let max_points = (CURVE_EVENT_BUDGET / state.runs.event_count().max(1)) as usize;
-    let is_wanted = state.view.has_acted() || state.sliders.active().is_some();
+    let is_wanted = state.layout.has_acted() || state.sliders.active().is_some();
     let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
     let controls = state.shown_controls();
     let control = controls.iter().find(|control| control.name == name)?;

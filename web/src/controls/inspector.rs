@@ -16,7 +16,7 @@ use super::part::{self, PartSliders};
 use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dispatch, DispatchExt, FieldInput, Selection};
+use crate::store::{Action, Dispatch, FieldInput, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::shared::Shared;

@@ -12,7 +12,7 @@ use super::field::{Control, set_on_click};
 use super::pin::PinSetting;
 use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
-use crate::store::{Action, Dispatch, DispatchExt, FieldInput};
+use crate::store::{Action, Dispatch, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::lock;
 use crate::ui::shared::Shared;

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt};
+use crate::store::{Action, Dispatch};
 use crate::ui::icon::Icon;
 
 /// The names of the settings on the stage. It is a context, because any form in the panel may offer pins.

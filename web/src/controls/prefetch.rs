@@ -30,7 +30,7 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
         )
     });
     let curve_inputs = (
-        state.view.has_acted(),
+        state.layout.has_acted(),
         state.slider_in_use(),
         state.settings.lesson_position().step,
         state.runs.summary().is_some(),

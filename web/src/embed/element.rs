@@ -56,7 +56,7 @@ fn action_for_param(name: String, text: String) -> Option<Action> {
         "heading" => Action::Title(text),
         "seed" => Action::Seed(text.parse().ok()?),
         "t" => Action::Seek(text.parse::<Span>().ok()?.as_secs()),
-        "step" => Action::Step(Step::parse_number(&text)?),
+        "step" => Action::Step(Step::Try(text.parse::<u32>().ok()?.checked_sub(1)?)),
         "autoplay" if text == "0" || text == "1" => Action::Play(text == "1"),
         other if !is_setting(other) => return None,
         _ => Action::Set { name, text, dragging: false },

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, host};
 use crate::lesson::steps;
-use crate::store::{Action, DispatchExt, StateHandle};
+use crate::store::{Action, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
@@ -22,6 +22,8 @@ pub(crate) fn header_and_step(state: &StateHandle) -> Html {
             { header(state) }
             if !state.outline().tries.is_empty() && wants_steps() {
                 { steps::draw(state, &Shared::default(), Html::default()) }
+            } else if let Some(step) = state.settings.current_step().filter(|_| state.title().is_none_or(|title| title == state.heading())) {
+                <p class="c-question">{ &step.says }</p>
             } else if !question.is_empty() && is_question_apt(state) {
                 <p class="c-question">{ steps::question_for_run(state, html! { { question } }) }</p>
             }
@@ -31,11 +33,11 @@ pub(crate) fn header_and_step(state: &StateHandle) -> Html {
 
 /// True if the embed opened with the run that the lab's question asks about, and its author has given it no title.
 fn is_question_apt(state: &StateHandle) -> bool {
-    let opened = state.view.options();
+    let opened = &state.view;
     state.pins.linked_changes().is_empty()
         && opened.step.is_none()
         && !opened.shows_change()
-        && state.pins.title().is_none_or(|title| title == state.heading())
+        && state.title().is_none_or(|title| title == state.heading())
         && !state.race.is_active()
 }
 
@@ -46,7 +48,7 @@ pub(crate) fn wants_steps() -> bool {
 
 fn header(state: &StateHandle) -> Html {
     let site = host::string_property("site").unwrap_or_else(address::base);
-    let link = state.screen().address();
+    let link = state.linked_view().address();
     let undo = state.dispatcher().callback(|_| Action::Undo);
     html! {
         <header class="c-head">
@@ -54,7 +56,7 @@ fn header(state: &StateHandle) -> Html {
                 <a href={site + &link} target="_blank" rel="noopener">{ "Open in Netsplit" }</a>
             }
             { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) }
-            <h1>{ state.pins.title().map_or_else(|| state.heading(), str::to_owned) }</h1>
+            <h1>{ state.title().map_or_else(|| state.heading(), str::to_owned) }</h1>
         </header>
     }
 }
@@ -63,7 +65,7 @@ fn header(state: &StateHandle) -> Html {
 #[hook]
 pub(crate) fn use_embed(state: &StateHandle, height: f64) {
     element::use_element(state);
-    let should_post = state.view.is_embed() && height > 0.0;
+    let should_post = state.view.is_embed && height > 0.0;
     use_effect_with((should_post, height.to_bits()), move |(should_post, _)| {
         if *should_post {
             height::post_height(if host::is_present() {

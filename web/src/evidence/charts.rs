@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::detail::close_button;
 use crate::browser::{self, address};
 use crate::playback::timeline::Track;
-use crate::store::{Action, Baseline, Dispatch, DispatchExt};
+use crate::store::{Action, Baseline, Dispatch};
 use crate::ui::copy::Copy;
 use crate::ui::focus::button_handlers;
 use crate::ui::shared::Shared;

@@ -9,7 +9,7 @@ use super::operations::Operations;
 use super::space_time::SpaceTime;
 use super::state_timelines::{self, StateTimelines};
 use crate::browser;
-use crate::store::{Action, Dispatch, DispatchExt, STATE_TIMELINES, StateHandle, Tab};
+use crate::store::{Action, Dispatch, STATE_TIMELINES, StateHandle, Tab};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::quantize_cursor;
@@ -61,7 +61,7 @@ pub(crate) fn draw(state: &StateHandle) -> Option<Html> {
             html! { <Log {summary} lines={panel.log().clone()} sought={panel.log_filter().clone()} {cursor} {dispatch} /> }
         }
     };
-    let dispatch = (!state.view.is_embed()).then(|| state.dispatcher());
+    let dispatch = (!state.view.is_embed).then(|| state.dispatcher());
     Some(html! { <Detail title={title.to_owned()} {dispatch}>{ content }</Detail> })
 }
 

@@ -9,7 +9,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::store::{Action, Dispatch, DispatchExt, Topic};
+use crate::store::{Action, Dispatch, Topic};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{format_time, scene};

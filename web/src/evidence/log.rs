@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt};
+use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::ui::{format_time, input_value, select_value};
 

@@ -5,7 +5,7 @@ use netsplit_base::params::Issue;
 use netsplit_scenario::internal::standard_path;
 use yew::prelude::*;
 
-use crate::store::{State, finding};
+use crate::store::State;
 
 pub(crate) const STALE_RESULTS_NOTICE: &str = "The current settings are invalid. The results shown are from the last run with valid settings.";
 
@@ -38,7 +38,7 @@ pub(crate) fn validation_errors(state: &State, heading: &str) -> Html {
 
 /// The run's notices. All but the first few are collapsed.
 pub(crate) fn notices(state: &State) -> Html {
-    let caveats = finding::caveats(state, state.runs.caveats());
+    let caveats = state.findings.caveats(state.runs.shown_id(), state.runs.caveats());
     let run_caveats = caveats.iter().filter(|caveat| caveat.is_about(None));
     let messages: Vec<_> = run_caveats.map(ToString::to_string).collect();
     if messages.is_empty() {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
 use crate::browser::address;
-use crate::store::{Action, Dispatch, DispatchExt, EvidenceAction, EvidenceView};
+use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
 use crate::ui::copy::Copy;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::operations::verdict_evidence;
 use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
-use crate::store::{Action, DispatchExt, EvidenceAction};
+use crate::store::{Action, EvidenceAction};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 

@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{AddEventListenerOptions, Element, WheelEvent};
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt, EvidenceAction, EvidenceView};
+use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
 use crate::ui::focus::move_focus;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::rows;
-use crate::store::{Action, Dialog, DispatchExt, Range, StateHandle, Tab, Topic, finding};
+use crate::store::{Action, Dialog, Range, StateHandle, Tab, Topic};
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();
@@ -18,7 +18,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <div class="analysis">
             <h2>{ "Improve" }</h2>
-            if finding::misses_own_slo(state) && !state.lacks_results() {
+            if state.misses_own_slo() && !state.lacks_results() {
                 { dialog("How do I meet the SLOs?", "Find a fix, and see it beside the design", Dialog::Fix) }
             }
             <details class="fold">

@@ -10,8 +10,8 @@ use super::rows;
 use crate::controls::field::Control;
 use crate::evidence::notices::warning_list;
 use crate::store::{
-    Action, Dispatch, DispatchExt, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX,
-    StateHandle, plain_control,
+    Action, Dispatch, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX, StateHandle,
+    plain_control,
 };
 use crate::ui::format_time;
 use crate::ui::icon::Icon;
@@ -23,7 +23,7 @@ pub(super) fn draw(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     html! {
         <Checks summary={summary.clone()} caveats={state.runs.caveats().clone()} assumed={state.design().assumed_slos().to_vec()} {open}
             entries={is_editable.then(|| state.edits.field_inputs().clone())} is_stale={state.lacks_results()}
-            highlighted={state.lesson.highlighted().clone()} dispatch={state.dispatcher()} />
+            highlighted={state.place().topics()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -39,7 +39,7 @@ struct ChecksProps {
     /// True if the results belong to an earlier design.
     is_stale: bool,
     /// Ids of the verdicts that the current step is about.
-    highlighted: Shared<Vec<String>>,
+    highlighted: Vec<String>,
     dispatch: Dispatch,
 }
 

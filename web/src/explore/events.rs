@@ -5,7 +5,7 @@ use yew::prelude::*;
 use super::rows;
 use crate::controls::state_tables;
 use crate::evidence::state_timelines;
-use crate::store::{Action, DispatchExt, STATE_TIMELINES, Selection, StateHandle, Tab};
+use crate::store::{Action, STATE_TIMELINES, Selection, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::labelled_dropdown;
 

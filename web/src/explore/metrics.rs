@@ -9,14 +9,14 @@ use super::{checks, rows};
 use crate::controls::pin::pin_button;
 use crate::evidence::notices::notices;
 use crate::evidence::value::value_with_previous;
-use crate::store::{Action, Dispatch, DispatchExt, StateHandle, Tab, finding};
+use crate::store::{Action, Dispatch, StateHandle, Tab};
 use crate::ui::shared::Shared;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <p class="hint">{ "There are no results yet." }</p> };
     };
-    let earlier = finding::comparison_run(state).filter(|_| !state.runs.is_aborted());
+    let earlier = state.comparison_run().filter(|_| !state.runs.is_aborted());
     let complete = |summary| state.runs.incidents().complete(summary).clone();
     let pinned: Vec<_> = state.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
     html! {
@@ -101,7 +101,7 @@ fn row(metric: &Metric, props: &MetricsProps) -> Html {
     html! {
         <div key={metric.id.clone()} class="metric" data-number={metric.id.clone()}>
             <button type="button" class="item" aria-expanded={is_chosen.to_string()} {onclick}>
-                <span>{ &metric.name }</span>{ " " }<b>{ value_with_previous(metric, earlier, None) }</b>
+                <span>{ &metric.name }</span>{ " " }<b>{ value_with_previous(metric, earlier) }</b>
             </button>
             { pin_button(&metric.name, is_pinned, on_pin) }
             if is_chosen {

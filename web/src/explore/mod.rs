@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::browser;
 use crate::simple::race::buttons::side_switch;
-use crate::store::{Action, Dispatch, DispatchExt, Section, StateHandle};
+use crate::store::{Action, Dispatch, Section, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::pointer::closest_element;
@@ -37,13 +37,13 @@ pub(crate) fn toggle(opens: bool) -> Action {
 
 /// Renders the panel if it is open. As a sheet, it takes the place of the stage's sliders.
 pub(crate) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
-    let Some(section) = state.view.section() else {
+    let Some(section) = state.layout.section() else {
         return Html::default();
     };
     let content = match section {
         Section::Settings => settings::draw(state, is_sheet),
         Section::Metrics => metrics::draw(state),
-        Section::Events => events::draw(state),
+        Section::Events => state.at_cursor(events::draw),
         Section::Analyse => analyse::draw(state),
     };
     let dispatch = state.dispatcher();

@@ -2,7 +2,7 @@
 
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt, Tab};
+use crate::store::{Action, Dispatch, Tab};
 
 /// A row that starts a tool. `is_open` is `Some` if the row also closes the tool.
 pub(super) fn tool(

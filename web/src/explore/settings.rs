@@ -11,12 +11,12 @@ use crate::controls::field::Control;
 use crate::controls::inspector::Inspector;
 use crate::controls::parameters::Parameters;
 use crate::controls::pin::{PinSetting, PinnedSettings};
-use crate::store::target::{clicked_part, find_control, settings};
-use crate::store::{Action, DispatchExt, FaultList, FieldInput, Selection, StateHandle};
+use crate::store::{Action, FieldInput, Selection, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
+use netsplit_session::internal::{clicked_part, find_control, scripted_faults, step_settings};
 
 pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
     let design = state.design();
@@ -111,7 +111,7 @@ fn definition_editor(state: &StateHandle, name: &str) -> Html {
 fn other_step_settings(state: &StateHandle) -> Html {
     let position = state.settings.lesson_position();
     let design = &position.described;
-    let others = settings(design, position.step).filter(|setting| {
+    let others = step_settings(design, position.step).filter(|setting| {
         clicked_part(setting).is_none() && find_control(design, &setting.name).is_none()
     });
     let texts: Vec<_> = others
@@ -145,7 +145,7 @@ fn faults(state: &StateHandle) -> Option<Html> {
     let summary = state.runs.summary()?.clone();
     let design = state.design().clone();
     let original = state.settings.defaults();
-    let count_in = |design: &Design| FaultList::of(design).without_sliders().len();
+    let count_in = |design: &Design| scripted_faults(design).len();
     let count = count_in(&design);
     let list = html! {
         <Faults key={state.runs.first_id()} {summary} {design} original={original.clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
@@ -157,10 +157,12 @@ fn faults(state: &StateHandle) -> Option<Html> {
 fn inspector(state: &StateHandle) -> Option<Html> {
     let selection = state.inspector.selection()?.clone();
     let summary = state.runs.summary()?.clone();
-    let frame = state.runs.frame()?.clone();
-    let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
-    Some(html! {
-        <Inspector {selection} {summary} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
-            original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
-    })
+    Some(state.at_cursor(move |state| {
+        let frame = state.runs.frame().cloned().unwrap_or_default();
+        let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
+        html! {
+            <Inspector selection={selection.clone()} summary={summary.clone()} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
+                original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+        }
+    }))
 }

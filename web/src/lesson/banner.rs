@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use super::loading;
 use crate::browser::address;
-use crate::store::{Action, Dispatch, DispatchExt, HistoryMode, LoadError, StateHandle};
+use crate::store::{Action, Dispatch, HistoryMode, LoadError, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 

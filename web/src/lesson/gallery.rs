@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::path::open_lab_on_click;
 use super::{loading, progress};
 use crate::browser::{self, address, theme};
-use crate::store::{Action, Dialog, Dispatch, DispatchExt};
+use crate::store::{Action, Dialog, Dispatch};
 use crate::ui::listener::use_listener;
 use crate::ui::modal::Modal;
 

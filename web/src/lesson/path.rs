@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{loading, progress};
 use crate::browser::address;
-use crate::store::{Action, Dialog, Dispatch, DispatchExt, HistoryMode};
+use crate::store::{Action, Dialog, Dispatch, HistoryMode};
 
 /// The path that contains a lab, and the lab's index on it.
 fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {

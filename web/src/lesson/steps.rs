@@ -3,7 +3,8 @@
 use netsplit_model::scenario::{StepTarget, Widget};
 use netsplit_picture::internal::colored_names;
 use netsplit_session::internal::{
-    INTRODUCTION_HEADLINE, all_controls, question, raised_part_sliders,
+    INTRODUCTION_HEADLINE, Statement, all_controls, question, raised_part_sliders, scripted_faults,
+    step_settings,
 };
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
@@ -11,7 +12,7 @@ use yew::prelude::*;
 use super::glossary::{Explained, Term};
 use super::path;
 use crate::browser;
-use crate::store::{Action, DispatchExt, State, StateHandle, Step};
+use crate::store::{Action, State, StateHandle, Step};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
@@ -88,8 +89,11 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     let step_at =
         |index: u32| index.checked_sub(page_count).map_or(Step::Introduction(index), Step::Try);
     // Skip an empty introduction, unless the first step changes the settings.
-    let first_index =
-        u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && step_count > 0);
+    let first_index = u32::from(
+        pages == [""]
+            && step_settings(state.design(), Step::Try(0)).next().is_none()
+            && step_count > 0,
+    );
     let previous_step = (index > first_index).then(|| step_at(index - 1));
     let next_step = (index + 1 < page_count + step_count).then(|| step_at(index + 1));
     let text = match state.settings.current_step() {
@@ -97,11 +101,13 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let card_count = (page_count + step_count - first_index).max(1);
-    let names = state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
-    // The headline has no tooltips.
-    let terms = Shared::<Vec<Term>>::default();
-    let mut text =
-        html! { <Explained text={text.to_owned()} place="step" glossary={terms} {names} /> };
+    let (text, terms) = (text.to_owned(), Shared::<Vec<Term>>::default());
+    let mut text = state.at_cursor(move |state| {
+        let names =
+            state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
+        // The headline has no tooltips.
+        html! { <Explained text={text.clone()} place="step" glossary={terms.clone()} {names} /> }
+    });
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
     }
@@ -133,7 +139,7 @@ fn is_question_outdated(state: &State) -> bool {
     // another run even though no control differs, because the sender's change is part of that scenario.
     !settings.has_step_settings()
         && (settings.lesson_position().prepared.is_none() || has_changed_control())
-        || settings.lab().is_none() && state.view.options().shows_change()
+        || settings.lab().is_none() && state.view.shows_change()
 }
 
 /// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise.
@@ -142,12 +148,15 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
         let acted = state.action_label().map(|label| format!("{label}. What happens?"));
         return replaced(question, acted.as_deref().unwrap_or(INTRODUCTION_HEADLINE));
     }
+    if state.screen.is_elsewhere && state.place().is_described_run() {
+        return replaced(question, "What happens at this moment?");
+    }
     if !is_question_outdated(state) {
         return question;
     }
     let settings = &state.settings;
-    let [faults, original_faults] = [state.design(), settings.original()]
-        .map(|design| crate::store::FaultList::of(design).without_sliders());
+    let [faults, original_faults] =
+        [state.design(), settings.original()].map(|design| scripted_faults(design));
     let replacement = match changed_controls(state)[..] {
         _ if state.race.is_active() => "What does each design win?".to_owned(),
         [control] if faults == original_faults => {
@@ -175,9 +184,9 @@ fn replaced(question: Html, replacement: &str) -> Html {
 /// The Next button, or the link after the last step. While a step waits for the user's change, the same button makes that change, so the keyboard
 /// focus is kept.
 fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
-    let is_waiting = state.settings.awaits_target_change();
+    let is_waiting = state.place().awaits_target_change();
     if let Some(lab) =
-        state.settings.lab().filter(|_| next.is_none() && !is_waiting && !state.view.is_embed())
+        state.settings.lab().filter(|_| next.is_none() && !is_waiting && !state.view.is_embed)
     {
         return path::continue_link(lab, &state.dispatcher());
     }
@@ -189,13 +198,6 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
         ("next", "Next", next.map(|step| dispatch.callback(move |_| Action::Approach(step))))
     };
     html! { <button type="button" class="onward" data-go={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ label }</button> }
-}
-
-/// The step's answer or the lab's opening statement, if it is the statement of the current settings.
-pub(crate) fn stated_answer(state: &State, glossary: &Shared<Vec<Term>>) -> Option<Html> {
-    // The first screen has no tooltips.
-    let opening = || state.opening_text().map(|text| html! { { text } });
-    state.stated_answer().map(|answer| answer_text(answer, glossary)).or_else(opening)
 }
 
 fn answer_text(answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
@@ -210,7 +212,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
         None => (state.outline().claim.as_str(), &[][..]),
     };
     let link = |shown: &StepTarget| {
-        let label = view_label(state, shown).filter(|_| state.view.section().is_some())?;
+        let label = view_label(state, shown).filter(|_| state.layout.section().is_some())?;
         let shown = shown.clone();
         let onclick = state.dispatcher().callback(move |_| Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
@@ -231,8 +233,16 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let position = state.settings.lesson_position();
     let is_generated_question =
         state.settings.step_index().is_none() && is_question_outdated(state);
-    let is_stated = state.stated_answer().is_some() && !hides_statement();
-    if state.is_step_run() && !is_stated && !is_generated_question {
+    let is_answer = state.screen.subject.is_written() && position.step.step_index().is_some();
+    let is_stated = is_answer
+        && !matches!(state.screen.statement, Statement::Headline(_))
+        && !hides_statement();
+    let place = state.place();
+    if place.is_described_run()
+        && place.step == position.step
+        && !is_stated
+        && !is_generated_question
+    {
         // The answer is a sibling of `details`, not a child, so that it can fill its own row.
         return html! { <><details><summary>{ label }</summary></details><p class="answer">{ answer_text(answer, glossary) }</p></> };
     }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress};
-use crate::store::{Action, Dispatch, DispatchExt, State, StateHandle, Step};
+use crate::store::{Action, Dispatch, State, StateHandle, Step};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 use crate::ui::shared::Shared;
@@ -41,7 +41,7 @@ pub(crate) fn use_progress(state: &State) {
             .settings
             .lab()
             .map(str::to_owned)
-            .filter(|_| state.settings.is_lesson_finished() && !state.view.is_embed()),
+            .filter(|_| state.settings.is_lesson_finished() && !state.view.is_embed),
         |lab| lab.as_deref().map(progress::mark_complete),
     );
 }

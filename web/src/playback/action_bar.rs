@@ -16,7 +16,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
     let settings = &state.settings;
     let playback = &state.playback;
     let shows_buttons = state.runs.summary().is_some()
-        && (!playback.is_playing() || settings.can_undo() || playback.injected_fault().is_some());
+        && (!playback.is_playing() || settings.can_undo() || state.view.subject.fault().is_some());
     // A disabled button keeps the keyboard focus.
     let button = |name: &'static str, is_enabled: bool, action: fn(&State) -> Action| {
         let state = state.clone();
@@ -26,14 +26,14 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
     };
     let sentence = describe_current_event(state).or_else(|| narration(state));
     let can_reset = settings.can_undo()
-        || settings.is_changed() && !state.view.is_embed() && !settings.awaits_target_change();
+        || settings.is_changed() && !state.view.is_embed && !state.place().awaits_target_change();
     html! {
         <div class={classes!("c-actions", (!shows_buttons).then_some("is-hint"))}>
             <div aria-live={(!playback.is_playing()).then_some("polite")}>
                 if let Some(sentence) = sentence { <Fitted class="is-message">{ sentence }</Fitted> } else { <p>{ click_hint(state) }</p> }
             </div>
             if shows_buttons {
-                if state.view.is_embed() { { button("Undo", settings.can_undo(), |_| Action::Undo) } }
+                if state.view.is_embed { { button("Undo", settings.can_undo(), |_| Action::Undo) } }
                 { button("Reset", can_reset, |_| Action::ResetStep) }
                 { button("Clear faults", !effective_faults(state).is_empty(), clear_faults) }
             }
@@ -43,7 +43,8 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
 
 /// The latest notable event, while the Events tab is open.
 fn narration(state: &State) -> Option<String> {
-    let summary = state.runs.summary().filter(|_| state.view.section() == Some(Section::Events))?;
+    let summary =
+        state.runs.summary().filter(|_| state.layout.section() == Some(Section::Events))?;
     let playback = &state.playback;
     let (at, text) = latest_narration(state.outline(), summary, playback.cursor())?;
     let is_slow =
@@ -56,7 +57,7 @@ fn narration(state: &State) -> Option<String> {
 fn click_hint(state: &State) -> &'static str {
     let figure = state.stage().drawn_figure();
     match figure.as_deref().map(drawing::of) {
-        _ if state.view.options().pictures == Pictures::Charts => "",
+        _ if state.view.pictures == Pictures::Charts => "",
         Some(drawing)
             if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
         {

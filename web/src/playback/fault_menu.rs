@@ -105,7 +105,7 @@ impl DisplayedRun {
             figure: state.stage().drawn_figure(),
             cursor: state.playback.cursor(),
             entries: state.edits.field_inputs().clone(),
-            is_embed: state.view.is_embed(),
+            is_embed: state.view.is_embed,
             is_playing: state.playback.is_playing(),
             dispatch: state.dispatcher(),
         })

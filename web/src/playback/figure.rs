@@ -10,13 +10,13 @@ use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
-use crate::store::target::Target as StepTarget;
 use crate::store::{Action, Dispatch, StateHandle, Step};
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::zoom::use_zoom;
+use netsplit_session::internal::Target as StepTarget;
 
 const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
 
@@ -46,7 +46,7 @@ pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure
         Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.settings.clicked_setting()} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.clicked_setting()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -10,7 +10,6 @@ pub(crate) mod figure;
 pub(crate) mod player;
 mod request_stepper;
 pub(crate) mod requests;
-pub(crate) mod show_me;
 pub(crate) mod timeline;
 pub(crate) mod transport;
 pub(crate) mod variant;

@@ -8,10 +8,9 @@ use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
 use netsplit_session::internal::REST_SECONDS;
 use netsplit_session::session::{Request, Response, SpeedProfile};
-use yew::UseReducerDispatcher;
 
 use crate::browser::{matches_media, now};
-use crate::store::{Action, State};
+use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::workers::session::SessionClient;
 
@@ -58,7 +57,7 @@ pub(crate) struct Player {
 /// A figure response that is held until the next tick, so that the page renders the figure and the frame together.
 struct HeldFigure {
     response: Cell<Option<Box<Response>>>,
-    dispatch: UseReducerDispatcher<State>,
+    dispatch: Dispatch,
 }
 
 impl HeldFigure {
@@ -91,7 +90,7 @@ impl Player {
         playback: PlaybackParams,
         seeks: u32,
         client: SessionClient,
-        dispatch: UseReducerDispatcher<State>,
+        dispatch: Dispatch,
     ) -> Self {
         let reduced_motion = matches_media("(prefers-reduced-motion: reduce)");
         let buffer = Rc::new(RefCell::new(FrameBuffer {

@@ -8,7 +8,7 @@ use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{PlaybackParams, Player};
-use crate::store::{Action, Section, State, StateHandle, Tab, finding};
+use crate::store::{Action, Section, State, StateHandle, Tab};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.
@@ -39,7 +39,7 @@ pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
     let at = (id != DIAGRAM).then_some(state.playback.cursor());
     let is_needed = run > 0 && (at.is_some() || !state.settings.is_dragging());
     let last_request = use_mut_ref(|| None);
-    let id = state.playback.figure_query(id);
+    let id = state.figure_query(id);
     // Request the figure again when the run's finding arrives, because only then can the figure name a cause.
     let request_key = Some((run, at, id.clone(), state.findings.has_finding_for(run)));
     if is_needed && *last_request.borrow() != request_key {
@@ -67,9 +67,10 @@ pub(crate) fn use_playing(
     let state = state.clone();
     let client = client.clone();
     // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
-    let awaits_slow_motion = state.playback.awaits_fault_loop() && !state.runs.is_heavy();
+    let awaits_slow_motion =
+        state.playback.awaits_fault_loop(&state.view) && !state.runs.is_heavy();
     // The finding of a change replaces the loop, so frames before it would only delay it.
-    let awaits_finding = finding::is_awaited(&state);
+    let awaits_finding = state.is_awaited();
     // A loop in slow motion has the times of the run before the drag, so the figure rests on its outcome.
     let is_bending = state.settings.is_dragging()
         && state.gesture().count > 0
@@ -80,7 +81,7 @@ pub(crate) fn use_playing(
         || state.edits.is_busy()
         || !state.runs.is_current()
         || state.race.is_pending(&state.settings)
-        || state.view.dialog().is_some();
+        || state.layout.dialog().is_some();
     let dependencies = (
         state.playback.is_playing() && is_visible && !should_wait && state.runs.shown_id() > 0,
         state.playback.speed(state.design()),
@@ -108,7 +109,7 @@ pub(crate) fn use_playing(
 pub(crate) fn steps_by_message(state: &State) -> bool {
     state.stage().drawn_figure().is_some()
         && state.panel.tab() == Tab::Charts
-        && state.view.section() != Some(Section::Events)
+        && state.layout.section() != Some(Section::Events)
 }
 
 /// Steps to the next or previous message or event.

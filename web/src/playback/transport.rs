@@ -6,7 +6,7 @@ use netsplit_session::session::SpeedProfile;
 use yew::prelude::*;
 
 use super::requests::steps_by_message;
-use crate::store::{Action, DispatchExt, MAX_SPEED, MIN_SPEED, StateHandle};
+use crate::store::{Action, MAX_SPEED, MIN_SPEED, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::input_value;
 use crate::ui::popup::Popup;
@@ -28,13 +28,13 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
         ..10.0 => 2,
         _ => 1,
     };
-    let is_quiet = is_playing && !state.view.has_acted() && state.view.section().is_none();
+    let is_quiet = is_playing && !state.layout.has_acted() && state.layout.section().is_none();
     html! {
         <div class={classes!("transport", is_quiet.then_some("is-quiet"))}>
             { step_button(state, false, on_step) }
             <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button>
             { step_button(state, true, on_step) }
-            if !state.view.is_embed() { { speed_menu(state) } }
+            if !state.view.is_embed { { speed_menu(state) } }
             <span class="clock">{ format!("{time:.decimals$} s") }</span>
         </div>
     }

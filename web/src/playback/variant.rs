@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
-use netsplit_base::internal::Caveat;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_replay::internal::Query;
 use netsplit_session::internal::{Curve, CurveQuery, FindingKey, FindingRequest, Update};
@@ -56,8 +55,6 @@ struct WorkerState {
     wanted_job: Option<Seeded>,
     finished_job: Option<Seeded>,
     run_count: u32,
-    /// The caveats of the current job, which arrive just before its summary.
-    caveats: Shared<Vec<Caveat>>,
     /// The last completed run, and its figures once they are known.
     completed_run: Option<Shared<Baseline>>,
     figures: Option<Vec<FigureName>>,
@@ -161,9 +158,9 @@ impl WorkerState {
     /// Handles a report. Returns the action for the page, if it concerns more than this side's picture.
     fn receive(&mut self, side: SideId, report: Report) -> Option<Action> {
         let run = match report {
-            Report::Update(Update::Caveats(caveats)) => {
-                self.caveats = Shared::new(caveats);
-                return None;
+            Report::Ran(result) => {
+                let (design, seed) = self.current_job.clone()?;
+                Ok(Baseline::of(result, design, seed))
             }
             Report::Update(Update::Point { run, control, text, point }) => {
                 let curve = Curve { control, points: vec![(text, point)] };
@@ -190,20 +187,6 @@ impl WorkerState {
     fn read_response(&mut self, response: Response) -> Option<Result<Shared<Baseline>, String>> {
         match response {
             Response::Refused { issues, .. } => return Some(Err(issues.to_string())),
-            Response::Ran { run, summary, frame } => {
-                let (design, seed) = self.current_job.clone()?;
-                let summary = Shared::new(*summary);
-                let caveats = self.caveats.clone();
-                let frame = Shared::new(frame);
-                return Some(Ok(Shared::new(Baseline {
-                    run,
-                    summary,
-                    caveats,
-                    frame,
-                    design,
-                    seed,
-                })));
-            }
             Response::Figure { names, figure, .. } => {
                 self.figures = Some(names);
                 let figure = figure.map(|figure| Shared::new(*figure));

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle, finding};
+use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
@@ -16,8 +16,8 @@ const LINK_DELAY_MS: u32 = 60;
 /// Requests the link for the current settings. Encoding it blocks the worker, so after a change it follows the result and the statement.
 #[hook]
 pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
-    let can_wait = state.gesture().count > 0 && state.view.dialog().is_none();
-    let waits = can_wait && (state.edits.is_busy() || finding::is_awaited(state));
+    let can_wait = state.gesture().count > 0 && state.layout.dialog().is_none();
+    let waits = can_wait && (state.edits.is_busy() || state.is_awaited());
     let is_dragging = state.settings.is_dragging();
     use_memo((state.runs.newest_id(), state.linked_runs(), is_dragging, waits), |_| {
         let state = state.clone();
@@ -54,7 +54,7 @@ pub(crate) fn use_address(state: &StateHandle) {
     let is_home = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.as_ref() == Some(state.design());
     let keeps_failed_link = use_failed_link(state);
-    let should_sync = !state.view.is_embed()
+    let should_sync = !state.view.is_embed
         && !is_home
         && !keeps_failed_link
         && state.runs.shown_id() > 0
@@ -70,7 +70,7 @@ pub(crate) fn use_address(state: &StateHandle) {
         let state = state.clone();
         let recorded_step = recorded_step.clone();
         move || {
-            let link = state.screen().address();
+            let link = state.linked_view().address();
             // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
             if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
@@ -89,11 +89,11 @@ pub(crate) fn use_address(state: &StateHandle) {
         let state = state.clone();
         move || {
             if *recorded_step.borrow() == Some(step) {
-                address::replace(&state.screen().address());
+                address::replace(&state.linked_view().address());
             }
         }
     };
-    let view = should_sync.then(|| state.screen());
+    let view = should_sync.then(|| state.linked_view());
     let debounce_timer = use_mut_ref(|| None);
     let restarted_timer = debounce_timer.clone();
     use_effect_with((settings, view), move |_| {

@@ -155,6 +155,7 @@ impl ExportJob {
         let listening_job = Rc::clone(&job);
         job.client.set_listener(Callback::from(move |report| match report {
             Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
+            Report::Ran(result) => listening_job.request_causes(result.run),
             Report::Response(response) => listening_job.receive(*response),
             Report::Update(Update::Found(found)) => {
                 listening_job.highlight.replace(found.1.highlight().clone());
@@ -181,20 +182,22 @@ impl ExportJob {
         Sheet::document(size, &side.summary.topology, side.design.positions())
     }
 
+    /// A picture shows causes, so the run's finding comes before the drawing.
+    fn request_causes(&self, run: u32) {
+        let Some(side) = self.props.sides.get(self.position().0) else { return };
+        let key = FindingKey { run, before: None, variant: None, brief: FindingOptions::default() };
+        self.client.find(&FindingRequest {
+            key,
+            run: (side.design.text().to_owned(), side.seed),
+            before: None,
+        });
+    }
+
     /// Handles a worker response: keeps any frames it contains and continues the export.
     fn receive(self: &Rc<Self>, response: Response) {
         let Some(side) = self.props.sides.get(self.position().0) else { return };
         let wanted_figure = self.props.figure.as_deref().unwrap_or_default();
         match response {
-            // A picture shows causes, so request the run's analysis (its finding) before drawing.
-            Response::Ran { run, .. } => {
-                let brief = FindingOptions::default();
-                return self.client.find(&FindingRequest {
-                    key: FindingKey { run, before: None, variant: None, brief },
-                    run: (side.design.text().to_owned(), side.seed),
-                    before: None,
-                });
-            }
             // A later run comes with the last requested figure, which lacks its causes.
             _ if !self.awaits_picture.take() => return,
             Response::Frames { frames, .. } => {

@@ -28,14 +28,14 @@ pub(super) fn Code(props: &CodeProps) -> Html {
     let state = &props.state;
     let chosen_format = use_state(String::new);
     let theme = use_state(|| "auto".to_owned());
-    let title = use_state(|| state.pins.title().map_or_else(|| state.heading(), str::to_owned));
+    let title = use_state(|| state.title().map_or_else(|| state.heading(), str::to_owned));
     let formats = if props.is_embed { EMBED_FORMATS } else { LINK_FORMATS };
     let format =
         *formats.iter().find(|format| format.label() == *chosen_format).unwrap_or(&formats[0]);
     let view = if props.is_embed {
-        View { theme: (*theme != "auto").then(|| (*theme).clone()), ..state.embedded_screen() }
+        View { theme: (*theme != "auto").then(|| (*theme).clone()), ..state.embedded_view() }
     } else {
-        state.screen()
+        state.linked_view()
     };
     let url = address::absolute(&view.address());
     let text = use_memo((url.clone(), format), |_| format.write(&view, state));

@@ -9,7 +9,7 @@ use super::code::Code;
 use super::downloads;
 use super::export::Export;
 use crate::browser::address;
-use crate::store::{Action, Dispatch, DispatchExt, State};
+use crate::store::{Action, Dispatch, State};
 use crate::ui::modal::Modal;
 
 #[derive(Properties, PartialEq)]

@@ -27,7 +27,7 @@ const FORMATS: [(&str, Format); 5] = [
 
 pub(super) fn draw(props: &ShareProps) -> Html {
     let state = &props.state;
-    let link = state.is_link_current().then(|| address::absolute(&state.screen().address()));
+    let link = state.is_link_current().then(|| address::absolute(&state.linked_view().address()));
     let link = link.as_deref();
     html! {
         <div>
@@ -90,7 +90,7 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     let link = link.to_owned();
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
-            let caveats = crate::store::finding::caveats(&state, state.runs.caveats());
+            let caveats = state.findings.caveats(state.runs.shown_id(), state.runs.caveats());
             let text =
                 report_with_codes(&state.outline().title, state.seed(), summary, &caveats, "");
             let text = format!("{text}\n[Open this run]({link})\n");

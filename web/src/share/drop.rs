@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use super::files;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dialog, State, StateHandle};
+use crate::store::{Action, Dialog, Dispatch, StateHandle};
 use crate::ui::listener::use_listener;
 
 /// The number of leading bytes read to detect a file's type.
@@ -59,11 +59,7 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) {
 }
 
 /// Opens dropped files. Call it during the event: the browser empties `data` afterwards.
-fn open_dropped_files(
-    data: &DataTransfer,
-    can_import: bool,
-    dispatch: UseReducerDispatcher<State>,
-) {
+fn open_dropped_files(data: &DataTransfer, can_import: bool, dispatch: Dispatch) {
     let files = data.files().map(|files| Array::from(&files)).unwrap_or_default();
     let entries = file_system_entries(data).unwrap_or_default();
     let is_folder = |entry: JsValue| {

@@ -110,10 +110,10 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
             profile: state.playback.clip().speed(state.outline()),
             clip: state.playback.clip().clone(),
             stretch: if is_gif { (from, to) } else { (cursor, cursor) },
-            theme: state.view.theme(),
+            theme: state.layout.theme(),
             title: subject.title.clone(),
             figure: subject.figure.clone(),
-            still_query: state.playback.figure_query(subject.figure.as_deref().unwrap_or_default()),
+            still_query: state.figure_query(subject.figure.as_deref().unwrap_or_default()),
             format,
         };
         let animation = animation.clone();

@@ -6,13 +6,12 @@ use netsplit_model::scenario::{LONGEST, is_yaml};
 use netsplit_session::session::Source;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, File};
-use yew::UseReducerDispatcher;
 
 use crate::browser::{self, scripts};
-use crate::store::{Action, HistoryMode, Ownership, State};
+use crate::store::{Action, Dispatch, HistoryMode, Ownership};
 
 /// Opens a file. On failure, reports the error and keeps the current scenario.
-pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispatcher<State>) {
+pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: Dispatch) {
     let name: String = file.name();
     let blob: &Blob = file;
     // Check the size first, because a large file might exhaust memory.
@@ -30,7 +29,7 @@ pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispa
 }
 
 /// Opens pasted text, if it looks like a scenario.
-pub(crate) fn open_pasted_text(text: String, dispatch: UseReducerDispatcher<State>) {
+pub(crate) fn open_pasted_text(text: String, dispatch: Dispatch) {
     if text.contains("nodes\":") || text.contains("nodes:") {
         let source = JsValue::from(&text);
         spawn_local(
@@ -45,7 +44,7 @@ async fn decode_and_open(
     text: String,
     source: &JsValue,
     opens_workspace: bool,
-    dispatch: &UseReducerDispatcher<State>,
+    dispatch: &Dispatch,
 ) {
     let decode = async {
         let text = if text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
@@ -73,18 +72,13 @@ pub(crate) async fn to_json(text: &str) -> Result<String, String> {
     }
 }
 
-fn report_error(name: &str, problem: &str, dispatch: &UseReducerDispatcher<State>) {
+fn report_error(name: &str, problem: &str, dispatch: &Dispatch) {
     dispatch.dispatch(Action::ShowDialog(None));
     dispatch.dispatch(Action::Problem(format!("{name}: {problem}")));
 }
 
 /// Opens scenario JSON as the user's own design.
-pub(crate) fn open_own_design(
-    name: &str,
-    text: &str,
-    ownership: Ownership,
-    dispatch: &UseReducerDispatcher<State>,
-) {
+pub(crate) fn open_own_design(name: &str, text: &str, ownership: Ownership, dispatch: &Dispatch) {
     let name = name.to_owned();
     let text = text.to_owned();
     dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
@@ -92,11 +86,7 @@ pub(crate) fn open_own_design(
 }
 
 /// Downloads an exported run, or reports the error.
-pub(crate) fn download_export(
-    format: Format,
-    text: Result<String, String>,
-    dispatch: &UseReducerDispatcher<State>,
-) {
+pub(crate) fn download_export(format: Format, text: Result<String, String>, dispatch: &Dispatch) {
     match text {
         Ok(text) => browser::save(&format!("run.{}", format.extension()), "text/plain", &text),
         Err(problem) => dispatch.dispatch(Action::Problem(problem)),

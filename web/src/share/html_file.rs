@@ -31,7 +31,7 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let state = props.state.clone();
     let set_status = status.setter();
     let onclick = move |_: MouseEvent| {
-        let link = address::absolute(&state.embedded_screen().address());
+        let link = address::absolute(&state.embedded_view().address());
         let name = format!("{}.html", file_stem(&state));
         let set_status = set_status.clone();
         set_status.set(Some("Preparing the file\u{2026}".to_owned()));

@@ -16,21 +16,21 @@ use super::race::curves::RaceCurves;
 use crate::browser::{self, address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
-use crate::store::target::Target;
-use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput, StateHandle};
+use crate::store::{Action, Dispatch, FaultList, FieldInput, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::lock;
 use crate::ui::popup::Popup;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
 use crate::workers::reader::{self, queries::PathControls};
+use netsplit_session::internal::Target;
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
-            is_compact={state.settings.step_index().is_none() && !state.view.is_embed()}
+            is_compact={state.settings.step_index().is_none() && !state.view.is_embed}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }

@@ -4,7 +4,7 @@ use netsplit_model::figures::{DIAGRAM, FigureName};
 use netsplit_replay::internal::SYSTEM;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
+use crate::store::{Action, Dispatch, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 use crate::ui::shared::Shared;
@@ -13,7 +13,7 @@ use crate::ui::shared::Shared;
 pub(super) fn draw(state: &StateHandle) -> Html {
     let stage = state.stage();
     html! {
-        if !state.view.is_embed() && !state.workspace.is_open() {
+        if !state.view.is_embed && !state.workspace.is_open() {
             <FigureMenu names={state.figures.names().clone()} shown={stage.wanted_figure().to_owned()}
                 prefers_diagram={stage.default_figure() == DIAGRAM} dispatch={state.dispatcher()} />
         }

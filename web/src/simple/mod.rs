@@ -8,6 +8,7 @@ mod plot;
 pub(crate) mod race;
 mod results;
 mod stage;
+mod statement;
 mod timeline;
 
 use netsplit_session::internal::question;
@@ -40,23 +41,24 @@ pub(crate) fn draw(
     slots: Slots,
     glossary: &Shared<Vec<Term>>,
     paint_stage: PaintStage,
-    on_step: &Callback<bool>,
+    on_step: Callback<bool>,
 ) -> Html {
+    let statement = statement::draw(state, glossary);
     html! {
         <main class="simple" aria-busy={state.is_pending().then_some("true")}>
             { slots.heading }
             { race::buttons::toolbar(state) }
             <div class="c-card">
-                if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
+                if !state.race.is_active() { { results::draw(state, statement.clone()) } }
                 <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
-                if state.race.is_active() { { race::draw(state, steps::stated_answer(state, glossary)) } }
+                if state.race.is_active() { { race::draw(state, statement) } }
                 if let Some(editor) = slots.editor {
                     { editor }
                 } else if !state.race.is_active() {
-                    { stage::draw(state, paint_stage) }{ action_bar::draw(state) }
+                    { state.at_cursor(move |state| stage::draw(state, paint_stage)) }{ state.at_cursor(action_bar::draw) }
                 }
-                { timeline::draw(state, on_step) }
-                if paint_stage >= PaintStage::Panel { { below_timeline(state) } }
+                { state.at_cursor(move |state| timeline::draw(state, &on_step)) }
+                if paint_stage >= PaintStage::Panel { { state.at_cursor(below_timeline) } }
                 if slots.has_controls { { controls::draw(state) } }
             </div>
         </main>
@@ -65,12 +67,9 @@ pub(crate) fn draw(
 
 /// The open study, and the open view of events.
 fn below_timeline(state: &StateHandle) -> Html {
-    let study = state.studies.current().filter(|_| !state.view.is_embed());
-    let detail = if state.view.is_embed() || stage::has_side_pane(state) {
-        None
-    } else {
-        detail::draw(state)
-    };
+    let study = state.studies.current().filter(|_| !state.view.is_embed);
+    let detail =
+        if state.view.is_embed || stage::has_side_pane(state) { None } else { detail::draw(state) };
     html! {
         if study.is_some() || detail.is_some() {
             <div class={classes!("c-below", study.map(|_| "has-study"))}>
@@ -113,7 +112,7 @@ fn error_list(state: &State) -> Html {
     let shown_controls = state.shown_controls();
     for entry in state.edits.field_inputs().iter() {
         if let Some(problem) = &entry.problem
-            && state.view.is_embed()
+            && state.view.is_embed
             && shown_controls.iter().all(|control| control.name != entry.name)
         {
             lines.push(format!("{}: {problem}", entry.name));
@@ -121,7 +120,8 @@ fn error_list(state: &State) -> Html {
     }
     let summaries = state.shown_summaries();
     lines.extend(summaries.iter().find_map(|summary| summary.truncated.clone()));
-    for id in state.view.options().tiles.iter().flatten() {
+    // Only the link can name an unknown metric. A change, or the end of a comparison, may remove a known one.
+    for id in state.view.tiles.iter().flatten().filter(|_| !state.settings.can_undo()) {
         let is_known = summaries.iter().any(|summary| summary.metric(id).is_some());
         if !is_known && !summaries.is_empty() && !state.race.is_pending(&state.settings) {
             lines.push(format!("This run has no metric \"{id}\"."));

@@ -3,6 +3,7 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
+use netsplit_model::figures::Figure;
 use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
 use netsplit_replay::internal::{Gesture, Highlight};
@@ -28,8 +29,8 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     };
     html! {
         <div class={classes!("c-stage", state.lacks_results().then_some("c-stale"))}>
-            if state.view.options().pictures != Pictures::Charts {
-                <div class={classes!("c-pane", lag_class(state), state.callout_repeats_statement().then_some("repeats-statement"), state.is_callout_off_topic().then_some("is-off-topic"))}>{ figure_or_diagram(state, topology, frame) }</div>
+            if state.view.pictures != Pictures::Charts {
+                <div class={classes!("c-pane", lag_class(state), callout_class(state, state.stage().drawn_figure().as_deref()))}>{ figure_or_diagram(state, topology, frame) }</div>
             }
             if has_side_pane(state) && paint_stage >= PaintStage::Panel {
                 <div class="c-pane c-detail">{ chart_or_tab(state, summary) }</div>
@@ -38,24 +39,31 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     }
 }
 
+pub(super) fn callout_class(state: &StateHandle, figure: Option<&Figure>) -> Option<&'static str> {
+    let playback = &state.playback;
+    let at = figure.map_or(playback.cursor(), |figure| figure.at);
+    state
+        .screen
+        .callout
+        .is_hidden(playback.clip(), figure, at, playback.is_playing())
+        .then_some("hides-callout")
+}
+
 /// True if the link's `view` asks for a chart in the figure's row. An embed has no room below its timeline, so it shows any open view there.
 pub(super) fn has_side_pane(state: &StateHandle) -> bool {
     let is_open = state.panel.tab() != Tab::Charts || state.panel.linked_chart().is_some();
-    match state.view.options().pictures {
-        Pictures::Figure => is_open && state.view.is_embed(),
+    match state.view.pictures {
+        Pictures::Figure => is_open && state.view.is_embed,
         Pictures::Diagram => false,
         Pictures::Both | Pictures::Charts => true,
     }
 }
 
 fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Frame>) -> Html {
-    if let Some(figure) =
-        state.stage().drawn_figure().filter(|_| state.view.options().allows_figure())
-    {
+    if let Some(figure) = state.stage().drawn_figure().filter(|_| state.view.allows_figure()) {
         return draw_interactive_figure(state, figure);
     }
-    let diagnosis = state.findings.diagnosis_of(state.runs.shown_id());
-    let highlight = diagnosis.map(|shown| shown.highlight.clone()).unwrap_or_default();
+    let highlight = state.findings.highlight_of(state.runs.shown_id());
     html! { <BreakableDiagram {highlight} gesture={state.gesture()} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
 }
 

@@ -10,7 +10,7 @@ use super::{figure_menu, stage};
 use crate::evidence::charts::LargeChart;
 use crate::playback::timeline::Track;
 use crate::playback::transport;
-use crate::store::{StateHandle, Tab, finding};
+use crate::store::{StateHandle, Tab};
 use crate::ui::shared::Shared;
 
 /// The maximum number of faults that are shaded on the timeline.
@@ -61,7 +61,7 @@ pub(super) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
 
 /// The open chart, with the earlier run or the other design of a race dashed.
 fn large_chart(state: &StateHandle, summary: &Shared<Summary>) -> Option<Html> {
-    let has_room = !state.view.is_embed() && !stage::has_side_pane(state);
+    let has_room = !state.view.is_embed && !stage::has_side_pane(state);
     let id = state.panel.linked_chart().filter(|_| has_room && state.panel.tab() == Tab::Charts)?;
     let index = summary.charts.iter().position(|chart| chart.id == id)?;
     let rival = state.race.variants().iter().find_map(|variant| {
@@ -69,8 +69,7 @@ fn large_chart(state: &StateHandle, summary: &Shared<Summary>) -> Option<Html> {
         let is_other = *run.design != **state.design() || run.seed != state.seed();
         is_other.then(|| (variant.name.clone(), run.summary.clone()))
     });
-    let earlier =
-        finding::comparison_run(state).map(|run| ("before".to_owned(), run.summary.clone()));
+    let earlier = state.comparison_run().map(|run| ("before".to_owned(), run.summary.clone()));
     Some(html! {
         <LargeChart key={id} {index} summary={summary.clone()} dashed={rival.or(earlier)} outline={state.outline().clone()}
             cursor={state.clock_time()} dispatch={state.dispatcher()} />
@@ -83,8 +82,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
     let time_series = find_time_series(state, runs.first().unwrap_or(summary));
     let metric = time_series.map(|(metric, ..)| metric);
-    let reference_summary =
-        finding::comparison_run(state).map(|reference| reference.summary.clone());
+    let reference_summary = state.comparison_run().map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
         .iter()
@@ -96,7 +94,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
         <>
             <div class="c-course">
                 <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} />
-                if state.view.section().is_some() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
+                if state.layout.section().is_some() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
             <div class="c-axis">

@@ -5,7 +5,7 @@ use netsplit_base::frame::Frame;
 use netsplit_base::panel::LogFilter;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
-use netsplit_replay::internal::Focus;
+use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::editor::Edit;
 use netsplit_session::internal::{DefaultCurves, Update};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
@@ -17,6 +17,7 @@ use super::{
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
+use crate::workers::session::RunResult;
 
 /// An edit that starts or ends a fault at the instant on screen.
 #[derive(Clone, Debug)]
@@ -105,6 +106,8 @@ pub enum Action {
     Redo,
     /// Delivers a worker response.
     Received(Box<Response>),
+    /// A run has finished.
+    Ran(RunResult),
     /// Delivers a point of a curve, or an explanation.
     Updated(Update),
     /// Delivers the curves of the lab with this id.
@@ -123,8 +126,10 @@ pub enum Action {
     StepMessage(bool),
     /// Pauses at a witness of the failed check on this metric or verdict.
     ShowCheck(String),
-    /// Selects an example of the harm that the statement speaks of.
-    ShowHarm,
+    /// Goes to another example of the run.
+    ShowExample(Example),
+    /// Returns the cursor to the loop.
+    ReturnToLoop,
     /// Advances playback to this frame. The number is the seek count at which the player started.
     Tick(Shared<Frame>, u32),
     /// Starts (true) or pauses playback.
@@ -181,6 +186,12 @@ impl Action {
                 | Self::Race(RaceCommand::Keep(_))
                 | Self::Compare(..)
         ) || matches!(self, Self::Undo) && !can_redo
+    }
+
+    /// True for the frames and figures that playback delivers many times a second.
+    pub(super) fn is_frame(&self) -> bool {
+        matches!(self, Self::Tick(..))
+            || matches!(self, Self::Received(response) if matches!(**response, Response::Figure { .. }))
     }
 
     /// True if the action uses a control, goes to a lesson step or injects a fault.

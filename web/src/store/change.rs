@@ -1,9 +1,10 @@
 //! A change to the settings that waits in the queue.
 
 use netsplit_session::editor::Edit;
-use netsplit_session::session::{Design, EditCommand, EditResult};
+use netsplit_session::internal::preparation_edit;
+use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
-use super::target::preparation_edit;
+use super::target::has_settings;
 use super::{Ownership, Step, Topic};
 use crate::ui::shared::Shared;
 
@@ -48,6 +49,10 @@ pub enum HistoryMode {
 }
 
 impl PendingChange {
+    pub(super) fn open(source: Source, mode: HistoryMode) -> Self {
+        Self::Amend(EditCommand::Open(source), mode)
+    }
+
     pub(super) fn set(name: String, text: String, is_dragging: bool) -> Self {
         let mode = if is_dragging { HistoryMode::Replace } else { HistoryMode::Push };
         Self::Amend(EditCommand::Set(name, text), mode)
@@ -56,7 +61,7 @@ impl PendingChange {
     /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
     pub(super) fn go_to_step(step: Step, design: &Design) -> Self {
         match step {
-            Step::Try(index) if step.has_settings(design) => {
+            Step::Try(index) if has_settings(design, step) => {
                 Self::Amend(EditCommand::Try(index), HistoryMode::Push)
             }
             _ => Self::Step(step),

@@ -2,7 +2,6 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
-use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_model::internal::View;
 use netsplit_session::session::{Design, EditCommand, OpenedLink};
@@ -13,6 +12,7 @@ use super::race::Race;
 use super::runs::Runs;
 use super::settings::Settings;
 use crate::ui::shared::Shared;
+use crate::workers::session::RunResult;
 
 /// A run that others are compared with.
 #[derive(Clone, PartialEq, Debug)]
@@ -32,6 +32,11 @@ pub struct Baseline {
 }
 
 impl Baseline {
+    pub(crate) fn of(result: RunResult, design: Shared<Design>, seed: u32) -> Shared<Self> {
+        let RunResult { run, summary, frame, caveats } = result;
+        Shared::new(Self { run, summary, caveats, frame, design, seed })
+    }
+
     /// Captures the displayed run, whose settings are `design` and `seed`; `None` if it is not the newest run.
     fn capture_displayed(runs: &Runs, design: &Shared<Design>, seed: u32) -> Option<Shared<Self>> {
         Some(Shared::new(Self {
@@ -59,8 +64,6 @@ pub(crate) struct Comparison {
     pending_reference: Option<PendingReference>,
     /// The run that was shown when the last gesture began.
     run_before_gesture: Option<Shared<Baseline>>,
-    /// The number of the last comparison run that was simulated in the background.
-    fetched_run: Option<u32>,
 }
 
 pub(super) enum ComparisonMessage {
@@ -68,7 +71,7 @@ pub(super) enum ComparisonMessage {
     Fetch(PendingReference),
     /// The reader has completed a step. This edit of the base design gives the run to compare with.
     StepDone(EditCommand),
-    Fetched(Result<(Shared<Summary>, Shared<Frame>), Issues>),
+    Fetched(Option<RunResult>),
     /// Sent before new settings run. If the change starts a gesture, `gesture_start` holds the previous design and seed.
     SettingsChanged {
         gesture_start: Option<(Shared<Design>, u32)>,
@@ -105,7 +108,7 @@ impl Comparison {
             }
             ComparisonMessage::Fetch(reference) => return self.request_reference(reference),
             ComparisonMessage::Fetched(result) => {
-                return self.receive_reference(result, settings, runs);
+                return self.receive_reference(result, settings);
             }
             ComparisonMessage::SettingsChanged { gesture_start } => {
                 self.pending_reference = None;
@@ -129,32 +132,17 @@ impl Comparison {
         effects![RunsMessage::Start]
     }
 
-    fn receive_reference(
-        &mut self,
-        result: Result<(Shared<Summary>, Shared<Frame>), Issues>,
-        settings: &Settings,
-        runs: &Runs,
-    ) -> Effects {
-        let run = runs.newest_id();
+    fn receive_reference(&mut self, result: Option<RunResult>, settings: &Settings) -> Effects {
         // Queue the rerun instead of starting it, because a change in flight may have claimed the next run number.
         let mut effects = effects![EditsMessage::Enqueue(PendingChange::Rerun)];
         // A failure is ignored: the run is optional, and a step's other settings may be invalid without its main change.
-        if let (Some(PendingReference { design, seed }), Ok((summary, frame))) =
-            (self.pending_reference.take(), result)
+        if let Some((PendingReference { design, seed }, result)) =
+            self.pending_reference.take().zip(result)
         {
             if *design == **settings.design() && seed == settings.seed() {
-                effects = effects![RunsMessage::Completed(run, summary.clone(), frame.clone())];
-            } else {
-                self.fetched_run = Some(run);
+                effects = effects![RunsMessage::Completed(result.clone())];
             }
-            self.run_before_gesture = Some(Shared::new(Baseline {
-                run,
-                summary,
-                caveats: runs.received_caveats().clone(),
-                frame,
-                design,
-                seed,
-            }));
+            self.run_before_gesture = Some(Baseline::of(result, design, seed));
         }
         effects
     }
@@ -166,10 +154,5 @@ impl Comparison {
     /// The run that metrics, dashed lines and the explanation compare with.
     pub(crate) fn reference_run(&self) -> Option<&Shared<Baseline>> {
         self.run_before_gesture.as_ref()
-    }
-
-    /// The run before the last change, if the reader has not seen it, as after opening a link.
-    pub(crate) fn unseen_run(&self) -> Option<&Shared<Baseline>> {
-        self.reference_run().filter(|run| self.fetched_run == Some(run.run))
     }
 }

@@ -8,8 +8,8 @@ use netsplit_session::session::{Design, EditCommand, EditResult, ScenarioRequest
 use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
 use super::message::{
-    ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LessonMessage, Message,
-    RunsMessage, ScreenMessage, SettingsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
+    ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, LessonMessage,
+    Message, RunsMessage, SettingsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
     effects,
 };
 use super::settings::{EditInput, Settings};
@@ -94,7 +94,7 @@ impl PendingEdits {
     fn start_next_change(&mut self, settings: &Settings) -> Effects {
         self.sync_inputs();
         let Some(change) = self.queue.first() else {
-            return Effects::new();
+            return vec![Message::Adopt];
         };
         let message: Message = match &**change {
             _ if settings.invalid_draft().is_some() && change.conflicts_with_draft() => {
@@ -277,7 +277,7 @@ impl PendingEdits {
             }
             EditCommand::Open(Source::File { name, .. }) => {
                 let mut effects = report(&format!("{name}: "));
-                effects.push(ScreenMessage::ShowDialog(None).into());
+                effects.push(LayoutMessage::ShowDialog(None).into());
                 effects
             }
             _ => report(""),
@@ -337,17 +337,6 @@ impl PendingEdits {
             original: original.text().to_owned(),
             seed,
         })
-    }
-
-    /// The control and its last value, if all queued changes set that control.
-    pub(crate) fn queued_value(&self) -> Option<(&str, &str)> {
-        let changes =
-            self.queue.iter().filter(|change| !matches!(***change, PendingChange::EndGesture));
-        let mut settings = changes.map(|change| change.setting());
-        let last_setting = settings.next_back()??;
-        settings
-            .all(|setting| setting.is_some_and(|(name, _)| name == last_setting.0))
-            .then_some(last_setting)
     }
 
     pub(super) fn in_flight(&self) -> Option<&PendingChange> {

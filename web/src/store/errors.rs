@@ -3,7 +3,7 @@
 use netsplit_base::params::Issues;
 use netsplit_session::session::OpenedLink;
 
-use super::message::{Effects, ScreenMessage, effects};
+use super::message::{Effects, LayoutMessage, effects};
 use crate::ui::shared::Shared;
 
 /// A lab that could not be fetched, and the link that it belongs to.
@@ -59,7 +59,7 @@ impl Errors {
             }
             ErrorsMessage::LoadFailed(error) => {
                 self.load_error = Some(error);
-                return effects![ScreenMessage::ShowDialog(None)];
+                return effects![LayoutMessage::ShowDialog(None)];
             }
             ErrorsMessage::Dismiss => *self = Self::default(),
         }

@@ -15,7 +15,7 @@ use super::State;
 impl State {
     /// The reader's last fault in a few words, such as "Database 1 crashes".
     pub(crate) fn action_label(&self) -> Option<String> {
-        let (at, _) = self.playback.injected_fault()?;
+        let (at, _) = self.view.subject.fault()?;
         let span = FaultList::of(self.design()).started_at(at, self.runs.summary()?)?;
         Some(capitalize(&span.label))
     }
@@ -34,18 +34,9 @@ impl FaultList {
         }
     }
 
-    /// The node or process that the first fault targets.
-    pub(crate) fn first_target(&self) -> Option<String> {
-        Some(self.0.first()?["target"].as_str()?.to_owned())
-    }
-
     /// False if the fault is switched off.
     pub fn is_enabled(&self, index: usize) -> bool {
         self.0.get(index).is_some_and(|fault| fault["enabled"] != false)
-    }
-
-    pub(crate) fn enabled_count(&self) -> usize {
-        (0..self.0.len()).filter(|index| self.is_enabled(*index)).count()
     }
 
     /// The fault that the reader has started with the cursor at `at`.
@@ -128,12 +119,6 @@ impl FaultList {
     /// True if the last fault was created by the slider of a node or call.
     pub fn ends_with_slider(&self) -> bool {
         self.0.last().and_then(PartSlider::of_fault).is_some()
-    }
-
-    /// The faults that no slider has created.
-    pub(crate) fn without_sliders(mut self) -> Vec<Value> {
-        self.0.retain(|fault| PartSlider::of_fault(fault).is_none());
-        self.0
     }
 
     /// The values of the sliders, as a diagram shows them.

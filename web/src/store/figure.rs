@@ -1,26 +1,15 @@
-//! Selects the figure to show, and keeps the worker's responses to figure requests.
+//! Keeps the worker's responses to figure requests.
 
 use netsplit_base::params::{join_names, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
-use netsplit_model::internal::View;
-use netsplit_session::internal::simple_figure;
-use netsplit_session::session::OpenedLink;
 
-use super::finding::Findings;
-use super::message::{Effects, ErrorsMessage, effects};
+use super::message::{Effects, ErrorsMessage, ViewMessage, effects};
 use super::runs::Runs;
-use super::settings::Settings;
-use super::workspace::Workspace;
 use crate::ui::shared::Shared;
 
 /// The figures that a run offers, and the figure on screen.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Figures {
-    /// The figure that the user or a link chose instead of the story's.
-    chosen_id: Option<String>,
-    /// True if `chosen_id` comes from the link. Only then is an unknown figure an error, because a step may choose a figure that exists only after the
-    /// step's change.
-    is_linked: bool,
     /// The figures that the run offers.
     names: Shared<Vec<FigureName>>,
     /// The figure at the cursor; `None` while the architecture diagram is shown.
@@ -29,82 +18,28 @@ pub(crate) struct Figures {
     run: u32,
 }
 
-/// The facts outside [`Figures`] that decide which figure is shown.
-#[derive(Clone, Copy)]
-pub(super) struct FigureRules<'a> {
-    /// The story's figure.
-    default_figure: &'a str,
-    /// True while the workspace is open, which always shows the architecture diagram.
-    is_editing: bool,
-}
-
-impl<'a> FigureRules<'a> {
-    pub(super) fn new(
-        settings: &'a Settings,
-        workspace: &Workspace,
-        findings: &'a Findings,
-    ) -> Self {
-        let of_page = settings.page().and_then(|page| page.figure.as_deref());
-        let default = of_page
-            .or(findings.suggested_figure(settings))
-            .unwrap_or(simple_figure(settings.design()));
-        Self { default_figure: default, is_editing: workspace.is_open() }
-    }
-}
-
-pub(super) enum FiguresMessage {
-    /// Chooses a figure. Choosing the default figure clears the choice, so that links need no `figure` parameter.
-    Choose(String),
-    /// Chooses a figure, unless one is chosen already.
-    Suggest(String),
-    /// Returns to the default figure.
-    Reset,
-    /// Returns to the default figure if the chosen figure's id is in this list.
-    ResetIfAmong(Vec<String>),
-    /// Delivers a worker response: the run number, the run's figure names and the requested figure.
-    Received(u32, Vec<FigureName>, Option<Box<Figure>>),
-}
+/// A worker response: the run number, the run's figure names and the requested figure.
+pub(super) struct FiguresMessage(pub u32, pub Vec<FigureName>, pub Option<Box<Figure>>);
 
 impl Figures {
-    pub(super) fn for_link(link: &OpenedLink) -> Self {
-        let view = View::read(&link.view);
-        Self {
-            chosen_id: view.figure.or(view.select.map(|_| DIAGRAM.to_owned())),
-            is_linked: true,
-            ..Self::default()
-        }
-    }
-
+    /// `wanted` is the screen's figure, and `chosen` the view's.
     pub(super) fn update(
         &mut self,
-        message: FiguresMessage,
-        rules: FigureRules<'_>,
+        FiguresMessage(run, names, figure): FiguresMessage,
+        (wanted, chosen): (&str, Option<&str>),
         runs: &Runs,
     ) -> Effects {
-        match message {
-            FiguresMessage::Suggest(_) if self.chosen_id.is_some() => {}
-            FiguresMessage::Choose(id) | FiguresMessage::Suggest(id) => {
-                let is_default =
-                    self.find(self.default_id(rules)).is_some_and(|name| name.id == id);
-                (self.chosen_id, self.is_linked) = ((!is_default).then_some(id), false);
-            }
-            FiguresMessage::Reset => self.chosen_id = None,
-            FiguresMessage::ResetIfAmong(ids) => {
-                drop(self.chosen_id.take_if(|id| ids.contains(id)));
-            }
-            FiguresMessage::Received(run, names, figure) => {
-                if self.accepts_response(run, figure.as_deref(), rules, runs) {
-                    if *self.names != names {
-                        self.names = Shared::new(names);
-                    }
-                    self.current = figure.map(|figure| Shared::new(*figure));
-                    if std::mem::replace(&mut self.run, run) == 0 && self.is_linked {
-                        return self.check_linked_figure();
-                    }
-                }
-            }
+        if !self.accepts_response(run, figure.as_deref(), wanted, runs) {
+            return Effects::new();
         }
-        Effects::new()
+        if *self.names != names {
+            self.names = Shared::new(names);
+        }
+        self.current = figure.map(|figure| Shared::new(*figure));
+        let is_first = std::mem::replace(&mut self.run, run) == 0;
+        chosen
+            .filter(|id| is_first && !self.may_offer(id))
+            .map_or_else(Effects::new, |id| self.report_unknown(id))
     }
 
     /// True if a figure response should be shown. During a drag, a figure may arrive after the next run's result. It is still accepted, because
@@ -113,32 +48,24 @@ impl Figures {
         &self,
         run: u32,
         figure: Option<&Figure>,
-        rules: FigureRules<'_>,
+        wanted: &str,
         runs: &Runs,
     ) -> bool {
         // The worker sends the last requested figure before a run's result, but the user may have chosen another figure since.
         let is_wanted =
-            |figure: &Figure| self.run > 0 && figure.name.matches(self.wanted_id(rules));
+            |figure: &Figure| self.run > 0 && figure.name.matches(self.first_offered(&[wanted]));
         run >= runs.first_id().max(self.run)
             && (run <= runs.shown_id() || figure.is_some_and(is_wanted))
     }
 
     /// Reports a figure that a link names and the run does not offer.
-    fn check_linked_figure(&mut self) -> Effects {
-        let Some(id) = self.chosen_id.as_ref().filter(|id| !self.may_offer(id)) else {
-            return Effects::new();
-        };
+    fn report_unknown(&self, id: &str) -> Effects {
         let mut known_ids = vec![DIAGRAM];
         known_ids.extend(self.names.iter().map(|name| name.id.as_str()));
         let expected = join_names(known_ids);
         let found = shorten(id);
         let problem = format!("figure: expected one of {expected}, found \"{found}\"");
-        self.chosen_id = None;
-        effects![ErrorsMessage::Report(problem)]
-    }
-
-    pub(super) fn chosen_id(&self) -> Option<&str> {
-        self.chosen_id.as_deref()
+        effects![ViewMessage::Figure(None), ErrorsMessage::Report(problem)]
     }
 
     pub(crate) fn names(&self) -> &Shared<Vec<FigureName>> {
@@ -162,26 +89,9 @@ impl Figures {
         id == DIAGRAM || self.run == 0 || self.find(id).is_some()
     }
 
-    /// True while it is unknown whether the run offers the figure that a step has chosen.
-    pub(super) fn is_tentative(&self) -> bool {
-        self.run == 0 && self.chosen_id.is_some() && !self.is_linked
-    }
-
-    /// Id or family of the figure to show.
-    pub(super) fn wanted_id<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
-        if rules.is_editing {
-            return DIAGRAM;
-        }
-        let chosen = self.chosen_id.as_deref().filter(|id| self.may_offer(id));
-        chosen.unwrap_or_else(|| self.default_id(rules))
-    }
-
-    /// The id of the default figure. If the run lacks the story's figure, as when a control replaces Raft with quorums, this is the run's first (most
-    /// specific) figure.
-    pub(super) fn default_id<'a>(&'a self, rules: FigureRules<'a>) -> &'a str {
-        match self.names.first() {
-            Some(fallback) if !self.may_offer(rules.default_figure) => &fallback.id,
-            _ => rules.default_figure,
-        }
+    /// The first of these ids that the run offers. If it lacks them all, as when a control replaces a protocol, this is its first (most specific) figure.
+    pub(super) fn first_offered<'a>(&'a self, ids: &[&'a str]) -> &'a str {
+        let offered = ids.iter().copied().find(|id| self.may_offer(id));
+        offered.or(self.names.first().map(|name| name.id.as_str())).unwrap_or(DIAGRAM)
     }
 }

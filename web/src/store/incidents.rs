@@ -4,7 +4,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_scenario::internal::is_incident_metric;
 
 use super::race::{Seeded, Variant};
-use super::{Section, State, finding};
+use super::{Section, State};
 use crate::ui::shared::Shared;
 
 /// A screen has at most the page's own run and four sides of a race.
@@ -43,12 +43,12 @@ impl State {
     /// A run of a lab whose incident metrics are on screen, but not measured yet.
     pub(crate) fn unmeasured_incident(&self) -> Option<(Shared<Summary>, Seeded)> {
         let is_pinned = self.shown_metrics().iter().any(|metric| is_incident_metric(&metric.id));
-        let is_shown = is_pinned || self.view.section() == Some(Section::Metrics);
+        let is_shown = is_pinned || self.layout.section() == Some(Section::Metrics);
         if !is_shown || self.settings.lab().is_none() || !self.is_settled() {
             return None;
         }
         let sides = self.race.variants().iter().filter_map(Variant::run).filter(|_| is_pinned);
-        let others = sides.map(|run| &**run).chain(finding::comparison_run(self));
+        let others = sides.map(|run| &**run).chain(self.comparison_run());
         let (summary, design, seed) =
             std::iter::once((self.runs.summary()?, self.design(), self.seed()))
                 .chain(others.map(|run| (&run.summary, &run.design, run.seed)))

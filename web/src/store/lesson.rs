@@ -4,20 +4,21 @@ use netsplit_model::internal::View;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::replay::narration;
 use netsplit_model::scenario::StepTarget;
-use netsplit_session::internal::{home_edit, question};
-use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink, Outline};
+use netsplit_session::internal::{
+    Clip, Target, home_edit, preparation_edit, question, target_setting,
+};
+use netsplit_session::session::{Design, EditCommand, OpenedLink, Outline};
 
 use super::change::PendingChange;
 use super::message::{
-    ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, PanelMessage,
-    PlaybackMessage, ScreenMessage, SettingsMessage, effects,
+    ComparisonMessage, EditsMessage, Effects, InspectorMessage, LayoutMessage, PanelMessage,
+    PlaybackMessage, SettingsMessage, ViewMessage, effects,
 };
 use super::opening::linked_run;
 use super::position::LessonPosition;
 use super::runs::Runs;
-use super::screen::Screen;
 use super::settings::Settings;
-use super::target::{asks_for_click, preparation_edit};
+use super::target::has_settings;
 use super::{HistoryMode, Playback, Section, Selection, Step};
 use crate::ui::shared::Shared;
 
@@ -37,8 +38,6 @@ pub(crate) struct EntryContext {
 pub(crate) struct Lesson {
     /// The title and the story, with the cues of the displayed run. The value is replaced only when it changes, to avoid needless re-rendering.
     outline: Shared<Outline>,
-    /// Ids of the metrics and verdicts that the current step highlights.
-    highlighted: Shared<Vec<String>>,
     /// The step that the link names, until it is entered.
     linked_step: Option<Step>,
     /// The seed of the runs that the story describes.
@@ -65,15 +64,16 @@ pub(super) enum LessonMessage {
     /// Updates the outline after a change of the settings.
     Refresh,
     RunArrived,
+    /// Turns to the page of the same run that the cursor has reached.
+    FollowCursor,
 }
 
 impl Lesson {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         Self {
             outline: linked_run(link).0.outline.clone().into(),
-            highlighted: Shared::default(),
             linked_step: View::read(&link.view).step.map(|step| Step::Try(step.index)),
-            story_seed: if link.lab.is_some() { DEFAULT_SEED } else { linked_run(link).1 },
+            story_seed: if link.lab.is_some() { DEFAULT_SEED } else { link.first.1 },
             embeds_steps: false,
             is_home: false,
         }
@@ -89,7 +89,7 @@ impl Lesson {
         settings: &Settings,
         runs: &Runs,
         playback: &Playback,
-        view: &Screen,
+        view: &View,
     ) -> Effects {
         match message {
             LessonMessage::Begin(entry) => {
@@ -98,37 +98,27 @@ impl Lesson {
                 let change = self.first_change(entry, settings, view);
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
-            LessonMessage::Approach(step) => {
-                let waits_for_user = if view.is_embed() {
-                    view.options().allows_figure() && asks_for_click(settings.design(), step)
-                } else {
-                    step.has_settings(settings.design())
-                };
-                effects![EditsMessage::Enqueue(match step {
-                    Step::Try(index) if waits_for_user => PendingChange::Approach(index),
-                    _ => PendingChange::go_to_step(step, settings.design()),
-                })]
-            }
+            LessonMessage::Approach(step) => approach(step, settings.design(), view),
             LessonMessage::Enter(step, design, goal) => {
                 let position = settings.lesson_position().entering(step, &design, goal);
-                self.enter_step(position, design, playback, view)
+                self.enter_step(position, design, view)
             }
             LessonMessage::Resume(step, step_design) => {
                 let design = settings.design();
-                let has_sender_change = view.options().shows_change();
+                let has_sender_change = view.shows_change();
                 let mut position = settings.lesson_position().entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
                 let start_design = if has_sender_change { &position.base } else { design };
                 position.prepared =
-                    (!view.is_embed() && **design != *step_design).then(|| start_design.clone());
-                self.enter_step(position, design.clone(), playback, view)
+                    (!view.is_embed && **design != *step_design).then(|| start_design.clone());
+                self.enter_step(position, design.clone(), view)
             }
             LessonMessage::EnterDefault(step) => match (settings.lesson_position().step, step) {
                 (Step::Introduction(from), Step::Introduction(to)) if from != to => {
                     effects![SettingsMessage::TurnPage(step)]
                 }
                 (_, Step::Page(_)) | (Step::Page(_), Step::Introduction(_)) => {
-                    self.visit(step, settings, view)
+                    Self::visit(step, settings, view)
                 }
                 _ => effects![LessonMessage::Enter(
                     step,
@@ -145,31 +135,49 @@ impl Lesson {
                 self.refresh_cues(settings, runs);
                 Effects::new()
             }
+            LessonMessage::FollowCursor => {
+                self.turn_page(settings, playback, view).unwrap_or_default()
+            }
         }
     }
 
     /// Goes to a page of the introduction, or from there to the question.
-    fn visit(&self, step: Step, settings: &Settings, view: &Screen) -> Effects {
+    fn visit(step: Step, settings: &Settings, view: &View) -> Effects {
         let mut effects = effects![SettingsMessage::Visit(settings.position_at(step))];
-        effects.extend(self.close_views(view));
-        effects.extend(settings.present(step));
+        effects.extend(close_views(view));
+        effects.push(settings.present(step).into());
         effects
+    }
+
+    fn turn_page(&self, settings: &Settings, playback: &Playback, view: &View) -> Option<Effects> {
+        let place = settings.place(self.story_seed);
+        let is_away = |clip: &Clip| !clip.includes(playback.cursor());
+        let left = place
+            .page()
+            .filter(|page| page.clip.range == playback.clip().range && is_away(&page.clip))?;
+        let is_untouched = view.figure.is_none() && view.subject.fault().is_none();
+        let has_caption = is_untouched && place.is_described_run() && !settings.race().is_active();
+        let mut pages = (0..).map(Step::Page).zip(place.pages).filter(|_| has_caption);
+        let (step, page) =
+            pages.find(|(_, page)| page.design == left.design && !is_away(&page.clip))?;
+        Some(effects![
+            SettingsMessage::TurnPage(step),
+            PlaybackMessage::TurnPage(step, page.clip.clone())
+        ])
     }
 
     fn first_change(
         &mut self,
         entry: EntryContext,
         settings: &Settings,
-        view: &Screen,
+        view: &View,
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
-            return Some(
-                if entry.step_replaces_settings && view.options().applied_step().is_some() {
-                    PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
-                } else {
-                    PendingChange::Resume(index)
-                },
-            );
+            return Some(if entry.step_replaces_settings && view.applied_step().is_some() {
+                PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
+            } else {
+                PendingChange::Resume(index)
+            });
         }
         // An empty introduction is skipped, unless the first step would discard a setting.
         let has_no_introduction =
@@ -192,15 +200,13 @@ impl Lesson {
         &mut self,
         position: LessonPosition,
         design: Shared<Design>,
-        playback: &Playback,
-        view: &Screen,
+        view: &View,
     ) -> Effects {
         let entered_step = position.step;
         let is_linked = self.linked_step.take().is_some();
         let index = position.step.step_index();
         let step = index.and_then(|index| self.outline.tries.get(index as usize)).cloned();
-        self.set_highlights(step.as_ref());
-        let has_no_settings = index.is_some() && !position.step.has_settings(&design);
+        let has_no_settings = index.is_some() && !has_settings(&design, position.step);
         let reference_edit =
             preparation_edit(&design, position.step).filter(|_| *design == *position.described);
         let is_home = index.is_none() && position.prepared.is_some();
@@ -211,48 +217,23 @@ impl Lesson {
         }];
         effects.extend(reference_edit.map(|edit| ComparisonMessage::StepDone(edit).into()));
         // A step without settings restores the defaults. That change is not the step's subject, so do not compare with the previous run.
-        if !is_linked && !view.is_embed() && has_no_settings {
+        if !is_linked && !view.is_embed && has_no_settings {
             effects.push(ComparisonMessage::ForgetEarlier.into());
         }
         if !is_linked {
-            effects.extend(self.close_views(view));
+            effects.extend(close_views(view));
         }
         // A shared screen names its own figure and views.
-        let opens_all = view.is_embed() && !(is_linked && view.options().describes_step());
-        let views = step.map_or_else(Effects::new, |step| open_views(step, opens_all));
-        if !(is_linked && playback.is_held()) {
-            effects.push(PlaybackMessage::Present(entered_step).into());
+        let opens_all = view.is_embed && !(is_linked && view.describes_step());
+        if !(is_linked && view.at.is_some()) {
+            effects.push(PlaybackMessage::Present(entered_step, None).into());
         }
-        effects.extend(views);
+        // An embed has no links to the step's other views, so it opens them.
+        if let Some(step) = step.filter(|_| opens_all) {
+            effects.extend(step.figure.map(|_| ViewMessage::Figure(None).into()));
+            effects.extend(step.shows.into_iter().flat_map(effects_to_show));
+        }
         effects
-    }
-
-    /// Closes the open views, so that a step looks the same whether it is reached with Next or Back. An embed keeps the figure that its author chose.
-    fn close_views(&self, view: &Screen) -> Effects {
-        let figures = if view.is_embed() {
-            let steps = self.outline.tries.iter();
-            FiguresMessage::ResetIfAmong(steps.filter_map(|step| step.figure.clone()).collect())
-        } else {
-            FiguresMessage::Reset
-        };
-        effects![
-            figures,
-            InspectorMessage::Select(None),
-            PanelMessage::Close,
-            LessonMessage::Refresh
-        ]
-    }
-
-    fn set_highlights(&mut self, step: Option<&LabStep>) {
-        let mut ids = Vec::new();
-        for shown in step.iter().flat_map(|step| &step.shows) {
-            if let StepTarget::Metric(id) | StepTarget::Verdict(id) = shown {
-                ids.push(id.clone());
-            }
-        }
-        if *self.highlighted != ids {
-            self.highlighted = Shared::new(ids);
-        }
     }
 
     /// Copies the outline from the design, but keeps the old cues, because the previous run is still on screen.
@@ -261,7 +242,6 @@ impl Lesson {
         outline.cues.clone_from(&self.outline.cues);
         outline.slow_motion.clone_from(&self.outline.slow_motion);
         self.set_outline(outline);
-        self.set_highlights(settings.current_step());
     }
 
     /// Updates the cues for a run that has just arrived.
@@ -290,10 +270,6 @@ impl Lesson {
         &self.outline
     }
 
-    pub(crate) fn highlighted(&self) -> &Shared<Vec<String>> {
-        &self.highlighted
-    }
-
     pub(crate) fn story_seed(&self) -> u32 {
         self.story_seed
     }
@@ -313,6 +289,16 @@ impl Lesson {
     }
 }
 
+fn approach(step: Step, design: &Design, view: &View) -> Effects {
+    let is_click = || matches!(target_setting(design, step), Some((_, Target::Part(_))));
+    let waits_for_user =
+        if view.is_embed { view.allows_figure() && is_click() } else { has_settings(design, step) };
+    effects![EditsMessage::Enqueue(match step {
+        Step::Try(index) if waits_for_user => PendingChange::Approach(index),
+        _ => PendingChange::go_to_step(step, design),
+    })]
+}
+
 /// True for the run that `story.cues` describes: the scenario as its author wrote it, with the default seed.
 fn is_story_run(settings: &Settings) -> bool {
     let design = settings.design();
@@ -322,15 +308,12 @@ fn is_story_run(settings: &Settings) -> bool {
     settings.seed() == DEFAULT_SEED && (**design == **settings.original() || has_edited_cues)
 }
 
-/// The effects that show a step's figure. An embed has no links to the step's other views, so there they are opened too.
-fn open_views(step: LabStep, opens_all: bool) -> Effects {
-    let (figure_message, other_views): (fn(_) -> _, _) = if opens_all {
-        (FiguresMessage::Choose, step.shows)
-    } else {
-        (FiguresMessage::Suggest, Vec::new())
-    };
-    let figure = step.figure.map(|id| figure_message(id).into());
-    figure.into_iter().chain(other_views.into_iter().flat_map(effects_to_show)).collect()
+/// Closes the open views, so that a step looks the same whether it is reached with Next or Back. An embed keeps the figure that its author chose.
+fn close_views(view: &View) -> Effects {
+    let mut effects =
+        effects![InspectorMessage::Select(None), PanelMessage::Close, LessonMessage::Refresh];
+    effects.extend((!view.is_embed).then(|| ViewMessage::Figure(None).into()));
+    effects
 }
 
 fn effects_to_show(shown: StepTarget) -> Effects {
@@ -338,18 +321,18 @@ fn effects_to_show(shown: StepTarget) -> Effects {
         StepTarget::Metric(_) => Effects::new(),
         StepTarget::Verdict(id) => effects![
             PanelMessage::AwaitVerdict(Some(id)),
-            ScreenMessage::Explore(Some(Section::Metrics))
+            LayoutMessage::Explore(Some(Section::Metrics))
         ],
         StepTarget::Tab(tab) => {
             effects![
                 PanelMessage::OpenTab(tab),
-                ScreenMessage::Explore(Some(Section::listing(tab)))
+                LayoutMessage::Explore(Some(Section::listing(tab)))
             ]
         }
         StepTarget::Select(name) => {
             effects![
                 InspectorMessage::Select(Some(Selection::named(&name))),
-                ScreenMessage::Explore(Some(Section::Settings))
+                LayoutMessage::Explore(Some(Section::Settings))
             ]
         }
     }

@@ -1,14 +1,13 @@
-//! Gathers the screen into a [`View`], which every format of sharing serialises.
+//! Prepares the page's [`View`] for sharing: adds the runs, the step and the panel, and leaves out what the recipient gets by default.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{View, ViewStep};
-use netsplit_session::internal::raised_part_sliders;
+use netsplit_model::internal::{Subject, View, ViewStep};
+use netsplit_session::internal::{has_introduction, raised_part_sliders};
 use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
 
-use super::finding::{comparison_run, preferred_metrics, wanted_key};
 use super::options::changed_controls;
 use super::race::Variant;
-use super::{Section, State, Tab, Window};
+use super::{Section, State, Step, Tab, Window};
 use crate::ui::shared::Shared;
 
 /// One side of a comparison in a link.
@@ -32,20 +31,24 @@ pub(crate) struct LinkedRuns {
 }
 
 impl State {
-    /// The screen, for the address bar and for links.
-    pub(crate) fn screen(&self) -> View {
-        self.screen_for(false)
+    /// The view, for the address bar and for links.
+    pub(crate) fn linked_view(&self) -> View {
+        self.view_for(false)
     }
 
-    /// The same screen as an embed.
-    pub(crate) fn embedded_screen(&self) -> View {
-        self.screen_for(true)
+    /// The same view as an embed.
+    pub(crate) fn embedded_view(&self) -> View {
+        self.view_for(true)
     }
 
-    fn screen_for(&self, is_embed: bool) -> View {
+    fn view_for(&self, is_embed: bool) -> View {
         let Self { playback, panel, settings, .. } = self;
-        // Round up, so that the view includes the event at the cursor.
-        let at = self.is_at_chosen_time().then(|| (playback.cursor() * 1e6 - 1e-4).ceil() / 1e6);
+        let shows_evidence = playback.seek_count() > 0 && panel.is_in_use();
+        let at = self
+            .view
+            .at
+            .or(shows_evidence.then(|| playback.cursor()))
+            .filter(|_| !playback.is_playing());
         let controls = self.listed_controls(is_embed);
         let proof = panel.evidence().proof.as_ref();
         let is_applied = settings.lab().is_some()
@@ -53,15 +56,14 @@ impl State {
             && controls.is_none()
             && !is_embed
             && (!self.race.is_active() || self.race.is_of_step());
-        let step_index = settings.step_index().filter(|_| !settings.has_closed_step_race());
         let mut view = View {
-            step: step_index.map(|index| ViewStep { index, is_applied }),
+            step: self.place().step.step_index().map(|index| ViewStep { index, is_applied }),
             intro: self.linked_page_number(is_embed),
-            figure: self.listed_figure().map(str::to_owned),
-            at,
-            follow: at.and(playback.followed_request()),
-            example: self.linked_example().map(String::from),
-            acted: playback.linked_fault(),
+            subject: playback.linked_subject(&self.screen.subject),
+            figure: self.listed_figure(),
+            // Round up, so that the view includes the event at the cursor.
+            at: at.map(|at| (at * 1e6 - 1e-4).ceil() / 1e6),
+            follow: at.and(self.view.follow),
             tiles: self.listed_numbers(is_embed),
             controls,
             chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
@@ -74,7 +76,7 @@ impl State {
             proof: proof.map(|check| check.id().to_owned()),
             select: self.inspector.selection().map(|part| part.name().to_owned()),
             is_embed,
-            title: self.pins.title().filter(|title| *title != self.heading()).map(str::to_owned),
+            title: self.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
         };
         // The step opens its race again. An embed lists the sides, so that its host reserves their height.
@@ -87,14 +89,14 @@ impl State {
             let names = view.controls.get_or_insert_default();
             names.retain(|name| raised.iter().all(|slider| slider.name != *name));
         }
-        let section = self.view.section();
-        let has_panel = !is_embed && !self.view.is_embed() && !self.workspace.is_open();
+        let section = self.layout.section();
+        let has_panel = !is_embed && !self.view.is_embed && !self.workspace.is_open();
         if has_panel && section != Section::of(&view, None) {
             view.explore = Some(section.map_or("none", Section::word).to_owned());
         }
         // "Open in Netsplit" lifts the limits that an author has put on an embed.
-        if !self.view.is_embed() {
-            let opened = self.view.options();
+        if !self.view.is_embed {
+            let opened = &self.view;
             view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
         }
         view
@@ -109,9 +111,11 @@ impl State {
         if let Some(sides) = self.linked_sides() {
             view.names = sides.map(|side| Some(side.name).filter(|name| !name.is_empty()));
             view.baseline = encoded;
+            view.fix = self.race.fix_statement().map(str::to_owned);
         } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
-            // An earlier draft that needs a whole scenario would double the length of the link.
-            view.earlier = encoded.filter(|run| !(self.is_user_design() && run.starts_with("s1=")));
+            // Beside the earlier run, the recipient would read about the change.
+            view.earlier = encoded
+                .filter(|_| self.view.subject != Subject::Diagnosis || !self.misses_own_slo());
         }
         view
     }
@@ -150,25 +154,26 @@ impl State {
         }
     }
 
-    /// True if the reader has paused, or evidence has moved the cursor.
-    fn is_at_chosen_time(&self) -> bool {
-        let playback = &self.playback;
-        let shows_evidence = playback.seek_count() > 0 && self.panel.is_in_use();
-        !playback.is_playing() && (playback.is_held() || shows_evidence)
+    /// The value of a link's `intro`. The question needs one only where the link could open the introduction instead.
+    fn linked_page_number(&self, is_embed: bool) -> Option<u32> {
+        let place = self.place();
+        let is_skipped = !is_embed
+            && self.layout.section().is_none()
+            && has_introduction(self.design())
+            && place.step == Step::Introduction(0)
+            && place.lab == Some(place.design)
+            && place.has_story_seed;
+        place.step.page_index().map(|index| index + 1).or(is_skipped.then_some(0))
     }
 
     /// The figure, unless the rest of the view implies it.
-    fn listed_figure(&self) -> Option<&str> {
+    fn listed_figure(&self) -> Option<String> {
         // The workspace always shows the diagram, which is a choice only if the user has placed its nodes.
-        if self.workspace.is_open() && self.design().positions().is_empty() {
-            return None;
-        }
+        let is_chosen = !self.workspace.is_open() || !self.design().positions().is_empty();
         let stage = self.stage();
-        let step_figure = self.settings.current_step().and_then(|step| step.figure.as_deref());
-        match self.inspector.selection() {
-            Some(_) => stage.linked_figure(Some(DIAGRAM)),
-            None => stage.linked_figure(None).or(stage.linked_figure(step_figure)),
-        }
+        let implied =
+            if self.inspector.selection().is_some() { DIAGRAM } else { stage.default_figure() };
+        (is_chosen && stage.wanted_figure() != implied).then(|| stage.wanted_figure().to_owned())
     }
 
     /// The names of the sliders, unless the recipient gets them by default.
@@ -181,24 +186,23 @@ impl State {
         // A block may have to spell out its lab, which then has other defaults.
         let is_default = defaults.iter().map(|control| &control.name).eq(&names)
             && (!is_embed || self.is_plain_lab());
-        let is_limited_embed = self.view.is_embed() && names.is_empty();
+        let is_limited_embed = self.view.is_embed && names.is_empty();
         (!is_default && !is_limited_embed).then_some(names)
     }
 
     /// The ids of the numbers, unless the recipient gets them by default.
     fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
-        let summary = comparison_run(self).map(|run| &run.summary).or(self.runs.summary())?;
+        self.runs.summary()?;
         let is_default = if self.race.is_of_step() {
             !is_embed
         } else if is_embed || self.race.is_active() {
             self.is_plain_lab()
         } else {
-            let opening = preferred_metrics(self, summary);
-            wanted_key(self).is_none_or(|key| key.brief.metrics == opening)
+            self.wanted_key().is_none_or(|key| key.brief.metrics == self.preferred_metrics())
         };
-        let ids = || self.drawn_metrics().iter().map(|metric| metric.id.clone()).collect();
         // The numbers of a race are chosen from its first results.
-        ((self.has_chosen_numbers() || !is_default) && !self.race.is_starting()).then(ids)
+        ((self.view.tiles.is_some() || !is_default) && !self.race.is_starting())
+            .then(|| self.screen.numbers.clone())
     }
 
     /// True for a lab or a page of its introduction as it opens.
@@ -207,7 +211,7 @@ impl State {
             && self.settings.shows_default_run(&self.runs)
             && self.settings.step_index().is_none()
             && !self.race.is_active()
-            && comparison_run(self).is_none()
+            && self.comparison_run().is_none()
     }
 
     /// False until the worker has encoded the latest change. Until then, the screen's view has an older design.

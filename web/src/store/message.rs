@@ -10,16 +10,17 @@ pub(super) use super::errors::ErrorsMessage;
 pub(super) use super::figure::FiguresMessage;
 pub(super) use super::finding::FindingsMessage;
 pub(super) use super::inspector::InspectorMessage;
+pub(super) use super::layout::LayoutMessage;
 pub(super) use super::lesson::LessonMessage;
 pub(super) use super::panel::PanelMessage;
 pub(super) use super::pins::PinsMessage;
 pub(super) use super::playback::PlaybackMessage;
 pub(super) use super::race::RaceMessage;
 pub(super) use super::runs::RunsMessage;
-pub(super) use super::screen::ScreenMessage;
 pub(super) use super::settings::SettingsMessage;
 pub(super) use super::sliders::SlidersMessage;
 pub(super) use super::study::StudiesMessage;
+pub(super) use super::view::ViewMessage;
 pub(super) use super::workspace::WorkspaceMessage;
 
 /// The messages that an update returns. They are delivered depth-first: a message's own effects come before the next message.
@@ -39,6 +40,8 @@ macro_rules! recipients {
         pub(super) enum Message {
             /// Restarts every feature with another scenario.
             Open(Box<OpenedLink>, HistoryMode),
+            /// Puts the latest finding on screen, if it is the one that the screen needs.
+            Adopt,
             $($feature($message),)+
         }
 
@@ -67,6 +70,7 @@ recipients! {
     Settings(SettingsMessage),
     Sliders(SlidersMessage),
     Studies(StudiesMessage),
-    Screen(ScreenMessage),
+    Layout(LayoutMessage),
+    View(ViewMessage),
     Workspace(WorkspaceMessage),
 }

@@ -2,24 +2,23 @@
 //!
 //! The state is divided into features, each a type with private fields. A feature changes only in its `update` function, which takes a message and the
 //! other features that it reads, and returns messages for other features. `router` turns an [`Action`] into messages and delivers them. `queries`,
-//! `stage` and `link` are read-only, and combine several features for the views.
+//! `screen`, `stage` and `link` are read-only, and combine several features for the views.
 
 pub mod action;
 mod address;
-mod answer;
 mod change;
 mod comparison;
 mod edits;
 mod errors;
 pub mod evidence;
-mod example;
 pub mod faults;
 mod figure;
-pub(crate) mod finding;
+mod finding;
+mod handle;
 mod history;
 mod incidents;
 mod inspector;
-mod introduction;
+mod layout;
 mod lesson;
 mod link;
 mod message;
@@ -39,12 +38,13 @@ mod slider_row;
 pub(crate) mod sliders;
 pub mod source;
 mod stage;
-mod statement;
 pub mod study;
-pub(crate) mod target;
+mod target;
+mod view;
 mod workspace;
 
 pub use netsplit_model::scenario::Tab;
+pub use netsplit_session::internal::Step;
 pub use netsplit_session::session::{MAX_SPEED, MIN_SPEED};
 
 pub use action::{Action, Intervention};
@@ -55,35 +55,17 @@ pub use errors::LoadError;
 pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, SLO_KEY_PREFIX, Window};
 pub(crate) use faults::part_control;
 pub use faults::{FaultList, plain_control};
+pub(crate) use handle::{Dispatch, Follows, StateHandle, use_store};
 pub use inspector::Selection;
+pub(crate) use layout::Preferences;
+pub use layout::{Dialog, Section};
 pub(crate) use lesson::EntryContext;
 pub(crate) use opening::Environment;
 pub(crate) use panel::STATE_TIMELINES;
 pub use playback::Playback;
-pub use position::Step;
-pub(crate) use screen::Preferences;
-pub use screen::{Dialog, Section};
 pub use sliders::ActiveSlider;
 pub use source::{Ownership, SourceText};
 pub use study::{Range, SEEDS, Study, Topic};
-
-/// Sends actions to the reducer.
-pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
-
-/// Turns events into actions, as Yew's `Scope::callback` does for the messages of a component.
-pub(crate) trait DispatchExt {
-    fn callback<E: 'static>(&self, action: impl Fn(E) -> Action + 'static) -> yew::Callback<E>;
-}
-
-impl DispatchExt for Dispatch {
-    fn callback<E: 'static>(&self, action: impl Fn(E) -> Action + 'static) -> yew::Callback<E> {
-        let dispatch = self.clone();
-        yew::Callback::from(move |event| dispatch.dispatch(action(event)))
-    }
-}
-
-/// The state with its dispatcher.
-pub(crate) type StateHandle = yew::UseReducerHandle<State>;
 
 /// Milliseconds after the last move at which a slider or the cursor counts as settled.
 pub(crate) const DEBOUNCE_MS: u32 = 250;
@@ -108,6 +90,10 @@ pub struct State {
     pub(crate) settings: settings::Settings,
     pub(crate) sliders: sliders::Sliders,
     pub(crate) studies: study::Studies,
-    pub(crate) view: screen::Screen,
+    pub(crate) layout: layout::Layout,
+    /// What the reader or the link has chosen to see.
+    pub(crate) view: netsplit_model::internal::View,
+    /// What the stage shows. It follows from the other fields.
+    pub(crate) screen: crate::ui::shared::Shared<netsplit_session::internal::Screen>,
     pub(crate) workspace: workspace::Workspace,
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_session::internal::implied_page;
 use netsplit_session::session::{Design, OpenedLink};
 
 use super::address::Address;
@@ -11,21 +12,21 @@ use super::errors::Errors;
 use super::figure::Figures;
 use super::finding::Findings;
 use super::inspector::Inspector;
+use super::layout::Layout;
 use super::lesson::Lesson;
 use super::message::{
-    EditsMessage, Effects, ErrorsMessage, LessonMessage, PlaybackMessage, RaceMessage,
-    ScreenMessage, SettingsMessage, effects,
+    EditsMessage, Effects, ErrorsMessage, LayoutMessage, LessonMessage, PlaybackMessage,
+    RaceMessage, SettingsMessage, effects,
 };
 use super::panel::Panel;
 use super::pins::Pins;
 use super::race::{Race, RaceSetup};
 use super::runs::Runs;
-use super::screen::Screen;
 use super::settings::Settings;
 use super::sliders::Sliders;
 use super::study::Studies;
 use super::workspace::Workspace;
-use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State};
+use super::{EntryContext, HistoryMode, LoadError, Playback, Preferences, State, Step};
 use crate::ui::shared::Shared;
 
 /// The facts that the browser and the hosting page supply at start-up.
@@ -63,7 +64,7 @@ impl State {
         for effect in effects {
             state.deliver_with_effects(effect);
         }
-        state
+        state.with_screen()
     }
 
     fn new(link: &OpenedLink, preferences: Preferences) -> Self {
@@ -72,7 +73,7 @@ impl State {
             comparison: Comparison::for_link(link),
             edits: PendingEdits::default(),
             errors: Errors::for_link(link),
-            figures: Figures::for_link(link),
+            figures: Figures::default(),
             findings: Findings::default(),
             inspector: Inspector::for_link(link),
             lesson: Lesson::for_link(link),
@@ -84,7 +85,9 @@ impl State {
             settings: Settings::for_link(link, 0),
             sliders: Sliders::default(),
             studies: Studies::default(),
-            view: Screen::for_link(link, preferences),
+            layout: Layout::for_link(link, preferences),
+            view: super::view::for_link(link),
+            screen: Shared::default(),
             workspace: Workspace::default(),
         }
     }
@@ -100,7 +103,8 @@ impl State {
             runs: Runs::starting_at(first_run),
             settings: self.settings.reopened(link, first_run, mode),
             sliders: Sliders::starting_at(first_run),
-            view: self.view.reopened(link),
+            layout: self.layout.reopened(link),
+            view: super::view::reopened(&self.view, link),
             workspace: self.workspace.reopened(link),
             ..Self::new(link, Preferences::default())
         };
@@ -111,12 +115,28 @@ impl State {
     fn start_features(&mut self, link: &OpenedLink, entry: EntryContext) -> Effects {
         self.deliver_with_effects(RaceMessage::Sync.into());
         let is_inspecting = self.is_inspecting();
-        if self.settings.is_challenge() && self.view.section().is_none() {
-            self.deliver_with_effects(ScreenMessage::OfferSettings.into());
+        if self.settings.is_challenge() && self.layout.section().is_none() {
+            self.deliver_with_effects(LayoutMessage::OfferSettings.into());
         }
         let mut effects =
             effects![PlaybackMessage::Begin { is_inspecting }, LessonMessage::Begin(entry)];
-        effects.extend(super::introduction::opening_messages(self, link).unwrap_or_default());
+        effects.extend(self.open_page(link).unwrap_or_default());
         effects
+    }
+
+    /// Opens a link's page before its first run. A reader who has left Explore open gets no introduction unasked.
+    fn open_page(&self, link: &OpenedLink) -> Option<Effects> {
+        let named = self.view.page_index();
+        let is_busy =
+            self.layout.section().is_some() || self.is_inspecting() || self.race.is_active();
+        let implied = implied_page(link).filter(|_| !is_busy).map(|index| index as u32);
+        let step = Step::Page(named.or(implied)?);
+        let clip = self.settings.page_at(step)?.clip.clone();
+        let position = self.settings.position_at(step);
+        let design = if named.is_some() { self.design() } else { &position.described }.clone();
+        Some(effects![
+            SettingsMessage::StartAt(position, design),
+            PlaybackMessage::OpenPage(step, clip)
+        ])
     }
 }

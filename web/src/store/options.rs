@@ -1,13 +1,12 @@
-//! Chooses the sliders and numbers of the stage: the link's lists or else the defaults, and then the reader's pins.
+//! Chooses the sliders of the stage: the link's list or else the defaults, and then the reader's pins.
 
 use netsplit_base::sort;
-use netsplit_base::summary::Metric;
 use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{
-    all_controls, control_name, default_controls, default_metrics, is_slider, named_controls,
-    opening_controls, raised_part_sliders,
+    all_controls, control_name, default_controls, is_slider, named_controls, opening_controls,
+    raised_part_sliders,
 };
 use netsplit_session::session::Design;
 
@@ -38,7 +37,7 @@ fn add_unique<'a>(
 impl State {
     /// The controls that the step, the link, the scenario and the reader choose.
     pub(super) fn own_controls(&self) -> Vec<ControlState> {
-        let options = self.view.options();
+        let options = &self.view;
         let step_controls = self.settings.step_controls(2, &self.view);
         let mut others = self.named_part_controls();
         others.extend_from_slice(self.sliders.by_path());
@@ -62,7 +61,7 @@ impl State {
         // Undo can raise a slider that the reader has removed.
         let raised = raised_part_sliders(self.design());
         let is_asked_for = |control: &ControlState| {
-            self.settings.awaits_target_change() && step_controls.first() == Some(control)
+            self.place().awaits_target_change() && step_controls.first() == Some(control)
         };
         row.retain(|control| {
             is_asked_for(control)
@@ -93,7 +92,7 @@ impl State {
     /// True in the link's `in-step` or `intro`, where its lists describe the whole stage.
     fn is_in_shared_step(&self) -> bool {
         let step = self.settings.step_index().map(|index| ViewStep { index, is_applied: false });
-        let options = self.view.options();
+        let options = &self.view;
         options.step == step && options.page_index() == self.settings.page_index()
     }
 
@@ -112,13 +111,13 @@ impl State {
 
     /// The setting closest to the cause, in a design without controls.
     pub(super) fn suggested_path(&self) -> Option<&String> {
-        let is_wanted = self.view.options().controls.is_none() && !self.race.is_active();
-        self.findings.cause_setting_path(&self.settings).filter(|_| is_wanted)
+        let is_wanted = self.view.controls.is_none() && !self.race.is_active();
+        self.findings.cause_setting_path(&self.place()).filter(|_| is_wanted)
     }
 
     /// The parameters that the stage shows although the design has no control for them.
     pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
-        let listed = self.view.options().controls.iter().flatten();
+        let listed = self.view.controls.iter().flatten();
         let names = listed.chain(self.suggested_path()).chain(self.pins.added_sliders());
         let paths = names.filter(|name| PartSlider::parse(name).is_none());
         paths.filter(|name| self.design().control(name).is_none()).cloned().collect()
@@ -174,48 +173,6 @@ impl State {
         add_unique(&mut row, raised_part_sliders(design), usize::MAX);
         sort_part_sliders(&mut row);
         row
-    }
-
-    /// True if the link or the reader has chosen the numbers, so that none may be left out.
-    pub(crate) fn has_chosen_numbers(&self) -> bool {
-        self.view.options().tiles.is_some() || !self.pins.numbers().is_empty()
-    }
-
-    /// The numbers of the stage, starting with the headline metric. In a race, each comes from the first side that has it.
-    pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
-        let summaries = self.shown_summaries();
-        let options = self.view.options();
-        let pins = self.pins.numbers();
-        let mut ids: Vec<&String> = Vec::new();
-        if let Some(listed) = &options.tiles {
-            // A reader who continues the lesson needs the numbers that its answers quote.
-            if !options.is_embed
-                && options.step.map(|step| step.index) != self.settings.step_index()
-            {
-                ids.extend(self.lesson.highlighted().iter());
-            }
-            ids.extend(listed);
-        } else if self.race.is_active() {
-            ids.extend(self.lesson.highlighted().iter().filter(|_| !self.race.is_readers()));
-            let is_measured = |id: &&String| summaries.iter().any(|run| run.metric(id).is_some());
-            if !self.race.is_of_step() || !ids.iter().any(is_measured) {
-                ids.extend(self.race.metrics());
-            }
-        } else if let Some(page) = self.settings.page().filter(|page| !page.tiles.is_empty()) {
-            ids.extend(&page.tiles);
-        } else if let Some(summary) = summaries.first() {
-            let defaults = default_metrics(summary, &super::finding::default_metric_ids(self));
-            ids.extend(defaults.into_iter().map(|metric| &metric.id));
-        }
-        ids.extend(&pins.added);
-        let mut metrics: Vec<&Metric> = Vec::new();
-        for id in ids {
-            if !pins.removed.contains(id) && metrics.iter().all(|metric| metric.id != *id) {
-                metrics.extend(summaries.iter().copied().find_map(|summary| summary.metric(id)));
-            }
-        }
-        self.add_stated_metric(&mut metrics);
-        metrics
     }
 }
 

@@ -9,7 +9,7 @@ use netsplit_session::internal::{chart_of, checks};
 use netsplit_session::session::OpenedLink;
 
 use super::message::{
-    Effects, ErrorsMessage, InspectorMessage, Message, PlaybackMessage, ScreenMessage, effects,
+    Effects, ErrorsMessage, InspectorMessage, LayoutMessage, Message, PlaybackMessage, effects,
 };
 use super::runs::Runs;
 use super::{
@@ -184,7 +184,7 @@ impl Panel {
         self.open_chart(chart.map(|chart| chart.id.clone()));
         self.chosen_metric = chosen;
         Effects::from_iter(
-            lacks_chart.then(|| ScreenMessage::Explore(Some(Section::Metrics)).into()),
+            lacks_chart.then(|| LayoutMessage::Explore(Some(Section::Metrics)).into()),
         )
     }
 

@@ -2,44 +2,9 @@
 
 use netsplit_session::session::Design;
 
+use super::Step;
+use super::target::has_settings;
 use crate::ui::shared::Shared;
-
-/// A step of a story.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Step {
-    /// The page with this index in `introduction.pages`.
-    Page(u32),
-    /// The question, or else the part of `story.claim` with this index.
-    Introduction(u32),
-    /// The suggested experiment with this index in `story.tries`.
-    Try(u32),
-}
-
-impl Step {
-    /// The step's index in `story.tries`; `None` for the introduction.
-    pub(crate) fn step_index(self) -> Option<u32> {
-        match self {
-            Self::Page(_) | Self::Introduction(_) => None,
-            Self::Try(index) => Some(index),
-        }
-    }
-
-    pub(crate) fn page_index(self) -> Option<u32> {
-        match self {
-            Self::Page(index) => Some(index),
-            Self::Introduction(_) | Self::Try(_) => None,
-        }
-    }
-
-    /// Parses a step number from a link or an attribute. Steps count from 1.
-    pub(crate) fn parse_number(number: &str) -> Option<Self> {
-        Some(Self::Try(number.parse::<u32>().ok()?.checked_sub(1)?))
-    }
-
-    pub(crate) fn has_settings(self, design: &Design) -> bool {
-        super::target::settings(design, self).next().is_some()
-    }
-}
 
 /// The current step. It is part of the undo history.
 #[derive(Clone, PartialEq, Debug)]
@@ -70,7 +35,7 @@ impl LessonPosition {
         design: &Shared<Design>,
         goal: Option<Shared<Design>>,
     ) -> Self {
-        let step_design = if step.has_settings(design) { design } else { &self.base };
+        let step_design = if has_settings(design, step) { design } else { &self.base };
         Self {
             step,
             prepared: goal.is_some().then(|| design.clone()),

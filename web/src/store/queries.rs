@@ -2,14 +2,14 @@
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::Move;
+use netsplit_replay::internal::{Gesture, drawing};
+use netsplit_session::internal::{Check, Move, Target, target_setting};
 use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
 
 use super::change::PendingChange;
 use super::race::Variant;
 use super::stage::Stage;
-use super::target::Target;
 use super::{State, Step, Tab};
 use crate::ui::shared::Shared;
 
@@ -73,7 +73,7 @@ impl State {
     pub(crate) fn defers_run(&self) -> bool {
         self.race.is_active()
             && self.settings.is_dragging()
-            && self.view.section().is_none()
+            && self.layout.section().is_none()
             && !self.is_inspecting()
     }
 
@@ -82,7 +82,8 @@ impl State {
         // The sides of a race need the edited design before its run.
         let change = self.edits.in_flight().filter(|_| !self.race.is_active())?;
         let playback = &self.playback;
-        let start_of = |step| playback.step_start_time(step, self.design(), &self.view);
+        let start_of =
+            |step| playback.step_start_time(step, self.design(), &self.view, &self.layout);
         let at = match change {
             PendingChange::Approach(_)
             | PendingChange::Resume(_)
@@ -92,7 +93,7 @@ impl State {
             }
             PendingChange::Prepare(step, ..) => start_of(*step),
             PendingChange::Amend(EditCommand::Try(index), _)
-                if !(self.lesson.has_linked_step() && playback.is_held()) =>
+                if !(self.lesson.has_linked_step() && self.view.at.is_some()) =>
             {
                 start_of(Step::Try(*index))
             }
@@ -118,10 +119,57 @@ impl State {
 
     /// The action that the step asks for. An embed's steps ask only for clicks.
     pub(crate) fn pending_target(&self) -> Option<Target> {
-        self.settings
+        self.place()
             .pending_target()
             .filter(|_| !self.race.is_readers())
-            .filter(|_| !self.view.is_embed() || self.settings.awaits_target_change())
+            .filter(|_| !self.view.is_embed || self.place().awaits_target_change())
+    }
+
+    /// The setting that a click on the target applies, if entering the whole step would discard the reader's sliders.
+    pub(crate) fn clicked_setting(&self) -> Option<(String, String)> {
+        let place = self.place();
+        place.has_moved_part_slider().then(|| match target_setting(place.described, place.step) {
+            Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
+            None => ("faults.0.enabled".to_owned(), "true".to_owned()),
+        })
+    }
+
+    /// True if a quiz shows a time at which the check is not decided yet.
+    pub(crate) fn is_decided_later(&self, summary: &Summary, check: &Check<'_>) -> bool {
+        let now = self.playback.clip().still.max(self.playback.cursor());
+        self.place().is_decided_after(summary, check, now)
+    }
+
+    /// What the reader is doing to the example.
+    pub(crate) fn gesture(&self) -> Gesture {
+        Gesture {
+            count: self.playback.gesture_count(),
+            is_active: self.settings.is_dragging() || self.edits.is_busy(),
+            is_playing: self.playback.is_playing(),
+        }
+    }
+
+    /// The time on the clock and the timeline. During a drag, it follows the example's still frame.
+    pub(crate) fn clock_time(&self) -> f64 {
+        let figure = self.stage().drawn_figure().filter(|figure| {
+            !self.race.is_active() && (figure.at - self.playback.cursor()).abs() < 1e-9
+        });
+        let moved_still = figure.and_then(|figure| drawing::of(&figure).moved_still);
+        moved_still.unwrap_or_else(|| self.playback.timeline_time(self.design()))
+    }
+
+    /// The query for a figure at the cursor.
+    pub(crate) fn figure_query(&self, id: &str) -> String {
+        let (clip, is_playing) = (self.playback.clip(), self.playback.is_playing());
+        match self.view.follow {
+            Some(_) => clip.query_following(id, self.view.follow, is_playing),
+            None => clip.query(id, self.playback.cursor(), is_playing),
+        }
+    }
+
+    /// The title that the author has given an embed.
+    pub(crate) fn title(&self) -> Option<&str> {
+        self.view.title.as_deref().map(str::trim).filter(|title| !title.is_empty())
     }
 
     /// The summaries on display: one for each design in a race, or else the summary of the current run.

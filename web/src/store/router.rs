@@ -2,62 +2,50 @@
 
 use std::rc::Rc;
 
+use netsplit_base::time::Instant;
+use netsplit_replay::internal::Example;
 use netsplit_replay::internal::drawing::{self, Drawing};
 use netsplit_session::internal::{Curve, Update};
 use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;
 use super::comparison::PendingReference;
-use super::figure::FigureRules;
 use super::message::{
     AddressMessage, ComparisonMessage, EditsMessage, Effects, ErrorsMessage, FiguresMessage,
-    FindingsMessage, InspectorMessage, LessonMessage, Message, PanelMessage, PinsMessage,
-    PlaybackMessage, RaceMessage, RunsMessage, ScreenMessage, SlidersMessage, WorkspaceMessage,
-    effects,
+    FindingsMessage, InspectorMessage, LayoutMessage, LessonMessage, Message, PanelMessage,
+    PinsMessage, PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, ViewMessage,
+    WorkspaceMessage, effects,
 };
 use super::panel::PanelContext;
-use super::playback::ExampleMessage;
+use super::playback::PlaybackContext;
 use super::race::{RaceCommand, RaceReport};
 use super::{Action, HistoryMode, Intervention, Section, Selection, State};
 use crate::ui::shared::Shared;
+use crate::workers::session::RunResult;
 
-impl yew::Reducible for State {
-    type Action = Action;
-
-    fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
+impl State {
+    /// The state after an action.
+    pub(crate) fn reduce(self: Rc<Self>, action: Action) -> Rc<Self> {
         let mut state = (*self).clone();
         if action.discards_edits(self.settings.can_redo()) {
             state.deliver_with_effects(WorkspaceMessage::Checkpoint.into());
         }
         if action.is_experiment() {
-            state.deliver_with_effects(ScreenMessage::Acted.into());
+            state.deliver_with_effects(LayoutMessage::Acted.into());
         }
-        let mut messages = super::example::keep_messages(&self, &action);
-        messages.append(&mut self.messages_for(action));
-        for message in messages {
+        for message in self.messages_for(action) {
             state.deliver_with_effects(message);
-        }
-        for message in super::introduction::page_turn_messages(&state).unwrap_or_default() {
-            state.deliver_with_effects(message);
-        }
-        if let Some(message) = super::example::release_message(&self, &state) {
-            state.deliver_with_effects(message.into());
         }
         while !state.edits.is_busy() && state.race.can_proceed(&state.settings) {
             state.deliver_with_effects(RaceMessage::Proceed.into());
         }
         // A view of single events is unreadable in motion.
-        if state.is_inspecting() && !self.is_inspecting() && !state.view.is_embed() {
+        if state.is_inspecting() && !self.is_inspecting() && !state.view.is_embed {
             state.deliver_with_effects(PlaybackMessage::Stop.into());
         }
-        if let Some(message) = super::finding::follow_up_message(&state) {
-            state.deliver_with_effects(message.into());
-        }
-        Rc::new(state)
+        Rc::new(state.with_screen())
     }
-}
 
-impl State {
     /// Delivers a message, and then its effects, depth first.
     pub(super) fn deliver_with_effects(&mut self, message: Message) {
         for effect in self.deliver(message) {
@@ -84,7 +72,9 @@ impl State {
             settings,
             sliders,
             studies,
+            layout,
             view,
+            screen,
             workspace,
         } = self;
         match message {
@@ -94,11 +84,12 @@ impl State {
             }
             Message::Edits(message) => return edits.update(message, settings),
             Message::Errors(message) => return errors.update(message),
+            Message::Adopt => return self.adopt_finding(),
             Message::Figures(message) => {
-                let rules = FigureRules::new(settings, workspace, findings);
-                return figures.update(message, rules, runs);
+                return figures.update(message, (&screen.figure, view.figure.as_deref()), runs);
             }
-            Message::Findings(message) => return findings.update(message, settings),
+            Message::Findings(message) => return findings.update(message),
+            Message::View(message) => return super::view::update(view, message),
             Message::Lesson(message) => {
                 return lesson.update(message, settings, runs, playback, view);
             }
@@ -107,11 +98,18 @@ impl State {
                 return panel.update(message, &context);
             }
             Message::Playback(message) => {
-                return playback.update(message, settings.design(), runs, view);
+                let mut context = PlaybackContext {
+                    view,
+                    design: settings.design(),
+                    runs,
+                    layout,
+                    is_editing: workspace.is_open(),
+                };
+                return playback.update(message, &mut context);
             }
             Message::Runs(message) => return runs.update(message),
             Message::Settings(message) => return settings.update(message, workspace),
-            Message::Screen(message) => view.update(message),
+            Message::Layout(message) => layout.update(message),
             Message::Workspace(message) => return workspace.update(message),
             Message::Address(message) => address.update(message),
             Message::Pins(message) => pins.update(message),
@@ -125,22 +123,19 @@ impl State {
 
     fn messages_for(&self, action: Action) -> Effects {
         let cursor = self.playback.cursor();
-        let enqueue = |change| effects![EditsMessage::Enqueue(change)];
-        let amend = |intention| enqueue(PendingChange::Amend(intention, HistoryMode::Push));
         match action {
-            Action::Open(source, mode) => {
-                enqueue(PendingChange::Amend(EditCommand::Open(source), mode))
-            }
+            Action::Open(source, mode) => enqueue(PendingChange::open(source, mode)),
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
-            Action::Set { name, text, dragging } => self.set_control(name, text, dragging),
-            Action::Change(settings) => amend(EditCommand::Change(settings)),
+            Action::Set { name, text, dragging } => self
+                .keeping_example(!self.gesture().is_active, self.set_control(name, text, dragging)),
+            Action::Change(settings) => with_new_example(amend(EditCommand::Change(settings))),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
             Action::OpenSliders(names, is_open) => effects![SlidersMessage::Open(names, is_open)],
-            Action::PinNumber(id, is_pinned) => effects![PinsMessage::Number(id, is_pinned)],
+            Action::PinNumber(id, is_pinned) => self.pin_number(id, is_pinned),
             Action::PinSlider(name, is_pinned) => effects![PinsMessage::Slider(name, is_pinned)],
-            Action::Title(title) => effects![PinsMessage::Title(title)],
+            Action::Title(title) => effects![ViewMessage::Title(title)],
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
@@ -155,11 +150,12 @@ impl State {
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
             Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
-            Action::Reset => enqueue_revert(PendingChange::Reset),
+            Action::Reset => self.keeping_example(true, enqueue_revert(PendingChange::Reset)),
             Action::ResetStep => self.reset_step(),
-            Action::Undo => enqueue(PendingChange::Undo),
-            Action::Redo => enqueue(PendingChange::Redo),
+            Action::Undo => self.keeping_example(true, enqueue(PendingChange::Undo)),
+            Action::Redo => self.keeping_example(true, enqueue(PendingChange::Redo)),
             Action::Received(response) => self.messages_for_response(*response),
+            Action::Ran(result) => self.messages_for_run(result),
             Action::Updated(update) => effects![update],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
@@ -169,13 +165,14 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
             Action::StepMessage(forward) => self.step_to_message(forward),
-            Action::ShowHarm => effects![PlaybackMessage::Example(ExampleMessage::ShowHarm)],
+            Action::ShowExample(example) => effects![PlaybackMessage::ShowExample(example)],
+            Action::ReturnToLoop => effects![PlaybackMessage::Return],
             Action::ShowCheck(subject) => effects![PlaybackMessage::ShowCheck(subject)],
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => self.select(selection),
             Action::ShowState(node) => effects![InspectorMessage::Select(node)],
-            Action::Figure(id) => effects![FiguresMessage::Choose(id)],
+            Action::Figure(id) => self.choose_figure(id),
             Action::Tab(tab) => effects![PanelMessage::OpenTab(tab)],
             Action::Chart(id) => effects![PanelMessage::OpenChart(id)],
             Action::ShowMetric(id) => effects![PanelMessage::ToggleMetric(id)],
@@ -183,20 +180,47 @@ impl State {
             Action::TraceRequests(requests) => effects![PanelMessage::TraceRequests(requests)],
             Action::Evidence(action) => effects![PanelMessage::Evidence(action)],
             Action::Deselect => effects![PanelMessage::Deselect],
-            Action::ShowDialog(dialog) => effects![ScreenMessage::ShowDialog(dialog)],
+            Action::ShowDialog(dialog) => effects![LayoutMessage::ShowDialog(dialog)],
             Action::Race(command) => self.race_command(command),
             Action::Compare(a, b) => effects![RaceMessage::Command(RaceCommand::between(a, b))],
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
-            Action::Theme(theme) => effects![ScreenMessage::Theme(theme)],
+            Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
         }
+    }
+
+    /// Keeps the example on screen during a `change`, if that `begins` a gesture.
+    fn keeping_example(&self, begins: bool, mut change: Effects) -> Effects {
+        if begins && !self.workspace.is_open() && self.runs.summary().is_some() {
+            let drawn = self
+                .drawing()
+                .filter(|_| self.stage().shows_figure())
+                .and_then(|drawing| drawing.example);
+            let example = drawn.unwrap_or(Example::at(Instant::from_secs(self.playback.cursor())));
+            change.insert(0, PlaybackMessage::Keep(example).into());
+        }
+        change
+    }
+
+    /// The default figure is no choice, so that links need no `figure` parameter.
+    fn choose_figure(&self, id: String) -> Effects {
+        let default = self.stage().default_figure();
+        let is_default = id == self.figures.find(default).map_or(default, |name| &name.id);
+        effects![ViewMessage::Figure((!is_default).then_some(id))]
+    }
+
+    fn pin_number(&self, id: String, is_pinned: bool) -> Effects {
+        let mut ids = self.screen.numbers.clone();
+        ids.retain(|shown| *shown != id);
+        ids.extend(is_pinned.then_some(id));
+        effects![ViewMessage::Numbers(ids, self.place().step.step_index())]
     }
 
     /// Opens or closes Explore. Only the workspace can show a selection without it.
     fn explore(&self, section: Option<Section>) -> Effects {
-        let mut effects = effects![ScreenMessage::Explore(section)];
+        let mut effects = effects![LayoutMessage::Explore(section)];
         if section.is_none() && !self.workspace.is_open() {
             effects.push(InspectorMessage::Select(None).into());
         }
@@ -207,7 +231,7 @@ impl State {
     fn select(&self, selection: Option<Selection>) -> Effects {
         let mut effects = match selection {
             None => Effects::new(),
-            Some(_) if self.workspace.is_open() => effects![ScreenMessage::OfferSettings],
+            Some(_) if self.workspace.is_open() => effects![LayoutMessage::OfferSettings],
             Some(_) => self.explore(Some(Section::Settings)),
         };
         effects.push(InspectorMessage::Select(selection).into());
@@ -217,7 +241,9 @@ impl State {
     /// An introduction leaves out the lab's trouble, and so its trade-off. Compare skips it, unless the reader has changed something.
     fn race_command(&self, command: RaceCommand) -> Effects {
         let mut effects = Effects::new();
-        let is_untouched = self.unchanged_page().is_some() && !self.edits.is_busy();
+        let is_untouched = self.screen.subject.is_written()
+            && self.settings.page().is_some()
+            && !self.edits.is_busy();
         if command == RaceCommand::Toggle && is_untouched {
             effects = self.messages_for(Action::Introduce(self.settings.pages().len()));
         }
@@ -239,11 +265,11 @@ impl State {
 
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
     fn reset_step(&self) -> Effects {
-        if !self.view.is_embed() {
+        if !self.view.is_embed {
             return effects![LessonMessage::Approach(self.settings.lesson_position().step)];
         }
         let restore_edit = EditCommand::Write(self.settings.step_start().text().to_owned());
-        enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
+        with_new_example(enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push)))
     }
 
     /// Starts or pauses playback. Pausing keeps the figure on its current request.
@@ -265,12 +291,11 @@ impl State {
         let Intervention { edit, cursor, request_to_trace: request } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
-        let reference = super::finding::comparison_run(self);
+        let reference = self.comparison_run();
         let reference =
             reference.map(|run| PendingReference { design: run.design.clone(), seed: run.seed });
         effects![
-            PlaybackMessage::SaveScreen(reference),
-            PlaybackMessage::Fault(cursor, drawn_request),
+            PlaybackMessage::Fault((cursor, drawn_request), reference),
             EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
         ]
     }
@@ -288,35 +313,27 @@ impl State {
                 message.filter(|_| drawing.arrows.is_empty()).and_then(|message| message.request);
             Some(effects![
                 PlaybackMessage::Play(false),
-                PlaybackMessage::Seek(drawing.step_time(cursor, forward)?),
+                PlaybackMessage::Scrub(drawing.step_time(cursor, forward)?),
                 PlaybackMessage::Follow(request.or(drawing.focus))
             ])
         });
         step.unwrap_or_else(|| self.playback_effects(false))
     }
 
-    /// Converts a worker response to messages. The result of a pending comparison run is stored for the comparison, and is never drawn.
-    fn messages_for_response(&self, response: Response) -> Effects {
-        let is_reference =
-            |run| self.comparison.pending_reference().is_some() && run == self.runs.newest_id();
-        match response {
-            Response::Ran { run, summary, frame } if is_reference(run) => {
-                effects![ComparisonMessage::Fetched(Ok((
-                    Shared::new(*summary),
-                    Shared::new(frame)
-                )))]
-            }
-            Response::Refused { run, issues } if is_reference(run) => {
-                effects![ComparisonMessage::Fetched(Err(issues))]
-            }
-            Response::EarlyFrame(early) if is_reference(early.run) => Effects::new(),
-            Response::Figure { run, .. } if is_reference(run) => Effects::new(),
-            response => self.messages_for_shown_run(response),
+    /// True for a pending comparison run, which is stored for the comparison and never drawn.
+    fn is_reference(&self, run: u32) -> bool {
+        self.comparison.pending_reference().is_some() && run == self.runs.newest_id()
+    }
+
+    fn messages_for_run(&self, result: RunResult) -> Effects {
+        match self.is_reference(result.run) {
+            true => effects![ComparisonMessage::Fetched(Some(result))],
+            false => effects![RunsMessage::Completed(result)],
         }
     }
 
-    /// Converts all other responses to messages, dropping frames and details that do not belong to the displayed run.
-    fn messages_for_shown_run(&self, response: Response) -> Effects {
+    /// Converts a worker response to messages, dropping frames and details that do not belong to the displayed run.
+    fn messages_for_response(&self, response: Response) -> Effects {
         let shown_run = self.runs.shown_id();
         let detail_effects = |run, message: Message| {
             let mut effects = effects![RunsMessage::DetailsArrived(run)];
@@ -324,10 +341,12 @@ impl State {
             effects
         };
         match response {
-            Response::EarlyFrame(early) => effects![RunsMessage::EarlyFrame(early)],
-            Response::Ran { run, summary, frame } => {
-                effects![RunsMessage::Completed(run, Shared::new(*summary), Shared::new(frame))]
+            Response::EarlyFrame(early) if self.is_reference(early.run) => Effects::new(),
+            Response::Figure { run, .. } if self.is_reference(run) => Effects::new(),
+            Response::Refused { run, .. } if self.is_reference(run) => {
+                effects![ComparisonMessage::Fetched(None)]
             }
+            Response::EarlyFrame(early) => effects![RunsMessage::EarlyFrame(early)],
             Response::Refused { issues, .. } => effects![RunsMessage::Refused(issues)],
             Response::Frames { run, frames } if run == shown_run => {
                 effects![PlaybackMessage::Frames(frames)]
@@ -349,19 +368,34 @@ impl State {
                 effects![PanelMessage::Breakdown(run, Shared::new(*explanation))]
             }
             Response::Figure { run, names, figure } => {
-                effects![FiguresMessage::Received(run, names, figure)]
+                effects![FiguresMessage(run, names, figure)]
             }
             Response::Amended(amended) => effects![EditsMessage::Amended(amended)],
             Response::Linked { run, stem: Some(stem) } => {
                 effects![AddressMessage::Encoded(run, stem, self.linked_runs())]
             }
             Response::Linked { .. }
+            | Response::Ran { .. }
             | Response::Frames { .. }
             | Response::Stepped { .. }
             | Response::Why { .. }
             | Response::Written { .. } => Effects::new(),
         }
     }
+}
+
+fn enqueue(change: PendingChange) -> Effects {
+    effects![EditsMessage::Enqueue(change)]
+}
+
+fn amend(edit: EditCommand) -> Effects {
+    enqueue(PendingChange::Amend(edit, HistoryMode::Push))
+}
+
+/// Lets the finding after a change choose the example.
+fn with_new_example(mut change: Effects) -> Effects {
+    change.insert(0, PlaybackMessage::Release.into());
+    change
 }
 
 /// Queues a change that discards the reader's faults.
@@ -376,7 +410,6 @@ impl From<Update> for Message {
                 let points = vec![(text, point)];
                 SlidersMessage::Points(run, Curve { control, points }).into()
             }
-            Update::Caveats(caveats) => RunsMessage::Caveats(Shared::new(caveats)).into(),
             Update::Found(finding) => FindingsMessage::Received(Shared::new(*finding)).into(),
         }
     }

@@ -13,6 +13,7 @@ use super::message::{
     Effects, ErrorsMessage, LessonMessage, PanelMessage, PlaybackMessage, effects,
 };
 use crate::ui::shared::Shared;
+use crate::workers::session::RunResult;
 
 /// A scenario with more events than this cannot keep up with a drag.
 const HEAVY_RUN_EVENTS: u64 = 500_000;
@@ -35,8 +36,6 @@ pub(crate) struct Runs {
     incidents: Incidents,
     /// Warnings and notices of the run that is shown.
     caveats: Shared<Vec<Caveat>>,
-    /// The caveats that the worker sent last. They precede their summary, which may belong to a comparison run.
-    received_caveats: Shared<Vec<Caveat>>,
     /// State of the system at the cursor, in the run that is shown.
     frame: Option<Shared<Frame>>,
     /// Validation errors of the current settings.
@@ -60,8 +59,7 @@ pub(super) enum RunsMessage {
     /// All runs before the newest belong to another scenario.
     ScenarioReplaced,
     EarlyFrame(Box<EarlyFrame>),
-    Caveats(Shared<Vec<Caveat>>),
-    Completed(u32, Shared<Summary>, Shared<Frame>),
+    Completed(RunResult),
     Incident(Shared<Summary>, Vec<Metric>),
     /// The settings are invalid. The previous run stays on screen, and the worker can still be queried about it.
     Refused(Issues),
@@ -94,10 +92,7 @@ impl Runs {
                     figure: early.figure.map(Shared::new),
                 }));
             }
-            RunsMessage::Caveats(caveats) => self.received_caveats = caveats,
-            RunsMessage::Completed(run, summary, frame) => {
-                return self.show_results(run, summary, frame);
-            }
+            RunsMessage::Completed(result) => return self.show_results(result),
             RunsMessage::Incident(summary, metrics) => self.incidents.add(summary, &metrics),
             RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
             RunsMessage::WorkerFailed(reason) => {
@@ -110,15 +105,10 @@ impl Runs {
         Effects::new()
     }
 
-    fn show_results(
-        &mut self,
-        run: u32,
-        summary: Shared<Summary>,
-        frame: Shared<Frame>,
-    ) -> Effects {
+    fn show_results(&mut self, RunResult { run, summary, frame, caveats }: RunResult) -> Effects {
         let at = frame.at;
         let duration = summary.duration;
-        self.caveats = self.received_caveats.clone();
+        self.caveats = caveats;
         let previous = self.summary.replace(summary);
         (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());
         effects![
@@ -156,10 +146,6 @@ impl Runs {
 
     pub(crate) fn caveats(&self) -> &Shared<Vec<Caveat>> {
         &self.caveats
-    }
-
-    pub(super) fn received_caveats(&self) -> &Shared<Vec<Caveat>> {
-        &self.received_caveats
     }
 
     pub(crate) fn frame(&self) -> Option<&Shared<Frame>> {

@@ -1,186 +1,197 @@
-//! The open tab of Explore, the open dialog and the reader's preferences.
+//! Passes the page's state to [`Screen::of`], and names the finding that the screen needs.
 
-use netsplit_model::internal::View;
-use netsplit_session::session::OpenedLink;
+use std::mem::discriminant;
 
-use super::Tab;
-use super::opening::linked_run;
-use super::options::changed_controls;
-use crate::browser::theme::Theme;
+use netsplit_base::summary::Metric;
+use netsplit_session::internal::{
+    EarlierRun, FindingKey, FindingRequest, Lesson, Progress, Results, Screen, Venue,
+    misses_own_slo, story_cue, worst_run,
+};
+
+use super::message::Effects;
+use super::race::{TradeOffKey, Variant};
+use super::{Baseline, State};
 use crate::ui::shared::Shared;
 
-/// A dialog over the page.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Dialog {
-    /// The gallery.
-    Labs,
-    /// The designs that are saved in this browser.
-    Designs,
-    /// Links and files.
-    Share,
-    /// Help and keyboard shortcuts.
-    Help,
-    /// Design advice.
-    Advice,
-    /// Searches for a fix of the failed SLOs.
-    Fix,
-    /// Starting points for a new design.
-    NewDesign,
-    /// Builds a model from traces and manifests.
-    Import,
-    /// Stress tests the scenario.
-    Stress,
-}
-
-/// A tab of the Explore panel.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Section {
-    /// Controls, parameters and faults.
-    Settings,
-    /// Checks, numbers and charts.
-    Metrics,
-    /// Operations, messages and the log.
-    Events,
-    /// Studies over many runs.
-    Analyse,
-}
-
-impl Section {
-    pub(crate) const ALL: [Self; 4] = [Self::Settings, Self::Metrics, Self::Events, Self::Analyse];
-
-    pub(crate) fn title(self) -> &'static str {
-        ["Settings", "Metrics", "Events", "Analyse"][self as usize]
+impl State {
+    /// The reader's place in the lesson.
+    pub(crate) fn place(&self) -> Lesson<'_> {
+        let venue = match self.workspace.is_open() {
+            true => Venue::Editor,
+            false if self.lesson.embeds_steps() && !self.outline().tries.is_empty() => Venue::Quiz,
+            false => Venue::Lesson,
+        };
+        Lesson { venue, ..self.settings.place(self.lesson.story_seed()) }
     }
 
-    /// The value of a link's `explore`.
-    pub(crate) fn word(self) -> &'static str {
-        ["settings", "metrics", "events", "analyse"][self as usize]
+    /// The run to compare with, unless it has the settings on screen or a race is active.
+    pub(crate) fn comparison_run(&self) -> Option<&Baseline> {
+        let reference = self.comparison.reference_run()?;
+        let is_same = reference.run == self.runs.shown_id()
+            || self.runs.is_current()
+                && *reference.design == **self.design()
+                && reference.seed == self.seed();
+        (!is_same && !self.race.is_active()).then_some(reference)
     }
 
-    /// The section that lists a view.
-    pub(super) fn listing(tab: Tab) -> Self {
-        match tab {
-            Tab::Charts | Tab::Latencies => Self::Metrics,
-            Tab::Operations | Tab::SpaceTime | Tab::Log => Self::Events,
+    /// The ids of the metrics that were preferred when the current step began.
+    fn initial_metrics(&self, place: &Lesson<'_>) -> Vec<String> {
+        let first = self.findings.first_of_step(place).filter(|_| self.view.tiles.is_none());
+        first.map_or_else(|| self.preferred_metrics(), |(key, _)| key.brief.metrics.clone())
+    }
+
+    /// The metrics that a link of this screen prefers by default. The earlier run chooses them, so that a repaired design shows the SLO that failed.
+    pub(super) fn preferred_metrics(&self) -> Vec<String> {
+        let summary = self.comparison_run().map(|run| &run.summary).or(self.runs.summary());
+        summary.map_or_else(Vec::new, |summary| self.place().preferred_metrics(summary))
+    }
+
+    fn results<'a>(&'a self, place: &Lesson<'a>) -> Results<'a> {
+        let Self { findings, playback, race, runs, .. } = self;
+        let summary = runs.summary().map(|summary| &**summary);
+        let is_simulated =
+            if race.is_active() { !race.is_pending(&self.settings) } else { runs.is_current() };
+        Results {
+            progress: match is_simulated && !self.edits.is_busy() {
+                true => Progress::Simulated,
+                false if runs.is_aborted() => Progress::Aborted,
+                false => Progress::Running,
+            },
+            summary,
+            caveats: runs.caveats(),
+            earlier: self.comparison_run().map(|run| EarlierRun {
+                summary: &run.summary,
+                has_same_design: *run.design == **self.design(),
+            }),
+            race: race.results(),
+            finding: findings.latest_of_step(place).map(|(key, finding)| (&key.brief, finding)),
+            metrics: findings.displayed_of_step(place).map_or_else(
+                || self.initial_metrics(place),
+                |(_, finding)| finding.metrics.clone(),
+            ),
+            suggested_figure: findings.suggested_figure(place),
+            clip: playback.known_loop(place),
+            cursor: playback.cursor(),
+            figure: self.figures.current().map(|figure| &**figure),
+            cue: summary.and_then(|summary| story_cue(self.outline(), summary, playback.cursor())),
         }
     }
 
-    /// The section that a link opens. Without `explore`, that is the section which lists the link's view, or else `fallback`.
-    pub(super) fn of(view: &View, fallback: Option<Self>) -> Option<Self> {
-        if let Some(word) = &view.explore {
-            return Self::ALL.into_iter().find(|section| section.word() == word);
+    /// Brings the screen up to date. It is replaced only if it differs, so that a frame of playback renders little.
+    pub(super) fn with_screen(mut self) -> Self {
+        let place = self.place();
+        let mut results = self.results(&place);
+        let latest = self.findings.latest_of_step(&place).map(|(key, _)| key);
+        if latest
+            .zip(self.key_for(&place, &results))
+            .is_some_and(|(latest, wanted)| says_the_same(latest, &wanted))
+        {
+            results.progress = Progress::Explained;
         }
-        let implied = [
-            view.proof.as_ref().and(Some(Self::Metrics)),
-            view.select.as_ref().and(Some(Self::Settings)),
-            view.tab.map(Self::listing),
-            view.chart.as_ref().and(Some(Self::Metrics)),
-        ];
-        implied.into_iter().flatten().next().or(fallback)
-    }
-}
-
-/// The preferences that persist when another scenario opens.
-#[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub(crate) struct Preferences {
-    pub theme: Theme,
-    /// The tab of Explore that a scenario opens with, unless its link says otherwise.
-    pub section: Option<Section>,
-    /// True if Explore would cover a part of the stage.
-    pub is_narrow: bool,
-    /// True if the reader's system asks for reduced motion.
-    pub prefers_reduced_motion: bool,
-}
-
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Screen {
-    /// The open tab of Explore; `None` while the panel is closed.
-    section: Option<Section>,
-    /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the stage prefetches no runs.
-    has_acted: bool,
-    dialog: Option<Dialog>,
-    preferences: Preferences,
-    options: Shared<View>,
-}
-
-#[derive(Clone, Copy)]
-pub(super) enum ScreenMessage {
-    /// Opens Explore at a tab, or closes it.
-    Explore(Option<Section>),
-    /// Opens the Settings tab, if there is room for it beside the stage.
-    OfferSettings,
-    Acted,
-    ShowDialog(Option<Dialog>),
-    Theme(Theme),
-}
-
-impl Screen {
-    pub(super) fn for_link(link: &OpenedLink, mut preferences: Preferences) -> Self {
-        let options = Shared::new(View::read(&link.view));
-        let is_changed =
-            options.applied_step().is_some() || !changed_controls(&linked_run(link).0).is_empty();
-        preferences.theme =
-            options.theme.as_deref().and_then(Theme::named).unwrap_or(preferences.theme);
-        Self {
-            section: Section::of(&options, preferences.section),
-            has_acted: options.shows_change() || !options.is_embed && is_changed,
-            dialog: None,
-            preferences,
-            options,
+        let mut screen = Screen::of(&self.view, &place, &results);
+        if let Some(race) = &mut results.race {
+            race.trade_off = self.trade_off_key(&screen).and_then(|key| self.race.trade_off(&key));
+            screen = Screen::of(&self.view, &place, &results);
         }
+        if screen != *self.screen {
+            self.screen = Shared::new(screen);
+        }
+        self
     }
 
-    /// Keeps the preferences, and an embed's options.
-    pub(super) fn reopened(&self, link: &OpenedLink) -> Self {
-        let mut view =
-            Self::for_link(link, Preferences { section: self.section, ..self.preferences });
-        view.preferences = self.preferences;
-        if self.is_embed() {
-            view.options = self.options.clone();
-        }
-        view
+    /// The runs and the numbers that the statement of a race weighs.
+    pub(crate) fn trade_off_key(&self, screen: &Screen) -> Option<TradeOffKey> {
+        let is_ready =
+            self.race.is_active() && !self.race.is_pending(&self.settings) && !self.edits.is_busy();
+        let runs =
+            self.race.variants().iter().map(|side| side.run().cloned()).collect::<Option<_>>()?;
+        is_ready.then(|| TradeOffKey { runs, shown: screen.numbers.clone() })
     }
 
-    pub(super) fn update(&mut self, message: ScreenMessage) {
-        match message {
-            ScreenMessage::Explore(section) => self.section = section,
-            ScreenMessage::OfferSettings if self.preferences.is_narrow => {}
-            ScreenMessage::OfferSettings => self.section = Some(Section::Settings),
-            ScreenMessage::Acted => self.has_acted = true,
-            ScreenMessage::ShowDialog(dialog) => self.dialog = dialog,
-            ScreenMessage::Theme(theme) => self.preferences.theme = theme,
+    /// The key of the finding that the screen needs, once its runs are complete.
+    pub(crate) fn wanted_key(&self) -> Option<FindingKey> {
+        let place = self.place();
+        self.key_for(&place, &self.results(&place))
+    }
+
+    /// In a race, the finding is for the design with the worst headline metric.
+    fn key_for(&self, place: &Lesson<'_>, results: &Results<'_>) -> Option<FindingKey> {
+        if !self.is_settled() || results.progress != Progress::Simulated {
+            return None;
+        }
+        let mut brief = place.options(&self.view, place.subject(&self.view, results));
+        brief.metrics = self.view.tiles.clone().unwrap_or_else(|| self.initial_metrics(place));
+        let (mut run, mut variant) = (self.runs.shown_id(), None);
+        if self.race.is_active() {
+            let sides: Vec<_> =
+                self.race.variants().iter().map(Variant::run).collect::<Option<_>>()?;
+            brief.metrics = Screen::of(&self.view, place, results).numbers;
+            let index = worst_run(sides.iter().map(|side| &*side.summary), brief.metrics.first());
+            (run, variant) = (sides[index].run, Some(index as u32));
+        }
+        if brief.subject.check().is_some()
+            || self.findings.first_of_step(place).is_some_and(|(key, _)| key.run != run)
+        {
+            brief.figure = brief
+                .figure
+                .or(results.suggested_figure.map(|id| place.figure(Some(id)).to_owned()));
+        }
+        let before = self.comparison_run().filter(|_| results.are_compared(&brief));
+        Some(FindingKey { run, before: before.map(|run| run.run), variant, brief })
+    }
+
+    /// The request for a finding of the page's own run.
+    pub(crate) fn finding_request(&self, key: FindingKey) -> FindingRequest {
+        let before = key.before.and(self.comparison_run());
+        FindingRequest {
+            run: (self.design().text().to_owned(), self.seed()),
+            before: before.map(|run| (run.design.text().to_owned(), run.seed)),
+            key,
         }
     }
 
-    /// The open tab of Explore. An embed has no panel.
-    pub(crate) fn section(&self) -> Option<Section> {
-        self.section.filter(|_| !self.is_embed())
+    /// Adopts no finding during a drag, because that could change the layout. The workspace has no loop.
+    pub(super) fn adopt_finding(&mut self) -> Effects {
+        let is_free = !self.settings.is_dragging() && !self.workspace.is_open();
+        let moves_cursor = self.view.is_embed || !self.is_inspecting();
+        let key = is_free.then(|| self.wanted_key()).flatten();
+        key.map_or_else(Effects::new, |key| {
+            self.findings.adopt(&key, self.playback.awaits_loop(), moves_cursor)
+        })
     }
 
-    pub(crate) fn has_acted(&self) -> bool {
-        self.has_acted
+    /// True while the worker explains a change of a light design, which other work would only delay.
+    pub(crate) fn is_awaited(&self) -> bool {
+        self.comparison_run().is_some()
+            && !self.findings.has_finding_for(self.runs.shown_id())
+            && !self.runs.is_heavy()
+            && self.is_settled()
     }
 
-    pub(crate) fn dialog(&self) -> Option<Dialog> {
-        self.dialog
+    pub(crate) fn misses_own_slo(&self) -> bool {
+        self.runs.summary().is_some_and(|summary| misses_own_slo(self.design(), summary))
     }
 
-    pub(crate) fn options(&self) -> &View {
-        &self.options
+    /// The numbers of the stage, starting with the headline metric. In a race, each comes from the first side that has it.
+    pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
+        let summaries = self.shown_summaries();
+        let metric = |id: &String| summaries.iter().copied().find_map(|summary| summary.metric(id));
+        self.screen.numbers.iter().filter_map(metric).collect()
     }
 
-    pub(crate) fn theme(&self) -> Theme {
-        self.preferences.theme
+    /// True if the states differ only in what the components at the cursor draw.
+    pub(crate) fn has_same_page(&self, other: &Self) -> bool {
+        let runs = |state: &Self| (state.stage().drawn_run(), state.stage().pictured_run());
+        self.screen == other.screen
+            && self.playback.is_playing() == other.playback.is_playing()
+            && self.figures.names() == other.figures.names()
+            && self.errors == other.errors
+            && runs(self) == runs(other)
     }
+}
 
-    pub(crate) fn is_embed(&self) -> bool {
-        self.options.is_embed
-    }
-
-    /// True if playback starts automatically. With Explore open, a scenario or a step begins as a still.
-    pub(super) fn autoplays(&self) -> bool {
-        self.section().is_none()
-            && !self.preferences.prefers_reduced_motion
-            && self.options.autoplay != Some(false)
-    }
+/// True if two findings have one sentence. It does not depend on the example.
+fn says_the_same(a: &FindingKey, b: &FindingKey) -> bool {
+    let facts = |key: &FindingKey| (key.run, key.before, discriminant(&key.brief.subject));
+    facts(a) == facts(b) && a.brief.subject.check() == b.brief.subject.check()
 }

@@ -2,14 +2,14 @@
 
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::internal::{StepScene, is_lab_design};
+use netsplit_session::internal::{Lesson, StepScene, Venue};
 use netsplit_session::session::{Design, LabStep, LinkRequest, OpenedLink};
 
 use super::change::TYPING_GESTURE;
 use super::history::{DesignOrigin, Snapshot, UndoHistory};
 use super::message::{
-    ComparisonMessage, EditsMessage, Effects, FiguresMessage, InspectorMessage, LessonMessage,
-    PlaybackMessage, RaceMessage, RunsMessage, SlidersMessage, StudiesMessage, WorkspaceMessage,
+    ComparisonMessage, EditsMessage, Effects, InspectorMessage, LessonMessage, PlaybackMessage,
+    RaceMessage, RunsMessage, SlidersMessage, StudiesMessage, ViewMessage, WorkspaceMessage,
     effects,
 };
 use super::opening::linked_run;
@@ -231,10 +231,16 @@ impl Settings {
                 RunsMessage::ScenarioReplaced,
                 InspectorMessage::Select(None),
                 StudiesMessage::Close,
-                FiguresMessage::Reset
+                ViewMessage::Figure(None)
             ]);
         }
         effects.extend(effects![PlaybackMessage::RecallFault, LessonMessage::Refresh]);
+        let step = self.lesson_position().step;
+        if step != before.lesson_position.step
+            && step.page_index().or(before.lesson_position.step.page_index()).is_some()
+        {
+            effects.push(self.present(step).into());
+        }
         effects
     }
 
@@ -256,19 +262,26 @@ impl Settings {
                 LessonMessage::Refresh,
                 RunsMessage::Start,
                 RaceMessage::Outdate(moved_control.clone()),
-                PlaybackMessage::FollowResult(moved_control.is_some()),
+                PlaybackMessage::Changed { by_control: moved_control.is_some() },
                 SlidersMessage::Outdate { moved: moved_control, is_new_gesture },
             ];
         }
         if current.race != before.race {
             effects.extend(effects![RaceMessage::Sync, RaceMessage::Outdate(None)]);
         }
+        if current.lesson_position.step != before.lesson_position.step
+            || current.seed != before.seed
+            || current.origin != before.origin
+            || current.race.is_active() && !before.race.is_active()
+        {
+            effects.push(PlaybackMessage::Release.into());
+        }
         let is_new_step = current.lesson_position.step != before.lesson_position.step
             || current.lesson_position.prepared != before.lesson_position.prepared;
         // Settings that a step prepares are not the reader's change, so they start no comparison.
         if current.is_other_design(before)
             || current.race.is_of_step()
-            || is_new_step && (!is_changed || self.awaits_target_change())
+            || is_new_step && (!is_changed || self.place(self.seed()).awaits_target_change())
         {
             effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
         }
@@ -401,13 +414,30 @@ impl Settings {
         self.original().locks().or(self.design().locks()).is_some()
     }
 
-    /// True unless the design is a built-in lab or the solution of a challenge.
-    pub(crate) fn is_own_design(&self) -> bool {
-        !is_lab_design(self.design()) && !self.is_challenge()
-    }
-
     pub(crate) fn lesson_position(&self) -> &LessonPosition {
         &self.history.current().lesson_position
+    }
+
+    /// The reader's place in a lesson whose texts describe runs with `story_seed`. To close the race of a step is to leave that step.
+    pub(super) fn place(&self, story_seed: u32) -> Lesson<'_> {
+        let position = self.lesson_position();
+        let has_left = !self.race().is_active()
+            && StepScene::of_race(self.design(), self.step_index()).is_some();
+        Lesson {
+            design: self.design(),
+            step: if has_left { Step::Introduction(0) } else { position.step },
+            pages: self.pages(),
+            described: if has_left { &position.base } else { &position.described },
+            prepared: position.prepared.as_deref().filter(|_| !has_left),
+            has_story_seed: self.seed() == story_seed,
+            lab: self.lab().map(|_| &**self.original()),
+            venue: Venue::Lesson,
+        }
+    }
+
+    /// The message that plays a step or page from its start.
+    pub(super) fn present(&self, step: Step) -> PlaybackMessage {
+        PlaybackMessage::Present(step, self.page_at(step).map(|page| page.clip.clone()))
     }
 
     /// The index of the current lesson step; `None` during the introduction.
@@ -424,16 +454,11 @@ impl Settings {
         **self.design() == *self.lesson_position().described
     }
 
-    /// True if the step's text is about a race, and the reader has closed it.
-    pub(super) fn has_closed_step_race(&self) -> bool {
-        !self.race().is_active() && StepScene::of_race(self.design(), self.step_index()).is_some()
-    }
-
     /// True once the reader has done the last step.
     pub(crate) fn is_lesson_finished(&self) -> bool {
         let step_count = self.design().outline.tries.len();
         self.step_index().is_some_and(|index| index as usize + 1 == step_count)
-            && !self.awaits_target_change()
+            && !self.place(self.seed()).awaits_target_change()
     }
 
     /// The last typed text that the worker has checked.

@@ -43,7 +43,7 @@ impl State {
 
     /// The name and label of each of the design's controls that the row lacks; `None` in an embed, which keeps its author's choice.
     pub(crate) fn addable_controls(&self) -> Option<Vec<(String, String)>> {
-        let row = (!self.view.is_embed()).then(|| self.own_controls())?;
+        let row = (!self.view.is_embed).then(|| self.own_controls())?;
         let mut controls = all_controls(self.design());
         controls.retain(|control| {
             row.iter().all(|shown| shown.name != control.name)
@@ -60,7 +60,7 @@ impl State {
         let summaries = self.shown_summaries();
         let topology = summaries.last().map_or(&unknown, |summary| &summary.topology);
         let exists = |end: &str| summaries.is_empty() || topology.has(end.trim_end_matches("/1"));
-        let names = self.view.options().controls.iter().flatten().chain(self.pins.added_sliders());
+        let names = self.view.controls.iter().flatten().chain(self.pins.added_sliders());
         names
             .filter_map(|name| PartSlider::parse(name).filter(|slider| slider.ends().all(exists)))
             .map(|slider| part_control(&slider, design, topology))
@@ -69,8 +69,8 @@ impl State {
 
     /// Sets a control. The slider of a part also joins the row.
     pub(super) fn set_control(&self, name: String, text: String, is_dragging: bool) -> Effects {
-        let mut listed = self.view.options().controls.iter().flatten();
-        let is_authors = self.view.is_embed() && listed.any(|other| control_name(other) == name);
+        let mut listed = self.view.controls.iter().flatten();
+        let is_authors = self.view.is_embed && listed.any(|other| control_name(other) == name);
         let joining = PartSlider::parse(&name).filter(|_| !is_authors);
         let mut effects = Effects::new();
         if self.race.is_active() {

@@ -4,14 +4,13 @@ use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::scenario::{ControlState, Widget};
 use netsplit_session::internal::{
-    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, Scale,
+    Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, Scale, Target,
 };
 use netsplit_session::session::Design;
 
 use super::State;
 use super::runs::Runs;
 use super::settings::Settings;
-use super::target::Target;
 use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug, Default)]

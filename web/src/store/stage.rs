@@ -3,9 +3,10 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_model::figures::{DIAGRAM, Figure};
+use netsplit_session::internal::simple_figure;
 
 use super::State;
-use super::figure::{FigureRules, Figures};
+use super::figure::Figures;
 use super::runs::{EarlyPicture, Runs};
 use crate::ui::shared::Shared;
 
@@ -13,7 +14,8 @@ use crate::ui::shared::Shared;
 #[derive(Clone, Copy)]
 pub(crate) struct Stage<'a> {
     figures: &'a Figures,
-    rules: FigureRules<'a>,
+    /// The screen's figure, followed by its substitutes.
+    figure_ids: [&'a str; 3],
     runs: &'a Runs,
     /// The time that an early frame must show; `None` if none is wanted.
     early_time: Option<f64>,
@@ -22,9 +24,14 @@ pub(crate) struct Stage<'a> {
 impl<'a> Stage<'a> {
     pub(super) fn of(state: &'a State) -> Self {
         let playback = &state.playback;
+        let place = state.place();
         Self {
             figures: &state.figures,
-            rules: FigureRules::new(&state.settings, &state.workspace, &state.findings),
+            figure_ids: [
+                &state.screen.figure,
+                place.figure(state.findings.suggested_figure(&place)),
+                simple_figure(state.design()),
+            ],
             runs: &state.runs,
             early_time: state.is_pending().then(|| playback.result_time()),
         }
@@ -32,18 +39,17 @@ impl<'a> Stage<'a> {
 
     /// Id or family of the figure to show.
     pub(crate) fn wanted_figure(self) -> &'a str {
-        self.figures.wanted_id(self.rules)
+        self.figures.first_offered(&self.figure_ids)
     }
 
     /// Id or family of the figure that is shown unless another is chosen.
     pub(crate) fn default_figure(self) -> &'a str {
-        self.figures.default_id(self.rules)
+        self.figures.first_offered(&self.figure_ids[1..])
     }
 
     /// True if a figure takes the place of the architecture diagram, even if the figure is still loading.
     pub(crate) fn shows_figure(self) -> bool {
-        let figure_id = self.wanted_figure();
-        figure_id != DIAGRAM && self.figures.may_offer(figure_id)
+        self.wanted_figure() != DIAGRAM
     }
 
     /// True if the wanted figure at this time has arrived with its run.
@@ -53,15 +59,6 @@ impl<'a> Stage<'a> {
             wanted_name == Some(&figure.name) && (figure.at - at).abs() < 1e-9
         };
         self.figures.run() == self.runs.shown_id() && self.figures.current().is_some_and(is_current)
-    }
-
-    /// The value of a link's `figure` parameter; `None` if the link opens this figure anyway. `implied` is the figure that the rest of the link
-    /// selects, if it is not the default.
-    pub(super) fn linked_figure(self, implied: Option<&str>) -> Option<&'a str> {
-        let implied = implied.unwrap_or_else(|| self.default_figure());
-        Some(self.wanted_figure()).filter(|id| {
-            *id != implied && self.figures.may_offer(id) && !self.figures.is_tentative()
-        })
     }
 
     /// The early picture, if it shows the wanted figure at the wanted time.

@@ -1,85 +1,19 @@
-//! The controls of a lesson step, and its target: the one change that the step asks the reader to make.
+//! The controls and the pages of a lesson step.
 
-use netsplit_model::scenario::{ControlState, Widget, read_json};
-use netsplit_session::internal::{StepScene, named_controls, raised_part_sliders};
-use netsplit_session::session::{Design, EditCommand, TrySetting};
+use netsplit_model::internal::View;
+use netsplit_model::scenario::ControlState;
+use netsplit_session::internal::{
+    Page, find_control, introduction, named_controls, step_settings, target_setting,
+};
+use netsplit_session::session::Design;
 
-use super::screen::Screen;
+use super::Step;
+use super::position::LessonPosition;
 use super::settings::Settings;
-use super::{FaultList, Step};
+use crate::ui::shared::Shared;
 
-/// The action that a step asks for.
-#[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Target {
-    /// Set a control to the value that this `ControlState` holds.
-    Control(Box<ControlState>),
-    /// Click this process or node, to start a fault there.
-    Part(String),
-}
-
-impl Target {
-    /// The value that this control should get, if it is the target.
-    pub(crate) fn value_of(&self, control: &ControlState) -> Option<String> {
-        match self {
-            Self::Control(target) if target.name == control.name => Some(target.text.clone()),
-            _ => None,
-        }
-    }
-}
-
-/// Finds a control by its name, or by the path of a parameter that a lesson step has changed.
-pub(crate) fn find_control<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
-    let setting = || design.try_settings().iter().find(|setting| setting.name == name);
-    let control = design.control(name).or_else(|| setting()?.parameter.as_ref());
-    control.filter(|control| control.editor != Widget::Part)
-}
-
-pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &TrySetting> {
-    design.try_settings().iter().filter(move |setting| Step::Try(setting.index) == step)
-}
-
-/// The process or node to click for a setting that adds a fault or changes a fault's target.
-pub(crate) fn clicked_part(setting: &TrySetting) -> Option<String> {
-    if setting.name.strip_prefix("faults.")?.ends_with(".target") {
-        return Some(setting.value.clone());
-    }
-    let fault = read_json(setting.value.as_bytes()).ok()?;
-    Some(fault["target"].as_str().or(fault["from"][0].as_str())?.to_owned())
-}
-
-/// True if the step asks for a click in the figure.
-pub(super) fn asks_for_click(design: &Design, step: Step) -> bool {
-    matches!(target_setting(design, step), Some((_, Target::Part(_))))
-}
-
-/// The setting that a step leaves to the reader.
-fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Target)> {
-    let setting = settings(step_design, step).find(|setting| setting.is_control)?;
-    // A race shows both values of its own difference at once, and has no single part to click.
-    if let Some(scene) = StepScene::of_race(step_design, step.step_index())
-        && (clicked_part(setting).is_some()
-            || scene.versus.iter().any(|(name, _)| *name == setting.name))
-    {
-        return None;
-    }
-    if let Some(part) = clicked_part(setting) {
-        return Some((setting, Target::Part(part)));
-    }
-    let control = find_control(step_design, &setting.name)
-        .filter(|control| control.is_changed() || setting.from.is_some())?;
-    Some((setting, Target::Control(Box::new(control.clone()))))
-}
-
-/// The edit that applies all of a step's settings except its target, which gives the run to compare the step with. `None` if the step has no target.
-pub(crate) fn preparation_edit(step_design: &Design, step: Step) -> Option<EditCommand> {
-    let (target, _) = target_setting(step_design, step)?;
-    let other_settings = settings(step_design, step).filter(|setting| setting.name != target.name);
-    Some(EditCommand::Change(
-        other_settings
-            .map(|setting| (setting.name.clone(), setting.value.clone()))
-            .chain(target.from.clone().map(|value| (target.name.clone(), value)))
-            .collect(),
-    ))
+pub(super) fn has_settings(design: &Design, step: Step) -> bool {
+    step_settings(design, step).next().is_some()
 }
 
 /// Returns `control` with its value in `design`. A design lists only changed parameters, so an unlisted control gets its original value.
@@ -90,75 +24,47 @@ fn with_current_value(design: &Design, control: &ControlState) -> ControlState {
 }
 
 impl Settings {
-    /// The target of the current step. On the home page, it is the lab's first fault.
-    fn step_target(&self) -> Option<Target> {
-        let position = self.lesson_position();
-        match position.step {
-            Step::Try(_) => Some(target_setting(&position.described, position.step)?.1),
-            Step::Page(_) => None,
-            Step::Introduction(_) => position
-                .prepared
-                .as_ref()
-                .and(FaultList::of(&position.described).first_target().map(Target::Part)),
-        }
+    pub(crate) fn pages(&self) -> &[Page] {
+        introduction(self.original())
     }
 
-    /// True if the target has the same value in both designs.
-    fn has_same_target_value(&self, target: &Target, other: &Design) -> bool {
-        match target {
-            Target::Control(control) => {
-                with_current_value(self.design(), control).text
-                    == with_current_value(other, control).text
-            }
-            Target::Part(_) => self.design().fault_list == other.fault_list,
-        }
+    pub(crate) fn page_index(&self) -> Option<u32> {
+        self.lesson_position().step.page_index()
     }
 
-    /// The target to highlight; `None` once the reader has made that change.
-    pub(super) fn pending_target(&self) -> Option<Target> {
-        let position = self.lesson_position();
-        let is_pending = |target: &Target| match target {
-            Target::Part(_) if self.has_moved_part_slider() => {
-                let faults = |design: &Design| FaultList::of(design).without_sliders();
-                position.prepared.as_deref().map(faults) == Some(faults(self.design()))
-            }
-            _ => !self.has_same_target_value(target, &position.described),
-        };
-        self.step_target().filter(is_pending)
+    pub(crate) fn page(&self) -> Option<&Page> {
+        self.page_at(self.lesson_position().step)
     }
 
-    fn has_moved_part_slider(&self) -> bool {
-        raised_part_sliders(self.design()).iter().any(|control| control.is_changed())
+    pub(super) fn page_at(&self, step: Step) -> Option<&Page> {
+        self.pages().get(step.page_index()? as usize)
     }
 
-    /// The setting that a click on the target applies, if entering the whole step would discard the reader's sliders.
-    pub(crate) fn clicked_setting(&self) -> Option<(String, String)> {
-        let position = self.lesson_position();
-        self.has_moved_part_slider().then(|| {
-            match target_setting(&position.described, position.step) {
-                Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
-                None => ("faults.0.enabled".to_owned(), "true".to_owned()),
-            }
-        })
+    /// The page with this index, or the question after the last page.
+    pub(super) fn page_or_question(&self, index: usize) -> Step {
+        if index < self.pages().len() { Step::Page(index as u32) } else { Step::Introduction(0) }
     }
 
-    /// True until the reader has changed the target of a prepared step.
-    pub(crate) fn awaits_target_change(&self) -> bool {
-        let prepared = self.lesson_position().prepared.as_ref();
-        prepared.is_some_and(|prepared| {
-            self.pending_target()
-                .is_some_and(|target| self.has_same_target_value(&target, prepared))
-        })
+    /// The position at a page or at the question.
+    pub(super) fn position_at(&self, step: Step) -> LessonPosition {
+        let base = &self.lesson_position().base;
+        let described = self.page_at(step).map_or(base.clone(), |page| page.design.clone().into());
+        LessonPosition { step, described, ..LessonPosition::start(base) }
+    }
+
+    /// The design in which no control counts as changed: the page's, or else the original.
+    pub(crate) fn defaults(&self) -> &Shared<Design> {
+        if self.page().is_some() { &self.lesson_position().described } else { self.original() }
     }
 
     /// Up to `count` controls that the step changes, with their current values, starting with the step's target. A page of the introduction has all that it lists.
-    pub(crate) fn step_controls(&self, count: usize, view: &Screen) -> Vec<ControlState> {
+    pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
         if let Some(page) = self.page() {
             return named_controls(self.design(), &page.controls).into_iter().cloned().collect();
         }
         // The page hides the control for a fault's target, because the reader clicks the process in the figure instead.
         let mut controls = self.all_step_controls();
-        controls.retain(|control| !control.name.ends_with(".target") || view.is_embed());
+        controls.retain(|control| !control.name.ends_with(".target") || view.is_embed);
         controls.truncate(count);
         controls
     }
@@ -168,8 +74,8 @@ impl Settings {
         let design = &self.lesson_position().described;
         let step = self.lesson_position().step;
         let target = target_setting(design, step).map(|(setting, _)| setting);
-        let keeps_all = settings(design, step).all(|setting| setting.is_kept);
-        let other_settings = settings(design, step)
+        let keeps_all = step_settings(design, step).all(|setting| setting.is_kept);
+        let other_settings = step_settings(design, step)
             .filter(|setting| Some(*setting) != target && (keeps_all || !setting.is_kept));
         let controls = target
             .into_iter()

@@ -3,7 +3,10 @@
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::session::OpenedLink;
 
-use super::message::{Effects, ErrorsMessage, FiguresMessage, ScreenMessage, effects};
+use super::message::{
+    Effects, ErrorsMessage, FindingsMessage, LayoutMessage, Message, PlaybackMessage, ViewMessage,
+    effects,
+};
 use crate::ui::shared::Shared;
 
 const INVALID_DRAFT_MESSAGE: &str =
@@ -46,12 +49,19 @@ impl Workspace {
         match message {
             WorkspaceMessage::Toggle(is_open) => {
                 self.notes = is_open.then(Shared::default);
-                let mut effects = effects![FiguresMessage::Choose(DIAGRAM.to_owned())];
-                effects.extend(is_open.then(|| ScreenMessage::OfferSettings.into()));
+                let mut effects = effects![
+                    ViewMessage::Figure(Some(DIAGRAM.to_owned())),
+                    PlaybackMessage::Release,
+                    FindingsMessage::Forget,
+                    Message::Adopt
+                ];
+                effects.extend(is_open.then(|| LayoutMessage::OfferSettings.into()));
                 return effects;
             }
             WorkspaceMessage::Leave => {
-                return Effects::from_iter(self.notes.take().map(|_| FiguresMessage::Reset.into()));
+                return Effects::from_iter(
+                    self.notes.take().map(|_| ViewMessage::Figure(None).into()),
+                );
             }
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
             WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,
@@ -72,7 +82,7 @@ impl Workspace {
                 self.shows_text = true;
                 return effects![
                     WorkspaceMessage::Toggle(true),
-                    ScreenMessage::ShowDialog(None),
+                    LayoutMessage::ShowDialog(None),
                     ErrorsMessage::Report(INVALID_DRAFT_MESSAGE.to_owned())
                 ];
             }

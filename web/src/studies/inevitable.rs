@@ -11,7 +11,7 @@ use super::{
     StudyCardProps, selection_handlers, shell_quote, status_with_button, use_links,
     use_scroll_into_view, use_task,
 };
-use crate::store::{Action, Dispatch, DispatchExt, Tab, Topic};
+use crate::store::{Action, Dispatch, Tab, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, scene};

@@ -11,7 +11,7 @@ use super::sweep::{means, metric_options, slider_options, truncation_warning, us
 use super::{
     StudyCardProps, selection_handlers, status_with_button, use_is_current, use_scroll_into_view,
 };
-use crate::store::{Action, Dispatch, DispatchExt, Topic};
+use crate::store::{Action, Dispatch, Topic};
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, scene};
 

@@ -20,7 +20,7 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::evidence::value::format_difference;
-use crate::store::{Action, Dispatch, DispatchExt, Study, Topic};
+use crate::store::{Action, Dispatch, Study, Topic};
 use crate::ui::focus::button_handlers;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::pointer;

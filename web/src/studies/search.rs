@@ -6,7 +6,7 @@ use super::trials::Trials;
 use super::{
     StudyCardProps, shell_quote, status_with_button, use_links, use_scroll_into_view, use_task,
 };
-use crate::store::{Action, DispatchExt, HistoryMode, Topic};
+use crate::store::{Action, HistoryMode, Topic};
 use crate::ui::copy::Snippet;
 use crate::workers::experiment::{ExperimentKind, Found};
 

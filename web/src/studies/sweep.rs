@@ -13,7 +13,7 @@ use super::{
     use_is_current, use_links, use_scroll_into_view, use_task,
 };
 use crate::controls::field::with_percent_sign;
-use crate::store::{self, Action, Dispatch, DispatchExt, Range, Topic};
+use crate::store::{self, Action, Dispatch, Range, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{input_value, labelled_dropdown, scene};

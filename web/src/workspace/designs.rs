@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, DispatchExt, HistoryMode, Ownership, State, StateHandle};
+use crate::store::{Action, Dispatch, HistoryMode, Ownership, State, StateHandle};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 

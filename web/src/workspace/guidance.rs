@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::browser::scripts;
 use crate::share::files;
 use crate::store::race::{FoundFix, RaceCommand};
-use crate::store::{Action, Dispatch, DispatchExt, Ownership};
+use crate::store::{Action, Dispatch, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::shared::Shared;

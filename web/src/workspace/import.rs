@@ -5,7 +5,7 @@ use netsplit_session::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;
-use crate::store::{Action, Dialog, Dispatch, DispatchExt, HistoryMode, Ownership};
+use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::shared::Shared;

@@ -17,7 +17,7 @@ use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
-use crate::store::{Action, Dispatch, DispatchExt, Section, StateHandle};
+use crate::store::{Action, Dispatch, Section, StateHandle};
 use crate::ui::focus::focus_after_render;
 use inline_field::InlineField;
 use palette::Palette;
@@ -51,7 +51,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
             <div class="panes">
                 if shows_text { { text::draw(state) } }
                 <div class="canvas-pane">
-                    { canvas::draw(state) }
+                    { state.at_cursor(canvas::draw) }
                     <div class="messages">
                         if !shows_text { { validation_errors(state, STALE_RESULTS_NOTICE) } }
                         if !messages.is_empty() {
@@ -61,7 +61,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
                 </div>
             </div>
             <div class="selection">
-                if state.inspector.selection().is_some() && state.view.section().is_none() {
+                if state.inspector.selection().is_some() && state.layout.section().is_none() {
                     <button type="button" onclick={dispatch.callback(|_| Action::Explore(Some(Section::Settings)))}>{ "All settings" }</button>
                 }
                 { selection::actions(state) }

@@ -4,7 +4,7 @@ use netsplit_session::internal::OperationChoice;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt};
+use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;

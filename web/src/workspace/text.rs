@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
-use crate::store::{Action, DispatchExt, StateHandle};
+use crate::store::{Action, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
 #[derive(Properties, PartialEq)]

@@ -6,7 +6,7 @@ use serde_json::json;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt};
+use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;

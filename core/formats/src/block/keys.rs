@@ -14,13 +14,15 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 10] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 12] = [
     "intro",
     "in-step",
     "changed-from",
     "example",
     "follow",
     "acted",
+    "check",
+    "fix",
     "tab",
     "stretch",
     "proof",

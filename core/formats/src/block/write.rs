@@ -19,7 +19,8 @@ pub fn block_text(link: &Link) -> String {
     let mut view = View::read(&link.view);
     let baseline = link.baseline();
     let shared = baseline.as_ref().and_then(|(first, _)| shared_design(link, first));
-    let shared = shared.as_ref().unwrap_or(&link.document);
+    // A step's answer describes the second side, so that side is the block's design.
+    let shared = shared.as_ref().filter(|_| view.step.is_none()).unwrap_or(&link.document);
     let lab = link
         .lab
         .as_ref()

@@ -7,7 +7,7 @@ use netsplit_replay::internal::Focus;
 pub const FOLLOW: &str = "follow";
 
 /// The link parameter for the time of the user's last injected fault, followed by the request on display, if any: `5.85s,5.82s,37`.
-pub const ACTED: &str = "acted";
+pub(crate) const ACTED: &str = "acted";
 
 /// Splits off a leading time.
 fn split_time(text: &str) -> Option<(Span, Option<&str>)> {
@@ -28,7 +28,7 @@ pub(crate) fn write_follow(focus: Focus) -> String {
 }
 
 /// Parses the value of [`ACTED`] into seconds and the request.
-pub fn read_acted(text: &str) -> Option<(f64, Option<Focus>)> {
+pub(crate) fn read_acted(text: &str) -> Option<(f64, Option<Focus>)> {
     let (time, focus_text) = split_time(text)?;
     let focus = focus_text.and_then(read_follow);
     (focus.is_some() == focus_text.is_some()).then_some((time.as_secs(), focus))

@@ -14,11 +14,15 @@ use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 use crate::story::figure_list_if_unknown;
+use crate::view::View;
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow` and `acted` are not listed.
+/// The maximum length of the statement of a fix, in characters.
+const LONGEST_FIX: usize = 400;
+
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow`, `acted`, `check` and `fix` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -28,8 +32,8 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", "heading", "explore", "example", INTRO, IN_STEP, CHANGED_FROM, FOLLOW, ACTED]
-        .contains(&name)
+    ["figure", "heading", "explore", "example", "check", "fix"].contains(&name)
+        || [INTRO, IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name)
         || VIEW_NAMES.contains(&name)
 }
 
@@ -77,9 +81,7 @@ impl Link {
 
     /// The playback range in seconds, if the link sets `from` or `to`.
     pub fn window(&self) -> Option<(f64, f64)> {
-        let [from, to] = ["from", "to"].map(|end| self.time_setting(end).map(Span::as_secs));
-        from.or(to)?;
-        Some((from.unwrap_or(0.0), to.unwrap_or(f64::INFINITY))).filter(|(from, to)| from < to)
+        View::read(&self.view).window()
     }
 
     fn time_setting(&self, name: &str) -> Option<Span> {
@@ -123,6 +125,15 @@ impl Link {
             "example" => Example::parse(value).is_none().then(|| {
                 "an example from a shared link, such as 5820000000-n37-k5e1f0a".to_owned()
             }),
+            "check" => {
+                let catalogue = netsplit_scenario::runner::catalogue();
+                let is_known =
+                    catalogue.verdicts.contains(&value) || catalogue.unit_of(value).is_some();
+                (!is_known)
+                    .then(|| "the id of a metric or verdict, such as availability".to_owned())
+            }
+            "fix" => (value.chars().count() > LONGEST_FIX)
+                .then(|| format!("a statement of at most {LONGEST_FIX} characters")),
             "controls" => self.validate_controls(value),
             "select" => self.validate_selection(value),
             "figure" => figure_list_if_unknown(
@@ -216,6 +227,8 @@ mod tests {
             ("from=5s&to=5s", "a time after `from` (5s)"),
             ("stretch=5s", "a time range such as 3.1s-3.4s"),
             ("stretch=5s-4s", "a time range"),
+            ("check=luck", "the id of a metric or verdict"),
+            (&format!("fix={}", "a".repeat(401)), "at most 400 characters"),
             ("step=9", "a suggested experiment"),
             ("intro=1", "no lab with an introduction"),
             ("in-step=0", "a suggested experiment"),

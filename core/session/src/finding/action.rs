@@ -3,6 +3,7 @@
 use netsplit_analysis::internal::Profile;
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Instant;
+use netsplit_model::internal::ReadersFault;
 use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
 use netsplit_replay::internal::{Episode, Focus, Query};
 use netsplit_replay::replay::Replay;
@@ -41,7 +42,8 @@ pub(super) fn is_on_message(
     summary: &Summary,
 ) -> bool {
     let faults = faults_of(document);
-    let span = brief.fault.and_then(|(acted_at, _)| readers_fault(summary, faults, acted_at));
+    let span =
+        brief.subject.fault().and_then(|(acted_at, _)| readers_fault(summary, faults, acted_at));
     span.and_then(|span| MessageRef::of(faults.get(span.origin as usize)?)).is_some()
 }
 
@@ -73,7 +75,7 @@ impl<'a> Action<'a> {
         replay: &'a Replay,
         profile: &'a Profile,
     ) -> Option<Self> {
-        let (acted_at, drawn) = brief.fault?;
+        let (acted_at, drawn) = brief.subject.fault()?;
         let span = readers_fault(profile.summary(), faults_of(document), acted_at)?;
         let at = Instant::from_secs(span.from);
         let reference = MessageRef::of(faults_of(document).get(span.origin as usize)?);
@@ -86,8 +88,8 @@ impl<'a> Action<'a> {
         Some(Self { document, replay, profile, index: span.origin, at, timing, focus })
     }
 
-    /// The value of [`FindingOptions::fault`] in this run, where a change of the settings may have moved the message.
-    pub(super) fn position(&self) -> (f64, Option<Focus>) {
+    /// The fault in this run, where a change of the settings may have moved the message.
+    pub(super) fn position(&self) -> ReadersFault {
         (self.at.as_secs(), self.focus)
     }
 

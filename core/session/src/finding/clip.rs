@@ -3,7 +3,7 @@
 mod rest;
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_replay::internal::{Episode, Example, Focus, Occurrence, Query};
+use netsplit_replay::internal::{Episode, Example, Focus, LINK_PRECISION, Occurrence, Query};
 use netsplit_scenario::internal::ResolvedPage;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -57,7 +57,7 @@ impl Clip {
     /// The loop around the stated time, until the finding is known.
     pub fn provisional(design: &Design, brief: &FindingOptions) -> Self {
         let timing = ClipTiming::of(design, brief);
-        match brief.example {
+        match brief.subject.example() {
             Some(example) => timing.clip_for_example(example, None),
             None => timing.clip_without_witness(),
         }
@@ -143,6 +143,12 @@ impl Clip {
         Query { id, is_playing, focus: focus.filter(|_| example.is_none()), example }.to_string()
     }
 
+    /// True for an instant of the loop, at the precision of a link.
+    pub fn includes(&self, at: f64) -> bool {
+        let margin = Span(LINK_PRECISION).as_secs();
+        (self.range.0 - margin..=self.range.1 + margin).contains(&at)
+    }
+
     /// True if the figure shows the loop's example at this instant.
     pub fn covers(&self, at: f64, is_playing: bool) -> bool {
         let from = if is_playing { self.range.0 } else { self.range.0.max(self.focus_range.0) };
@@ -172,7 +178,8 @@ pub(super) struct ClipTiming<'a> {
 
 impl<'a> ClipTiming<'a> {
     pub(super) fn of(design: &'a Design, brief: &FindingOptions) -> Self {
-        let step = brief.step.filter(|_| brief.fault.is_none() && brief.check.is_none());
+        let is_check = brief.subject.check().is_some();
+        let step = brief.step.filter(|_| brief.subject.fault().is_none() && !is_check);
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
         let described = step
             .filter(|_| brief.window.is_none())
@@ -181,7 +188,7 @@ impl<'a> ClipTiming<'a> {
         let mut timing = Self {
             design,
             moment: stated.unwrap_or(design.first_moment),
-            is_stated: design.has_opening_time && brief.check.is_none() || stated.is_some(),
+            is_stated: design.has_opening_time && !is_check || stated.is_some(),
             is_described: described.is_some(),
             start: step.and_then(step_time),
             latest_end: design.outline.duration,
@@ -203,7 +210,7 @@ impl<'a> ClipTiming<'a> {
             timing.latest_end =
                 timing.latest_end.min(next_event_time - (next_event_time - start) / 1e3);
         }
-        if let Some((at, drawn)) = brief.fault {
+        if let Some((at, drawn)) = brief.subject.fault() {
             let start = (at - timing.playback_second() / 2.0).max(0.0);
             (timing.moment, timing.is_stated) = (at, true);
             let later_starts = design.fault_starts.iter().copied().filter(|start| *start > at);

@@ -1,16 +1,12 @@
 //! Keeps the example of a screen when a setting changes, and tells whether it shows the harm that the statement speaks of.
 
 use netsplit_analysis::internal::{Attribution, Profile};
-use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::{Example, drawing, occurrence};
 use netsplit_scenario::internal::cause::{Harm, Part, Witness};
 
 use super::clip::Clip;
-use super::witness::{WitnessPicker, focus_of};
-
-/// The number of witnesses among which the figure must be able to draw one.
-const MAX_WITNESSES_TRIED: usize = 6;
+use super::witness::WitnessPicker;
 
 impl WitnessPicker<'_> {
     /// The loop of an example that was chosen in another run.
@@ -36,18 +32,6 @@ impl WitnessPicker<'_> {
         clip.focus = clip.focus.map(|focus| if drawn.is_some() { example.focus } else { focus });
         clip.set_example(example, still);
         clip
-    }
-
-    /// True if the figure can draw an occurrence of a cause.
-    pub(super) fn can_show(&self, cause: &Attribution) -> bool {
-        let mut witnesses = cause.witnesses.clone();
-        let moment = Instant::from_secs(self.timing.moment);
-        sort::by_key(&mut witnesses, |witness| witness.at.0.abs_diff(moment.0));
-        witnesses.iter().take(MAX_WITNESSES_TRIED).any(|witness| {
-            let focus = focus_of(self.replay.recording(), *witness, false);
-            self.timing.can_show((focus.at.as_secs(), witness.at.as_secs()))
-                && self.episode(focus).is_some()
-        })
     }
 }
 

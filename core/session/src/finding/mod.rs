@@ -1,6 +1,6 @@
 //! The finding of a screen: the run that it is compared with, the metric, and the cause with its witness.
 //!
-//! The finding determines the headline metric, the sentence, the figure, the figure's example and the playback loop, both on the page and in posters.
+//! The finding is the measured part of a screen: the sentence, the figure, its example and its loop. [`crate::screen`] decides what is shown.
 //!
 //! | module | job |
 //! |---|---|
@@ -9,7 +9,8 @@
 //! | `mechanisms` | maps a cause to its figure and its setting |
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
-//! | `example` | keeps that occurrence when a setting changes |
+//! | `example` | keeps that occurrence when a setting changes, and offers a more telling one |
+//! | `endings` | compares how an operation ends in two runs |
 //! | `page` | keeps the time range of a page of an introduction |
 //! | `action` | follows the operation that the reader's fault hits |
 //! | `outcome` | says what happened to that operation |
@@ -18,6 +19,7 @@
 
 pub(crate) mod action;
 pub(crate) mod clip;
+mod endings;
 mod example;
 mod mechanisms;
 pub(crate) mod opening;
@@ -34,9 +36,8 @@ use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
-use netsplit_model::internal::{ACTED, IN_STEP, View, read_acted};
-use netsplit_model::link::Link;
-use netsplit_replay::internal::{Example, Focus, Highlight, set_highlight};
+use netsplit_model::internal::Subject;
+use netsplit_replay::internal::{Example, Highlight, set_highlight};
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::{Lesson, ResolvedPage, is_lab};
 use netsplit_scenario::runner::Run;
@@ -51,33 +52,39 @@ use search::FindingSearch;
 use statement::StatementTopic;
 
 /// The choices of the author and the reader, which a finding respects.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FindingOptions {
     /// The index of the story's step.
     pub step: Option<u32>,
     /// The index of the page of the introduction.
     pub page: Option<u32>,
-    /// True if the screen shows the lab's opening statement.
-    pub is_opening: bool,
+    /// What the screen is about, as [`crate::screen::Lesson::subject`] has resolved it.
+    pub subject: Subject,
     /// The ids of the preferred metrics. The screen has the first two that the run measures.
     pub metrics: Vec<String>,
     /// The figure, if it is not the step's or the story's.
     pub figure: Option<String>,
     /// The time range to play, in seconds.
     pub window: Option<(f64, f64)>,
-    /// The time of the reader's last fault in seconds, and the request that was drawn then.
-    pub fault: Option<(f64, Option<Focus>)>,
-    /// The metric or verdict of the failed check whose witness the reader has asked for.
-    pub check: Option<String>,
-    /// True if the screen shows the step's answer or the page's caption, so that no sentence needs other seeds.
-    pub is_answered: bool,
-    /// The example to keep. No witness is searched then.
-    pub example: Option<Example>,
-    /// True if the reader has asked to see the harm that the statement speaks of.
-    pub wants_harm: bool,
+}
+
+impl Default for FindingOptions {
+    fn default() -> Self {
+        Self::about(Subject::Diagnosis)
+    }
 }
 
 impl FindingOptions {
+    /// No choice but the subject.
+    pub fn about(subject: Subject) -> Self {
+        Self { step: None, page: None, subject, metrics: Vec::new(), figure: None, window: None }
+    }
+
+    /// True if the loop follows the reader's fault or check, or the author's time range.
+    fn leaves_lesson(&self) -> bool {
+        matches!(self.subject, Subject::Action(..) | Subject::Check(_)) || self.window.is_some()
+    }
+
     /// The lesson keys of the step, or else of a lab's opening.
     pub(crate) fn lesson(&self, document: &Document) -> Option<Lesson> {
         let is_question = self.page.is_none() && is_lab(document);
@@ -88,31 +95,8 @@ impl FindingOptions {
     }
 
     /// The page of the introduction.
-    pub fn written_page(&self, document: &Document) -> Option<ResolvedPage> {
+    fn written_page(&self, document: &Document) -> Option<ResolvedPage> {
         self.page.and_then(|index| ResolvedPage::all(document).into_iter().nth(index as usize))
-    }
-
-    /// The choices that a link makes.
-    pub fn of(link: &Link) -> Self {
-        let step = link.shown("step").or(link.shown(IN_STEP));
-        Self {
-            step: step.and_then(|number| number.parse::<u32>().ok()?.checked_sub(1)),
-            page: View::read(&link.view).page_index(),
-            is_opening: false,
-            metrics: link
-                .shown("tiles")
-                .into_iter()
-                .flat_map(|ids| ids.split(','))
-                .map(str::to_owned)
-                .collect(),
-            figure: link.shown("figure").map(str::to_owned),
-            window: link.window(),
-            fault: link.shown(ACTED).and_then(read_acted),
-            check: None,
-            is_answered: false,
-            example: link.shown("example").and_then(Example::parse),
-            wants_harm: false,
-        }
     }
 }
 
@@ -139,8 +123,12 @@ pub struct Finding {
     pub defaults: Vec<Caveat>,
     /// The diagnosis of a custom design that fails an SLO or, unless it is compared, has another symptom. It takes the place of `says`.
     pub diagnosis: Option<ShownDiagnosis>,
-    /// True if the statement speaks of a harm that the loop does not show, although the figure could.
-    pub hides_harm: bool,
+    /// True if the last change has clearly moved a result, or the operation that the reader's fault hits.
+    pub has_effect: bool,
+    /// An example of the harm that the statement speaks of, if the kept example does not show it.
+    pub harm_example: Option<Example>,
+    /// The first operation that the last change has affected, if it has left the kept example as it was.
+    pub changed_example: Option<Example>,
     /// The playback loop.
     pub clip: Clip,
 }
@@ -183,6 +171,8 @@ pub(crate) struct FindingJob {
     inputs: FindingInputs,
     study: ChangeStudy,
     diagnosing: Diagnosing,
+    /// False while no sentence is needed, so that no other seed has to confirm the change.
+    confirms_change: bool,
 }
 
 /// The inputs of a finding.
@@ -190,16 +180,23 @@ pub(crate) struct FindingInputs {
     document: Document,
     design: Arc<Design>,
     brief: FindingOptions,
-    is_comparison: bool,
     /// The design and the seed before the last change.
     before: Option<(Document, u32)>,
 }
 
 impl FindingInputs {
+    fn is_comparison(&self) -> bool {
+        self.before.is_some()
+    }
+
     /// True for a custom design, unless it passes its SLOs and the screen explains a change.
     fn needs_diagnosis(&self, summary: &Summary) -> bool {
-        !is_lab(&self.document) && (!self.is_comparison || summary.outcome() == CheckOutcome::No)
+        !is_lab(&self.document) && (!self.is_comparison() || summary.outcome() == CheckOutcome::No)
     }
+}
+
+fn seed_of(run: &Run) -> u32 {
+    run.recording.seed().unwrap_or_default().0 as u32
 }
 
 impl Finder {
@@ -214,15 +211,27 @@ impl Finder {
         before: Option<&Document>,
         brief: &FindingOptions,
     ) -> Result<Finding, Issues> {
-        let seed = run.recording.seed().unwrap_or_default().0 as u32;
+        self.find_since(document, run, before.map(|before| (before, seed_of(run))), brief)
+    }
+
+    /// Like [`Self::find`], for an earlier run with its own seed.
+    ///
+    /// # Errors
+    /// If a document is invalid.
+    pub fn find_since(
+        &mut self,
+        document: &Document,
+        run: &Run,
+        before: Option<(&Document, u32)>,
+        brief: &FindingOptions,
+    ) -> Result<Finding, Issues> {
         let mut brief = brief.clone();
         if brief.metrics.is_empty() {
             let outline = crate::session::Outline::of(&*document.scenario()?);
             brief.metrics = brief.written_page(document).map_or_else(Vec::new, |page| page.tiles);
             brief.metrics.extend(subjects::opening_metrics(&outline, brief.step, &run.summary));
         }
-        let before = before.map(|before| (before, seed));
-        let mut job = FindingJob::new((document, seed), before, brief, &mut self.store)?;
+        let mut job = FindingJob::new((document, seed_of(run)), before, brief, &mut self.store)?;
         self.store.insert(job.study.shown_run(1), Arc::clone(&run.recording));
         loop {
             if let Some(finding) = job.advance(u32::MAX, &mut self.store) {
@@ -249,17 +258,16 @@ impl FindingJob {
         study.taught_cause =
             brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
         store.pin(&study.shown_run(1).key);
-        let is_comparison = before.is_some();
         let before = before.map(|(document, seed)| (document.clone(), seed));
-        let inputs =
-            FindingInputs { document: document.clone(), design, brief, is_comparison, before };
-        Ok(Self { inputs, study, diagnosing: Diagnosing::NotStarted })
+        let confirms_change = !brief.subject.is_written();
+        let inputs = FindingInputs { document: document.clone(), design, brief, before };
+        Ok(Self { inputs, study, diagnosing: Diagnosing::NotStarted, confirms_change })
     }
 
     /// Simulates up to `events` events, and returns the finding once it is complete.
     pub(crate) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Finding> {
-        let Self { inputs, study, diagnosing } = self;
-        let shown_side = usize::from(inputs.is_comparison);
+        let Self { inputs, study, diagnosing, confirms_change } = self;
+        let shown_side = usize::from(inputs.is_comparison());
         let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
         let recording = &shown.recorded.as_ref()?.recording;
         let is_complete = recording.truncated.is_none() && recording.sampled == 0;
@@ -285,9 +293,9 @@ impl FindingJob {
         let is_on_message = study.shown_profile(shown_side).is_some_and(|profile| {
             action::is_on_message(&inputs.document, &inputs.brief, profile.summary())
         });
-        let change = if !inputs.is_comparison {
+        let change = if !inputs.is_comparison() {
             Change::default()
-        } else if inputs.brief.is_answered || is_on_message {
+        } else if !*confirms_change || is_on_message {
             study.trace(0, events, store).then(|| study.unconfirmed_change().unwrap_or_default())?
         } else {
             study.advance(events, store)?
@@ -306,13 +314,13 @@ impl FindingJob {
             .with_diagnosis(diagnosed);
         let finding = search.build_finding(&change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
-        if inputs.brief.is_answered
+        if !*confirms_change
             && inputs.brief.step.is_some()
             && is_lab(&inputs.document)
             && finding.cause != study.taught_cause
         {
-            inputs.brief.is_answered = false;
-            inputs.brief.example = None;
+            *confirms_change = true;
+            inputs.brief.subject = Subject::Written(None);
             return None;
         }
         Some(finding)

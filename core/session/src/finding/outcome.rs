@@ -9,15 +9,16 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_replay::internal::{Ending, FinalState, Focus, episode};
+use netsplit_replay::internal::{Ending, FinalState};
 use netsplit_replay::replay::Replay;
-use netsplit_scenario::internal::cause::{Vacancy, stale_reads, vacancies};
+use netsplit_scenario::internal::cause::{Vacancy, vacancies};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::action::{Action, ActionScene};
-use super::statement::Statement;
+use super::endings::{Endings, final_state};
+use super::statement::Sentence;
 use crate::message_fault::faults_of;
 
 /// The outcome and duration of one operation, each in the run that it is compared with and then in the run on screen.
@@ -51,7 +52,7 @@ impl Action<'_> {
         scene: Option<&ActionScene>,
         before: Option<&(Document, u32)>,
         store: &RunStore,
-    ) -> Option<Statement> {
+    ) -> Option<Sentence> {
         let is_on_message = self.timing.is_some();
         if !is_on_message && !scene?.episode.is_excerpt {
             return None;
@@ -67,7 +68,7 @@ impl Action<'_> {
         }
         let Some(reference) = self.run_without_fault(store) else {
             let says = "The run without this fault was truncated, so its effect is unknown.";
-            return is_on_message.then(|| Statement::plain(says.to_owned()));
+            return is_on_message.then(|| Sentence::plain(says.to_owned()));
         };
         match self.endings(figure, scene, &reference) {
             Some(endings @ [with, without]) => {
@@ -84,13 +85,11 @@ impl Action<'_> {
         scene: Option<&ActionScene>,
         reference: &ReferenceRun,
     ) -> Option<[Ending; 2]> {
-        let has_stale_reads = self.profile.summary().metric("stale_reads").is_some();
         let shown = (self.profile.plan(), self.replay);
         let other = (&*reference.plan, &reference.replay);
-        let endings_of = |focus: Focus| {
-            let ending_in = |run| ending(run, figure, focus, has_stale_reads);
-            Some([ending_in(shown)?, ending_in(other)?])
-        };
+        let [now, then] = [shown, other].map(|run| Endings::of(run, self.profile));
+        let endings_of =
+            |focus| Some([now.in_figure(figure, focus)?, then.in_figure(figure, focus)?]);
         // A quorum figure also draws a later read, which a write's fault may have made stale.
         let drawn = scene.and_then(|scene| endings_of(scene.drawing.focus?));
         let changed = drawn.filter(|[now, then]| final_state(now) != final_state(then));
@@ -110,7 +109,7 @@ impl Action<'_> {
         scene: Option<&ActionScene>,
         [now, then]: [Ending; 2],
         is_later_change: bool,
-    ) -> Statement {
+    ) -> Sentence {
         let mut statement = self.with_loss(scene, &describe_endings(now, then, is_later_change));
         let seconds = |ending: Ending| ending.result.map(|(_, span)| span.as_secs());
         statement.topic.operation = Some(OperationResult {
@@ -126,11 +125,7 @@ impl Action<'_> {
     }
 
     /// The statement for a message that serves no single operation, such as a heartbeat.
-    fn describe_failures(
-        &self,
-        scene: Option<&ActionScene>,
-        reference: &ReferenceRun,
-    ) -> Statement {
+    fn describe_failures(&self, scene: Option<&ActionScene>, reference: &ReferenceRun) -> Sentence {
         let with = failed_requests(self.replay.recording());
         let effect = match with.cmp(&failed_requests(reference.replay.recording())) {
             Ordering::Less => "Fewer requests fail than without this fault.",
@@ -143,9 +138,9 @@ impl Action<'_> {
     }
 
     /// Puts the lost message before its effect, with its sender and receiver if they fit.
-    fn with_loss(&self, scene: Option<&ActionScene>, effect: &str) -> Statement {
+    fn with_loss(&self, scene: Option<&ActionScene>, effect: &str) -> Sentence {
         let Some(ActionScene { lost_message: Some(lost), drawing, .. }) = scene else {
-            return Statement::plain(effect.to_owned());
+            return Sentence::plain(effect.to_owned());
         };
         // Only within a request is a later message of the same kind a repetition.
         let is_repeated = self.focus.is_some_and(|focus| focus.request.is_some())
@@ -158,7 +153,7 @@ impl Action<'_> {
             format!("{} was lost{rest}. {effect}", lost.title()),
             format!("\u{201c}{}\u{201d} was lost{rest}. {effect}", lost.name),
         ];
-        Statement::plain(first_that_fits(&wordings, effect))
+        Sentence::plain(first_that_fits(&wordings, effect))
     }
 
     /// `None` if the run is truncated.
@@ -230,36 +225,6 @@ fn election((plan, replay): (&Plan, &Replay), store: &str, at: Instant) -> Optio
         let result = (to < recording.end).then(|| (FinalState::Succeeded, to - from));
         (from..=to).contains(&at).then_some(Ending { noun: "election", result })
     })
-}
-
-/// How a request, or its transaction, ended; `None` if the run lacks that request.
-fn ending(
-    (plan, replay): (&Plan, &Replay),
-    figure: &str,
-    focus: Focus,
-    has_stale_reads: bool,
-) -> Option<Ending> {
-    let recording = replay.recording();
-    let id = focus.request.filter(|id| Focus::request(recording, *id) == Some(focus))?;
-    if let Some(ending) = episode(replay, figure, focus).and_then(|episode| episode.transaction) {
-        return Some(ending);
-    }
-    let request = &recording.operations[id as usize];
-    let facts = EvaluationContext::new(plan, recording);
-    let mut stores = (0..plan.shape.traits.len()).filter(|node| plan.shape.traits[*node].is_store);
-    let is_stale = |store| stale_reads(&facts, store).iter().any(|(read, _)| *read == id);
-    let state = if !request.is_success() {
-        FinalState::Failed
-    } else if has_stale_reads && stores.any(is_stale) {
-        FinalState::Stale
-    } else {
-        FinalState::Succeeded
-    };
-    Some(Ending { noun: request.kind.word(), result: request.latency().map(|span| (state, span)) })
-}
-
-fn final_state(ending: &Ending) -> Option<FinalState> {
-    ending.result.map(|(state, _)| state)
 }
 
 fn verb(state: FinalState) -> &'static str {

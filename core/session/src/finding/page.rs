@@ -12,15 +12,14 @@ impl WitnessPicker<'_> {
     /// its messages then no longer fit the range, so all of it plays.
     pub(super) fn page_clip(&self, inputs: &FindingInputs) -> Option<Clip> {
         let FindingInputs { document, brief, .. } = inputs;
-        let is_elsewhere = brief.fault.is_some() || brief.check.is_some() || brief.window.is_some();
-        let index = brief.page.filter(|_| !is_elsewhere)?;
+        let index = brief.page.filter(|_| !brief.leaves_lesson())?;
         let (_, mut clip) = Clip::introduction(document).into_iter().nth(index as usize)?;
         let still = Instant::from_secs(clip.still);
-        let kept = brief.example.filter(|_| !brief.is_answered);
+        let kept = brief.subject.example();
         if kept.is_some_and(|example| example.moment != Some(still)) {
             return None;
         }
-        if !brief.is_answered {
+        if !brief.subject.is_written() {
             // The callout explains what the reader has changed.
             clip = clip.resting(true);
         }

@@ -4,8 +4,9 @@ use netsplit_analysis::internal::{Attribution, Change, Profile, RunStore, unset_
 use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Polarity, Summary};
 use netsplit_base::time::Instant;
+use netsplit_model::internal::Subject;
 use netsplit_replay::internal::drawing::Style;
-use netsplit_replay::internal::{Focus, SYSTEM};
+use netsplit_replay::internal::{Example, Focus, SYSTEM};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
 use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab};
@@ -15,9 +16,10 @@ use super::clip::{Clip, ClipTiming};
 use super::example::shows;
 use super::mechanisms::{self, CauseLocation};
 use super::opening::DiagnosedRun;
-use super::statement::Statement;
+use super::statement::Sentence;
 use super::witness::{WitnessPicker, focus_of};
-use super::{Finding, FindingInputs, FindingOptions, subjects};
+use super::{Finding, FindingInputs, subjects};
+use crate::session::checks::checks;
 
 /// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
 type CandidateCause = (Attribution, Option<String>);
@@ -42,8 +44,8 @@ impl<'a> FindingSearch<'a> {
     ) -> Self {
         let outline = &question.design.outline;
         let brief = &question.brief;
-        let mut subjects = match &brief.check {
-            Some(subject) => vec![subject.clone()],
+        let mut subjects = match brief.subject.check() {
+            Some(subject) => vec![subject.to_owned()],
             None => subjects::highlighted_ids(outline, brief.step),
         };
         if let Some(summary) = shown.map(Profile::summary).filter(|_| subjects.is_empty()) {
@@ -79,10 +81,9 @@ impl<'a> FindingSearch<'a> {
 
     /// Makes the screen show a diagnosis, unless it is about a change, a step or another check.
     pub(super) fn with_diagnosis(mut self, diagnosed: Option<DiagnosedRun<'a>>) -> Self {
-        let FindingInputs { brief, is_comparison, .. } = self.inputs;
-        if let Some(run) =
-            diagnosed.filter(|_| !is_comparison && brief.step.is_none() && brief.check.is_none())
-        {
+        let brief = &self.inputs.brief;
+        let is_about_run = brief.step.is_none() && brief.subject.check().is_none();
+        if let Some(run) = diagnosed.filter(|_| is_about_run && !self.inputs.is_comparison()) {
             self.subject_ids = vec![run.diagnosis.subject.clone()];
         }
         Self { diagnosed, ..self }
@@ -103,10 +104,12 @@ impl<'a> FindingSearch<'a> {
         let action = self
             .shown_profile
             .and_then(|profile| Action::of(document, brief, self.replay, profile));
-        let fault = action.as_ref().map(Action::position).or(brief.fault);
-        let timing =
-            ClipTiming::of(&self.inputs.design, &FindingOptions { fault, ..brief.clone() })
-                .preferring(self.shown_diagnosis().and_then(DiagnosedRun::moment));
+        let mut timed = brief.clone();
+        if let Some(action) = &action {
+            timed.subject = Subject::Action(action.position(), None);
+        }
+        let timing = ClipTiming::of(&self.inputs.design, &timed)
+            .preferring(self.shown_diagnosis().and_then(DiagnosedRun::moment));
         let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
@@ -120,15 +123,18 @@ impl<'a> FindingSearch<'a> {
         let explained_cause = selected.or(candidates.first().filter(|_| timing.start.is_none()));
         let scene = action.as_ref().and_then(|action| action.scene(&picker));
         let before = self.inputs.before.as_ref();
-        let Statement { says, is_better, topic } = action
+        let outcome = action
             .as_ref()
-            .and_then(|action| action.statement(&figure, scene.as_ref(), before, store))
+            .and_then(|action| action.statement(&figure, scene.as_ref(), before, store));
+        let has_effect =
+            outcome.is_some() || change.subject.is_some() && !self.has_only_other_slos();
+        let Sentence { says, is_better, topic } = outcome
             .unwrap_or_else(|| self.run_statement(change, explained_cause))
             .with_missing_message_notice(document);
         let acted = action.zip(scene);
-        let (clip, hides_harm) =
+        let (clip, harm_example) =
             match acted.and_then(|(action, scene)| action.clip(&picker, &scene)) {
-                Some(clip) => (clip, false),
+                Some(clip) => (clip, None),
                 None => self.final_clip(&picker, clip, harm.filter(|_| topic.cause.is_some())),
             };
         Finding {
@@ -150,29 +156,48 @@ impl<'a> FindingSearch<'a> {
                 .map(Mechanism::name),
             is_cure: selected.is_some_and(|(attribution, _)| attribution.is_before),
             setting: location.and_then(|location| location.relevant_setting_path(document)),
+            changed_example: self.changed_example(&picker, store),
             figure,
-            hides_harm,
+            has_effect,
+            harm_example,
             clip,
         }
     }
 
+    /// True if the last change has edited the SLOs of the same run. That moves the error budget, which is no result of the design.
+    fn has_only_other_slos(&self) -> bool {
+        let summaries = self.baseline_profile.map(Profile::summary).zip(self.summary());
+        summaries
+            .is_some_and(|(old, new)| old.routes == new.routes && old.objectives != new.objectives)
+    }
+
+    /// The operation to follow after a drag that has not changed the kept example.
+    fn changed_example(&self, picker: &WitnessPicker<'_>, store: &RunStore) -> Option<Example> {
+        let Subject::Example(kept) = self.inputs.brief.subject else { return None };
+        let (document, seed) = self.inputs.before.as_ref()?;
+        let (plan, recording) = store.recording(document, *seed)?;
+        let earlier = Replay::new(plan, recording);
+        let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };
+        anywhere.first_changed(kept, self.shown_profile?, (self.baseline_profile?.plan(), &earlier))
+    }
+
     /// The effect of the last change, or else the cause of the run's own result.
-    fn run_statement(&self, change: &Change, cause: Option<&CandidateCause>) -> Statement {
+    fn run_statement(&self, change: &Change, cause: Option<&CandidateCause>) -> Sentence {
         match cause {
-            _ if self.inputs.is_comparison => {
-                Statement::of_change(change, [self.baseline_profile, self.shown_profile])
+            _ if self.inputs.is_comparison() => {
+                Sentence::of_change(change, [self.baseline_profile, self.shown_profile])
             }
             Some((cause, Some(reason))) => {
-                Statement::of_cause(reason.clone(), cause, self.shown_profile)
+                Sentence::of_cause(reason.clone(), cause, self.shown_profile)
             }
-            _ => Statement::plain(self.slo_result_text().unwrap_or_default()),
+            _ => Sentence::plain(self.slo_result_text().unwrap_or_default()),
         }
     }
 
     /// The diagnosis, if the screen is about its subject.
     fn shown_diagnosis(&self) -> Option<DiagnosedRun<'a>> {
         self.diagnosed.filter(|run| {
-            !self.inputs.is_comparison && self.subject_ids.first() == Some(&run.diagnosis.subject)
+            !self.inputs.is_comparison() && self.subject_ids.first() == Some(&run.diagnosis.subject)
         })
     }
 
@@ -210,8 +235,8 @@ impl<'a> FindingSearch<'a> {
                 && !picker.timing.is_described
                 && first.is_some_and(|(cause, _)| shows(clip, cause, self.shown_profile))
         };
-        let kept = brief.example.map(|example| picker.kept_clip(example));
-        if let Some(clip) = kept.filter(|clip| !brief.is_answered || suits_answer(clip)) {
+        let kept = brief.subject.example().map(|example| picker.kept_clip(example));
+        if let Some(clip) = kept.filter(|clip| !brief.subject.is_written() || suits_answer(clip)) {
             return (first, Some(clip));
         }
         let (selected, clip) = candidates
@@ -221,59 +246,47 @@ impl<'a> FindingSearch<'a> {
         (selected, self.requested_clip(picker).or(clip))
     }
 
-    /// The loop of the screen, and whether it hides the statement's `harm`.
+    /// The loop of the screen, and an example of the statement's `harm` if the loop lacks it.
     fn final_clip(
         &self,
         picker: &WitnessPicker<'_>,
         chosen: Option<Clip>,
         harm: Option<&Attribution>,
-    ) -> (Clip, bool) {
-        let brief = &self.inputs.brief;
+    ) -> (Clip, Option<Example>) {
+        let clip = chosen.or_else(|| self.violation_clip(picker));
+        let mut clip = self.within_triggers(picker, clip.unwrap_or_else(|| picker.default_clip()));
+        if let Some(lesson) = self.written_lesson() {
+            let clip = picker.with_example(picker.at_own_moment(clip));
+            return (picker.with_rest(clip, lesson.callout), None);
+        }
+        let is_kept = clip.example().is_some() && !self.inputs.brief.subject.is_written();
         let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };
-        let clip = harm
-            .filter(|_| brief.wants_harm)
-            .and_then(|cause| self.clip_for_cause(&anywhere, cause))
-            .or(chosen)
-            .or_else(|| self.violation_clip(picker))
-            .unwrap_or_else(|| picker.default_clip());
-        let mut clip = self.within_triggers(picker, clip);
-        let written = self.written_lesson();
-        if written.is_some() {
-            clip = picker.at_own_moment(clip);
-        }
-        let is_kept = clip.example().is_some()
-            && !brief.is_answered
-            && !brief.is_opening
-            && !brief.wants_harm;
-        let hides_harm = harm.is_some_and(|cause| {
-            is_kept && !shows(&clip, cause, self.shown_profile) && anywhere.can_show(cause)
-        });
+        let offer =
+            harm.filter(|cause| is_kept && !shows(&clip, cause, self.shown_profile)).and_then(
+                |cause| anywhere.with_example(self.clip_for_cause(&anywhere, cause)?).example(),
+            );
         clip = picker.with_example(clip);
-        if let Some(lesson) = written {
-            clip = picker.with_rest(clip, lesson.callout);
-        }
-        (clip, hides_harm)
+        let offer = offer.filter(|example| Some(*example) != clip.example());
+        (clip, offer)
     }
 
     /// The keys of the step or opening whose text describes the loop; `None` once the reader has chosen what to see.
     fn written_lesson(&self) -> Option<Lesson> {
         let FindingInputs { document, brief, .. } = self.inputs;
-        let is_readers = brief.fault.is_some()
-            || brief.check.is_some()
-            || brief.window.is_some()
-            || brief.wants_harm
-            || brief.example.is_some() && !brief.is_answered && !brief.is_opening;
-        let lesson = match brief.step {
-            _ if is_readers => return None,
-            Some(index) => Lesson::of(document, index as usize),
-            None => brief.is_opening.then(|| Lesson::of_opening(document))?,
+        let lesson = match (&brief.subject, brief.step) {
+            _ if brief.leaves_lesson() => return None,
+            (Subject::Written(_) | Subject::Diagnosis, Some(index)) => {
+                Lesson::of(document, index as usize)
+            }
+            (Subject::Written(_), None) if brief.page.is_none() => Lesson::of_opening(document),
+            _ => return None,
         };
         (is_lab(document) || lesson.moment.is_some() || !lesson.callout).then_some(lesson)
     }
 
     /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.
     fn requested_clip(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
-        if self.inputs.brief.check.is_some() {
+        if self.inputs.brief.subject.check().is_some() {
             return self.violation_clip(picker);
         }
         let episode = picker.episode(self.followed_request()?)?;
@@ -283,7 +296,7 @@ impl<'a> FindingSearch<'a> {
     /// The request that was drawn at the reader's fault, or else the one that the step names.
     fn followed_request(&self) -> Option<Focus> {
         let FindingInputs { document, brief, .. } = self.inputs;
-        if let Some((_, drawn)) = brief.fault {
+        if let Some((_, drawn)) = brief.subject.fault() {
             return drawn;
         }
         let time = brief.lesson(document)?.follow?;
@@ -365,7 +378,7 @@ impl<'a> FindingSearch<'a> {
         let is_subject = |cause: &Attribution| self.subject_ids.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.
         let allows_unchanged = brief.step.is_none()
-            || brief.check.is_some()
+            || brief.subject.check().is_some()
             || taught_cause.is_some()
             || self.is_unscripted();
         let changed_causes: Vec<_> = changed
@@ -383,7 +396,7 @@ impl<'a> FindingSearch<'a> {
             }
         }
         candidates.retain(|(cause, _)| {
-            if brief.check.is_some() {
+            if brief.subject.check().is_some() {
                 return is_subject(cause) && !cause.is_before;
             }
             !(cause.is_before && self.has_worsened()) || is_subject(cause) || is_taught(cause)
@@ -474,11 +487,16 @@ impl<'a> FindingSearch<'a> {
         )
     }
 
-    /// The result of the SLO on the first subject, for a design whose story says nothing.
+    /// The result of the check that the reader has asked for, or of the SLO on the first subject of a design whose story says nothing.
     fn slo_result_text(&self) -> Option<String> {
-        let subject =
-            self.subject_ids.first().filter(|_| self.inputs.design.outline.tries.is_empty())?;
-        let slos = subjects::slos_failing_first(self.summary()?);
-        Some(slos.iter().find(|slo| slo.subject() == subject)?.says.to_owned())
+        let FindingInputs { design, brief, .. } = self.inputs;
+        let subject = self.subject_ids.first()?;
+        let mut checks = checks(self.summary()?, &[]);
+        checks.retain(|check| {
+            check.subject() == subject
+                && (brief.subject.check().is_some()
+                    || check.is_slo && design.outline.tries.is_empty())
+        });
+        Some(checks.iter().min_by_key(|check| check.holds != CheckOutcome::No)?.says.to_owned())
     }
 }

@@ -16,6 +16,8 @@ const MISSING_MESSAGE: &str = "The message that you chose is not in this run, so
 pub struct StatementTopic {
     /// The id of the metric, which the screen must show.
     pub metric: Option<String>,
+    /// The id of the metric on the other side of a trade-off, which the screen must show too.
+    pub opposed_metric: Option<String>,
     /// The operation whose result replaces the metrics of the whole run.
     pub operation: Option<OperationResult>,
     /// The cause, which a callout must not repeat.
@@ -24,14 +26,15 @@ pub struct StatementTopic {
     pub place_labels: Vec<String>,
 }
 
+/// A measured text.
 #[derive(Default)]
-pub(super) struct Statement {
+pub(super) struct Sentence {
     pub says: String,
     pub is_better: Option<bool>,
     pub topic: StatementTopic,
 }
 
-impl Statement {
+impl Sentence {
     pub(super) fn plain(says: String) -> Self {
         Self { says, ..Self::default() }
     }
@@ -58,6 +61,7 @@ impl Statement {
         };
         statement.is_better = change.is_better;
         statement.topic.metric.clone_from(&change.metric);
+        statement.topic.opposed_metric.clone_from(&change.opposed_metric);
         statement
     }
 

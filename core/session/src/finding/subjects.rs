@@ -9,7 +9,7 @@ use crate::session::Outline;
 use crate::session::checks::{Check, checks};
 
 /// The ids that a step highlights.
-pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<String> {
+pub(crate) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<String> {
     let step = step.and_then(|index| outline.tries.get(index as usize));
     let ids = step.into_iter().flat_map(|step| &step.shows).filter_map(|shown| match shown {
         StepTarget::Metric(id) | StepTarget::Verdict(id) => Some(id.clone()),

@@ -91,7 +91,13 @@ impl Screen {
             .aim(fault, message, drawing)
             .apply_for_seed(&self.document, 1, &RunStore::default())
             .unwrap();
-        Self::of(document, FindingOptions { fault: Some((at, drawn)), ..FindingOptions::default() })
+        Self::of(
+            document,
+            FindingOptions {
+                subject: netsplit_model::internal::Subject::Action((at, drawn), None),
+                ..FindingOptions::default()
+            },
+        )
     }
 
     fn lose(&self, drawn @ (message, _): &Drawn) -> Self {

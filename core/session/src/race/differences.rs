@@ -151,6 +151,20 @@ impl Differences {
         let letters = || ('A'..).take(count).map(|letter| format!("Design {letter}")).collect();
         named_by(2).or_else(|| named_by(1)).unwrap_or_else(letters)
     }
+
+    /// Adds the sides' seeds, if they differ.
+    #[must_use]
+    pub fn with_seeds(mut self, seeds: &[u32]) -> Self {
+        if seeds.iter().any(|seed| *seed != seeds[0]) {
+            let values = seeds.iter().map(u32::to_string).collect();
+            self.settings.push(Difference {
+                name: "seed".to_owned(),
+                label: "Seed".to_owned(),
+                values,
+            });
+        }
+        self
+    }
 }
 
 impl Difference {

@@ -10,7 +10,7 @@ use netsplit_scenario::scenario::{Document, canonical_path};
 use serde::{Deserialize, Serialize};
 
 use super::conditions::{is_condition, is_within, sets};
-use super::differences::{Difference, Differences};
+use super::differences::Differences;
 use crate::message_fault;
 use crate::session::{Design, Documents, EditCommand};
 
@@ -70,10 +70,10 @@ pub struct Lineup {
 }
 
 /// The page's view of a document that derives from `original`.
-pub(super) fn design_of(
-    mut document: Document,
-    original: &Document,
-) -> Result<Arc<Design>, Issues> {
+///
+/// # Errors
+/// If the document is invalid.
+pub fn design_of(mut document: Document, original: &Document) -> Result<Arc<Design>, Issues> {
     inherit_lab(original, &mut document);
     document.scenario()?;
     Design::of(&document, marked_text(&document), original)
@@ -137,12 +137,6 @@ fn differences(documents: &[Document], entrants: &[Entrant]) -> Option<Differenc
     for path in entrants.iter().flat_map(|entrant| &entrant.skipped) {
         differences.settings.retain(|setting| !is_within(path, &setting.name));
     }
-    if entrants.iter().any(|entrant| entrant.seed != entrants[0].seed) {
-        differences.settings.push(Difference {
-            name: "seed".to_owned(),
-            label: "Seed".to_owned(),
-            values: entrants.iter().map(|entrant| entrant.seed.to_string()).collect(),
-        });
-    }
-    Some(differences)
+    let seeds: Vec<_> = entrants.iter().map(|entrant| entrant.seed).collect();
+    Some(differences.with_seeds(&seeds))
 }

@@ -26,14 +26,6 @@ const MIN_RATIO_GAP: f64 = 0.005;
 /// The smallest gap for other metrics, relative to the larger value.
 const MIN_RELATIVE_GAP: f64 = 0.1;
 
-/// The first metric in which the runs clearly differ, if any.
-///
-/// Metrics are tried in this order: `preferred`, the metrics of SLOs whose outcomes differ, the metrics of other SLOs, availability, other ratios, p99
-/// and the rest. A metric that has no better direction is considered only if it is preferred or has an SLO.
-pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Option<&'a Metric> {
-    differing_metrics(summaries, preferred).first().copied()
-}
-
 /// The ids of the metrics that every side shows: the first that differs, and then the other side of the trade-off. That is the price of each side's
 /// protocol, or else a metric that another side wins, or else one of another family.
 pub fn race_metrics(summaries: &[&Summary], preferred: &[String]) -> Vec<String> {
@@ -63,6 +55,10 @@ fn is_key_metric(id: &str) -> bool {
     GENERAL_METRICS.contains(&id) || Family::of(id).is_about_data()
 }
 
+/// The metrics in which the runs clearly differ.
+///
+/// Metrics are tried in this order: `preferred`, the metrics of SLOs whose outcomes differ, the metrics of other SLOs, availability, other ratios, p99
+/// and the rest. A metric that has no better direction is considered only if it is preferred or has an SLO.
 fn differing_metrics<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Vec<&'a Metric> {
     let Some((first_run, other_runs)) = summaries.split_first() else {
         return Vec::new();
@@ -133,13 +129,12 @@ mod tests {
     fn a_race_of_read_quorums_shows_stale_reads_unless_its_author_prefers_latency() {
         let [small_quorum, large_quorum] = [1, 3].map(summary_with_read_quorum);
         let chosen_metric = |preferred: &str| {
-            differing_metric(&[&small_quorum, &large_quorum], &[preferred.to_owned()])
-                .unwrap()
+            differing_metrics(&[&small_quorum, &large_quorum], &[preferred.to_owned()])[0]
                 .id
                 .clone()
         };
         assert_eq!(chosen_metric("availability"), "stale_reads");
         assert_eq!(chosen_metric("p99"), "p99");
-        assert_eq!(differing_metric(&[&small_quorum, &small_quorum], &[]), None);
+        assert!(differing_metrics(&[&small_quorum, &small_quorum], &[]).is_empty());
     }
 }

@@ -113,9 +113,8 @@ impl EditCommand {
                     .map(EditResult::Changed)
             }
             Self::Try(index) => {
-                let apply_edit =
-                    |document: &mut Document| apply_step(document, &*read_original()?, *index);
-                design_of(edited_copy(&*read_current()?, apply_edit)?).map(EditResult::Changed)
+                design_of(step_document(&*read_current()?, &*read_original()?, *index)?)
+                    .map(EditResult::Changed)
             }
             Self::Write(text) => {
                 let document = Document::parse(text)?;
@@ -199,6 +198,18 @@ impl EditResult {
             Self::Refused(_) => None,
         }
     }
+}
+
+/// The design of the step with this index of `current`'s story, which starts from `original`.
+///
+/// # Errors
+/// If there is no such step, or a setting is refused.
+pub fn step_document(
+    current: &Document,
+    original: &Document,
+    index: u32,
+) -> Result<Document, Issues> {
+    edited_copy(current, |document| apply_step(document, original, index))
 }
 
 /// Applies a lesson step's settings to the original scenario, so that earlier edits cannot change the step's result. Nodes keep their positions.

@@ -11,7 +11,7 @@ pub(crate) mod checks;
 pub(crate) mod curves;
 pub(crate) mod design;
 mod documents;
-mod edit_command;
+pub(crate) mod edit_command;
 pub(crate) mod explainer;
 pub(crate) mod introduction;
 pub(crate) mod metric_groups;
@@ -45,7 +45,6 @@ pub use steps::{TrySetting, WELCOME, introduction_pages};
 use netsplit_analysis::experiment::{self, TracedRerun};
 use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
 use netsplit_analysis::views::{Explanation, RequestQuery};
-use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Progress;
@@ -132,8 +131,6 @@ pub struct Session {
     prefetcher: Prefetcher,
     ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
-    /// The caveats of the last result, until the page takes them.
-    unsent_caveats: Option<Vec<Caveat>>,
     /// The page's last known playback cursor and figure. The figure is sent before each result, which saves one round trip per slider move.
     view: View,
     wants_early_frame: bool,
@@ -334,7 +331,6 @@ impl Session {
     /// Replies with a run that has a picture.
     fn send_result(&mut self, number: u32, run: PlannedRun) {
         if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
-            self.unsent_caveats = stored.summary.as_ref().map(|(_, caveats)| caveats.clone());
             let replies = replies::result(number, &run.plan, stored, &self.view);
             self.ready_replies.extend(replies.into_iter().flatten());
         }

@@ -1,5 +1,6 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
+use netsplit_analysis::internal::Detail;
 use netsplit_base::internal::Caveat;
 use serde::{Deserialize, Serialize};
 
@@ -61,8 +62,6 @@ pub enum Update {
     },
     /// The answer to a [`FindingRequest`].
     Found(Box<(FindingKey, Finding)>),
-    /// The caveats of the [`Response::Ran`] that follows.
-    Caveats(Vec<Caveat>),
 }
 
 /// The state that a new session needs to answer requests about another session's last run.
@@ -94,8 +93,8 @@ pub trait PageSession {
     fn is_finding(&self) -> bool;
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
-    /// The [`Update::Caveats`] to send before the ready replies, if they include a run's result.
-    fn take_caveats(&mut self) -> Option<Update>;
+    /// The caveats that belong to a response: those of its run if it is a [`Response::Ran`].
+    fn caveats(&self, response: &Response) -> &[Caveat];
     /// Captures the state for resuming in a new session; `None` while work remains, or if the last run is not reproducible.
     fn checkpoint(&self) -> Option<Checkpoint>;
     /// Continues from a checkpoint. The checkpoint's run is simulated again, but the result is not sent.
@@ -167,8 +166,11 @@ impl PageSession for Session {
         self.updates.pop_front()
     }
 
-    fn take_caveats(&mut self) -> Option<Update> {
-        self.unsent_caveats.take().map(Update::Caveats)
+    fn caveats(&self, response: &Response) -> &[Caveat] {
+        let Response::Ran { run, .. } = response else { return &[] };
+        let planned = self.finished_runs.iter().find(|(number, _)| number == run);
+        let stored = planned.and_then(|(_, run)| self.store.peek(&run.key, Detail::Summary));
+        stored.and_then(|run| run.summary.as_ref()).map_or(&[], |(_, caveats)| caveats)
     }
 
     fn checkpoint(&self) -> Option<Checkpoint> {

@@ -1,5 +1,6 @@
 //! Every figure of an operation draws the same request after a drag, with the duration and the outcome that it has in the new run.
 
+use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::Example;
 use netsplit_core::internal::session::FindingOptions;
 use rayon::prelude::*;
@@ -90,7 +91,7 @@ fn problems(case: &Case) -> Vec<String> {
         example
     });
     let options = FindingOptions {
-        example,
+        subject: example.map_or(Subject::Diagnosis, Subject::Example),
         figure: Some(case.figure.to_owned()),
         ..FindingOptions::default()
     };

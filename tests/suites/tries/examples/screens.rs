@@ -103,7 +103,7 @@ fn drags(Opening { design, .. }: &Opening) -> Vec<(String, String)> {
 fn is_valid_statement(finding: &Finding) -> bool {
     let paths = ["nodes.", "calls.", "network.", "faults.", "workload.", "global."];
     let mut words = finding.says.split_whitespace();
-    let button_words = if finding.hides_harm { 2 } else { 0 };
+    let button_words = if finding.harm_example.is_some() { 2 } else { 0 };
     (1..=MAX_STATEMENT_WORDS - button_words).contains(&words.clone().count())
         && !words.any(|word| paths.iter().any(|path| word.trim_end_matches('.').contains(path)))
 }

@@ -3,38 +3,15 @@
 use netsplit_analysis::experiment;
 use netsplit_model::replay::Replay;
 use netsplit_replay::internal::drawing::{self, Drawing};
-use netsplit_session::internal::{Finding, MessageTiming, Update};
+use netsplit_session::internal::MessageTiming;
 
 use super::*;
-use crate::store::{Environment, Intervention, finding};
+use crate::store::Intervention;
 use crate::ui::shared::Shared;
-
-/// Delivers the real runs and the finding that the page waits for.
-pub(super) fn settle(mut state: Rc<State>) -> Rc<State> {
-    loop {
-        let reference = state.comparison.pending_reference().map(|run| &run.design);
-        let document = document_of(reference.unwrap_or(state.design()));
-        let run = experiment::run(&document, state.seed()).unwrap();
-        if let Some(key) = finding::wanted_key(&state) {
-            let finding = Finding::of(&document, &run, &key.brief).unwrap();
-            return state.after(Action::Updated(Update::Found(Box::new((key, finding)))));
-        }
-        let frame = Frame { at: state.playback.cursor(), ..Frame::default() };
-        let summary = Box::new(run.summary);
-        let response = Response::Ran { run: state.runs.newest_id(), summary, frame };
-        state = state.after(Action::Received(Box::new(response)));
-    }
-}
-
-pub(super) fn visit(query: &str) -> Rc<State> {
-    let environment = Environment::default();
-    let opened = OpenedLink::of(&Link::open(query, "")).unwrap();
-    settle(Rc::new(State::start(&opened, environment)).process_requests())
-}
 
 fn drawing_of(state: &State) -> Drawing {
     let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
-    let query = state.playback.figure_query("transaction:transfer");
+    let query = state.figure_query("transaction:transfer");
     let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
     let figure = Replay::new(run.plan, run.recording).figure(&query, at).unwrap();
     drawing::of(&figure).clone()
@@ -79,15 +56,10 @@ fn a_fault_stays_on_its_page_and_undo_restores_the_caption() {
     let screen = |state: &State| {
         let playback = &state.playback;
         let is_compared = state.comparison.reference_run().is_some();
-        (
-            state.introduction_text().map(str::to_owned),
-            playback.cursor(),
-            playback.clip().range,
-            is_compared,
-        )
+        (written(state).map(str::to_owned), playback.cursor(), playback.clip().range, is_compared)
     };
     let acted = lose_first_message(Rc::clone(&before));
-    assert_eq!((acted.settings.page_index(), acted.introduction_text()), (Some(1), None));
+    assert_eq!((acted.settings.page_index(), written(&acted)), (Some(1), None));
     let undone = settle(acted.after(Action::Undo));
     assert_eq!(screen(&undone), screen(&before));
     assert!(settle(undone.after(Action::Redo)).action_label().is_some());
@@ -129,5 +101,5 @@ fn the_example_outlasts_a_drag_and_a_link_but_not_the_seed() {
     assert_ne!(drawing_of(&busier).focus, drawing_of(&paused).focus);
     let back = settle(settle(busier.after(Action::Undo)).after(Action::Undo));
     assert_eq!(drawing_of(&back), drawing_of(&paused));
-    assert_eq!(settle(back.after(Action::Seed(2))).screen().example, None);
+    assert_eq!(settle(back.after(Action::Seed(2))).linked_view().subject.example(), None);
 }

@@ -18,7 +18,7 @@ fn a_released_link_opens_the_tab_that_lists_its_view() {
         ("tab=log&embed=1", None),
     ] {
         let state = open(&Link::open(&format!("lab=start&{query}"), ""));
-        assert_eq!(state.view.section(), section, "{query}");
+        assert_eq!(state.layout.section(), section, "{query}");
     }
 }
 
@@ -29,7 +29,7 @@ fn the_address_keeps_the_tab_and_the_view_below_the_figure() {
             let sender =
                 visit("?lab=start").after(Action::Tab(tab)).after(Action::Explore(section));
             let recipient = visit(&address_bar_link(&sender));
-            assert_eq!((recipient.view.section(), recipient.panel.tab()), (section, tab));
+            assert_eq!((recipient.layout.section(), recipient.panel.tab()), (section, tab));
         }
     }
 }
@@ -39,8 +39,7 @@ fn a_number_or_an_slo_opens_its_chart() {
     let link = Link::open("lab=start&rate=20/s", "");
     let summary = netsplit_analysis::experiment::run(&link.document, 1).unwrap().summary;
     let slo = summary.objectives[0].want.clone();
-    let response = Response::Ran { run: 1, summary: Box::new(summary), frame: Frame::default() };
-    let mut state = Rc::new(open(&link)).after(Action::Received(Box::new(response)));
+    let mut state = Rc::new(open(&link)).after(ran(1, summary, 0.0));
     for (metric, chart, section) in [
         ("amplification", Some("attempts"), None),
         ("p95", Some("latency"), None),
@@ -49,7 +48,7 @@ fn a_number_or_an_slo_opens_its_chart() {
     ] {
         state = state.after(Action::ShowMetric(metric.to_owned()));
         assert_eq!(
-            (state.panel.linked_chart(), state.view.section()),
+            (state.panel.linked_chart(), state.layout.section()),
             (chart, section),
             "{metric}"
         );

@@ -6,8 +6,8 @@ use netsplit_session::internal::{Finder, FindingOptions};
 
 use super::links::{finish_runs, visit};
 use super::*;
-use crate::store::target::Target;
 use crate::store::{EntryContext, Environment};
+use netsplit_session::internal::Target;
 
 fn home() -> Rc<State> {
     let environment = Environment {
@@ -48,9 +48,11 @@ fn calls(state: &State) -> Vec<String> {
 
 #[test]
 fn a_drag_of_a_heavy_design_runs_once_and_stop_leaves_no_result() {
-    let summary = Box::new(Summary { events: 1_000_000, ..Summary::default() });
-    let response = Response::Ran { run: 1, summary, frame: Frame::default() };
-    let heavy = with_custom_steps("").after(Action::Received(Box::new(response)));
+    let heavy = with_custom_steps("").after(ran(
+        1,
+        Summary { events: 1_000_000, ..Summary::default() },
+        0.0,
+    ));
     let stop = || Action::WorkerFailed("Stopped".to_owned());
     assert!(!Rc::clone(&heavy).after(stop()).lacks_results(), "a finished run stays valid");
     let dragged = heavy.after(set_control("rate", "200/s", true));
@@ -74,7 +76,7 @@ fn one_change_on_the_home_page_gives_a_short_link() {
         Action::Step(Step::Introduction(0)),
     ] {
         let sender = finish_runs(home().after(action).after(Action::EndGesture));
-        let link = with_encoded_link(&sender).screen().address();
+        let link = with_encoded_link(&sender).linked_view().address();
         assert!(link.len() < 250 && !link.contains("s1="), "{link}");
         let scenarios = |state: &State| {
             let earlier = &state.comparison.reference_run().unwrap().design;

@@ -4,10 +4,9 @@ use netsplit_formats::block::Block;
 use netsplit_model::presets;
 use netsplit_session::internal::{coarse_scale, is_slider};
 
-use super::actions::{settle, visit};
 use super::*;
 use crate::store::Environment;
-use crate::store::target::Target;
+use netsplit_session::internal::Target;
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, ""))).process_requests()
@@ -36,32 +35,29 @@ fn open_lab(address: &str) -> Rc<State> {
     settle(Rc::new(open(&link)).process_requests())
 }
 
-fn written(state: &State) -> Option<&str> {
-    state.introduction_text().or(state.opening_text())
-}
-
 fn control_names(state: &State) -> Vec<String> {
     state.shown_controls().into_iter().map(|control| control.name).collect()
 }
 
 #[test]
 fn only_a_plain_link_gets_the_settings_of_the_introduction() {
+    let answer = start_lab().outline().tries[0].answer.clone();
     for (parameter, text, rate) in [
         ("theme=dark", Some("One."), "10/s"),
         ("intro=3&embed=1", Some("Three."), "10/s"),
         ("intro=2&attempts=3", None, "10/s"),
         ("intro=0", Some("Opening."), "20/s"),
         ("embed=1", Some("Opening."), "20/s"),
-        ("t=1.5s", Some("Opening."), "20/s"),
+        ("t=1.5s", None, "20/s"),
         ("attempts=3", None, "20/s"),
         ("seed=2", None, "20/s"),
-        ("step=1", None, "20/s"),
+        ("step=1", Some(answer.as_str()), "20/s"),
         ("figure=diagram", None, "20/s"),
     ] {
         let state = open_lab(&format!("?lab=start&{parameter}"));
         assert_eq!((written(&state), &*control_text(&state, "rate")), (text, rate), "{parameter}");
     }
-    assert_eq!(open_lab("?lab=start&embed=1").screen().intro, Some(0));
+    assert_eq!(open_lab("?lab=start&embed=1").linked_view().intro, Some(0));
     for parameters in ["intro=4", "intro=x", "intro=1&step=1"] {
         let issues = Link::follow_with(&format!("?lab=start&{parameters}"), |_| Ok(lab()));
         assert_eq!(issues.unwrap_err().0[0].path, "intro");
@@ -76,7 +72,7 @@ fn a_page_has_its_own_stage_and_next_leads_to_the_lab() {
     let third = settle(first.after(Action::Introduce(2)));
     assert_eq!(control_names(&third), ["latency@app"]);
     assert_eq!(
-        third.drawn_metrics().iter().map(|metric| &metric.id).collect::<Vec<_>>(),
+        third.shown_metrics().iter().map(|metric| &metric.id).collect::<Vec<_>>(),
         ["goodput"]
     );
     assert_eq!(third.stage().wanted_figure(), "diagram");
@@ -88,7 +84,7 @@ fn a_page_has_its_own_stage_and_next_leads_to_the_lab() {
     assert_eq!(written(&open_lab(&address_bar_link(&question))), Some("Opening."));
     let undone = settle(question.after(Action::Undo));
     assert_eq!((undone.settings.page_index(), undone.playback.clip().range), (Some(2), (1.0, 2.0)));
-    assert_eq!(written(&undone.after(Action::Reset)), Some("Three."));
+    assert_eq!(written(&settle(undone.after(Action::Reset))), Some("Three."));
 }
 
 #[test]
@@ -118,7 +114,7 @@ fn a_link_and_a_block_restore_a_page() {
         (runs, written(state).map(str::to_owned), state.playback.clip().range, control_names(state))
     };
     for sender in [opened, dragged] {
-        let view = with_encoded_link(&sender).embedded_screen();
+        let view = with_encoded_link(&sender).embedded_view();
         let text = crate::workers::block_text(&sender.link_request(), &view);
         let block = Block::parse(&text).unwrap().resolve(&lab().text()).unwrap();
         for address in [address_bar_link(&sender), view.address(), block.link.address()] {

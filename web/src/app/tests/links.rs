@@ -20,7 +20,7 @@ pub(super) fn visit(address: &str) -> Rc<State> {
 
 /// Opens the sender's shared link, asserts that it restores the same runs and lesson step, and returns the recipient's state.
 fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
-    let link = with_encoded_link(sender).screen().address();
+    let link = with_encoded_link(sender).linked_view().address();
     let recipient = visit(&link);
     let runs_of = |state: &State| {
         let reference = state
@@ -32,7 +32,7 @@ fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
     let step_status = |state: &State| {
         (
             state.settings.step_index(),
-            state.settings.awaits_target_change(),
+            state.place().awaits_target_change(),
             state.pending_target().is_some(),
         )
     };
@@ -51,7 +51,7 @@ fn a_shared_link_includes_the_run_before_the_change() {
         {
             let sender = finish_runs(visit(start_address).after(action));
             let recipient = open_as_recipient(&sender);
-            assert!(recipient.view.section().is_none() && recipient.view.has_acted());
+            assert!(recipient.layout.section().is_none() && recipient.layout.has_acted());
             assert!(recipient.comparison.reference_run().is_some());
             assert!(!sender.is_user_design(), "using a link saves no design");
         }
@@ -102,7 +102,7 @@ fn the_readers_fault_survives_a_link_undo_and_redo() {
         let is_playing = initial_state.playback.is_playing();
         let sender = crash(crash(initial_state, 3.0), 6.0);
         for state in [&sender, &open_as_recipient(&sender)] {
-            assert_eq!(state.playback.injected_fault(), Some((6.0, None)), "{start_address}");
+            assert_eq!(state.view.subject.fault(), Some((6.0, None)), "{start_address}");
             assert_eq!(
                 (state.playback.cursor(), state.playback.is_playing()),
                 (6.0, is_playing),
@@ -110,9 +110,9 @@ fn the_readers_fault_survives_a_link_undo_and_redo() {
             );
         }
         let after_undo = finish_runs(sender.after(Action::Undo));
-        assert_eq!(after_undo.playback.injected_fault(), Some((3.0, None)));
+        assert_eq!(after_undo.view.subject.fault(), Some((3.0, None)));
         let after_redo = finish_runs(after_undo.after(Action::Redo));
-        assert_eq!(after_redo.playback.injected_fault(), Some((6.0, None)));
-        assert_eq!(after_redo.after(Action::ResetStep).playback.injected_fault(), None);
+        assert_eq!(after_redo.view.subject.fault(), Some((6.0, None)));
+        assert_eq!(after_redo.after(Action::ResetStep).view.subject.fault(), None);
     }
 }

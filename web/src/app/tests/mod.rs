@@ -7,9 +7,11 @@ mod playground;
 mod race;
 mod sliders;
 mod source;
+mod statements;
 mod steps;
 mod studies;
 mod time_range;
+mod worker;
 
 use std::rc::Rc;
 
@@ -23,7 +25,6 @@ use netsplit_scenario::internal::parse_marked;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
 use serde_json::json;
-use yew::Reducible;
 
 use crate::store::race::{RaceCommand, RaceReport};
 use crate::store::{
@@ -32,6 +33,8 @@ use crate::store::{
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;
+use crate::workers::session::RunResult;
+use worker::{settle, visit, written};
 
 /// Drives the reducer with a synchronous worker.
 trait SyncWorker {
@@ -85,7 +88,7 @@ fn with_encoded_link(state: &Rc<State>) -> Rc<State> {
 }
 
 fn address_bar_link(state: &Rc<State>) -> String {
-    with_encoded_link(state).screen().address()
+    with_encoded_link(state).linked_view().address()
 }
 
 fn start_lab() -> Rc<State> {
@@ -101,10 +104,12 @@ fn control_text(state: &State, name: &str) -> String {
     control.map_or_else(String::new, |control| control.text.clone())
 }
 
+fn ran(run: u32, summary: Summary, at: f64) -> Action {
+    Action::Ran(RunResult::new(run, summary, Frame { at, ..Frame::default() }, Vec::new()))
+}
+
 fn run_result(run: u32, at: f64) -> Action {
-    let summary = Summary { duration: 30.0, ..Summary::default() };
-    let frame = Frame { at, ..Frame::default() };
-    Action::Received(Box::new(Response::Ran { run, summary: Box::new(summary), frame }))
+    ran(run, Summary { duration: 30.0, ..Summary::default() }, at)
 }
 
 #[test]
@@ -240,8 +245,9 @@ fn a_link_restores_the_view() {
     let link = address_bar_link(&state);
     let restored_state = Rc::new(open(&Link::open(&link, ""))).after(run_result(1, 2.0));
     assert_eq!(restored_state.errors.problems().len(), 0, "{:?}", restored_state.errors.problems());
-    assert_eq!(restored_state.screen().parameters(), state.screen().parameters());
-    let names: Vec<_> = state.screen().parameters().into_iter().map(|(name, _)| name).collect();
+    assert_eq!(restored_state.linked_view().parameters(), state.linked_view().parameters());
+    let names: Vec<_> =
+        state.linked_view().parameters().into_iter().map(|(name, _)| name).collect();
     // A selection alone would open the architecture diagram instead of the lab's figure.
     assert_eq!(names, ["tab", "select", "stretch", "figure"]);
 }
@@ -280,14 +286,14 @@ fn a_lesson_step_is_applied_and_undone_as_one_edit() {
     );
     assert_eq!(control_text(&after_step, "rate"), "150/s", "it begins from the lab");
     assert_eq!(after_step.settings.step_index(), Some(0));
-    assert_eq!(**after_step.lesson.highlighted(), ["availability"]);
+    assert_eq!(after_step.place().topics(), ["availability"]);
     let after_undo = after_step.after(Action::Undo);
     assert_eq!(
         (control_text(&after_undo, "attempts"), control_text(&after_undo, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(after_undo.settings.step_index(), None);
-    assert!(after_undo.lesson.highlighted().is_empty());
+    assert!(after_undo.place().topics().is_empty());
     assert_eq!(after_undo.after(Action::Redo).settings.step_index(), Some(0));
 }
 
@@ -333,11 +339,7 @@ fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
         }),
     };
     let summary = Summary { duration: 12.0, verdicts: vec![verdict], ..Summary::default() };
-    let state = state.after(Action::Received(Box::new(Response::Ran {
-        run: 2,
-        summary: Box::new(summary),
-        frame: Frame::default(),
-    })));
+    let state = state.after(ran(2, summary, 0.0));
     assert_eq!((state.panel.tab(), state.playback.cursor()), (Tab::Operations, 5.5));
     let key = state.panel.evidence().proof.as_ref().map(|proof| proof.key.as_str());
     assert_eq!(key, Some("conservation"));
@@ -383,7 +385,7 @@ fn a_link_is_offered_only_once_it_has_the_latest_change() {
     let with_pending_edit = refresh_link(start_lab()).reduce(set_control("attempts", "3", false));
     assert!(!with_pending_edit.is_link_current());
     let after_edit = refresh_link(with_pending_edit.process_requests());
-    assert!(after_edit.screen().address().contains("attempts=3"));
+    assert!(after_edit.linked_view().address().contains("attempts=3"));
     let run = after_edit.runs.newest_id();
     let race = after_edit.after(run_result(run, 0.0)).after(compare());
     assert!(!race.is_link_current() && address_bar_link(&race).contains("baseline="));

@@ -41,12 +41,12 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
 fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
     let state = with_figure("").after(run_result(1, 0.0)).after(figures_received(1));
     let state = state.after(Action::Figure("queue:db".to_owned()));
-    assert_eq!(state.screen().parameters(), [("figure".to_owned(), "queue:db".to_owned())]);
+    assert_eq!(state.linked_view().parameters(), [("figure".to_owned(), "queue:db".to_owned())]);
     let state = state.after(Action::Figure("queue:app".to_owned()));
-    assert!(state.screen().parameters().is_empty());
+    assert!(state.linked_view().parameters().is_empty());
     let selection_only = with_figure("select=app");
     assert_eq!(selection_only.stage().wanted_figure(), DIAGRAM);
-    assert_eq!(selection_only.screen().parameters().len(), 1);
+    assert_eq!(selection_only.linked_view().parameters().len(), 1);
     let figure_and_selection = with_figure("figure=queue:db&select=app");
     assert_eq!(figure_and_selection.stage().wanted_figure(), "queue:db");
 }
@@ -89,9 +89,7 @@ fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
 fn run_with_slo(run: u32, want: &str) -> Action {
     let objective =
         ObjectiveResult { want: want.to_owned(), holds: CheckOutcome::Yes, says: String::new() };
-    let summary = Box::new(Summary { objectives: vec![objective], ..Summary::default() });
-    let frame = Frame::default();
-    Action::Received(Box::new(Response::Ran { run, summary, frame }))
+    ran(run, Summary { objectives: vec![objective], ..Summary::default() }, 0.0)
 }
 
 #[test]

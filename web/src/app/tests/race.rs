@@ -115,21 +115,21 @@ fn lesson_with_races(query: &str) -> String {
 
 #[test]
 fn a_step_opens_its_race_beside_its_answer_and_the_next_step_closes_it() {
-    let state = visit(&lesson_with_races("seed=1")).after(Action::Approach(Step::Try(0)));
+    let state = settle(visit(&lesson_with_races("seed=1")).after(Action::Approach(Step::Try(0))));
     assert_eq!(values(&state, "attempts"), ["2", "3"]);
-    assert_eq!((names(&state), state.stated_answer()), (vec!["Few", "Many"], Some("Three.")));
+    assert_eq!((names(&state), written(&state)), (vec!["Few", "Many"], Some("Three.")));
     let closed = Rc::clone(&state).after(compare());
-    assert!(!closed.race.is_active() && closed.stated_answer().is_none());
-    assert_eq!(closed.after(Action::Step(Step::Try(0))).stated_answer(), Some("Three."));
+    assert!(!closed.race.is_active() && written(&closed).is_none());
+    assert_eq!(written(&settle(closed.after(Action::Step(Step::Try(0))))), Some("Three."));
 
     let state = state.after(Action::Approach(Step::Try(1)));
-    assert!(state.pending_target().is_some() && state.stated_answer().is_none());
-    let state = state.after(set_control("rate", "50/s", false));
+    assert!(state.pending_target().is_some() && written(&state).is_none());
+    let state = settle(state.after(set_control("rate", "50/s", false)));
     assert_eq!(
         [values(&state, "rate"), values(&state, "attempts")],
         [["50/s", "50/s"], ["2", "1"]]
     );
-    assert_eq!(state.stated_answer(), Some("Both."));
+    assert_eq!(written(&state), Some("Both."));
     let state = state.after(Action::Approach(Step::Try(2)));
     assert!(!state.race.is_active() && state.after(Action::Undo).race.is_of_step());
 }
@@ -137,9 +137,9 @@ fn a_step_opens_its_race_beside_its_answer_and_the_next_step_closes_it() {
 #[test]
 fn links_and_embeds_restore_the_race_of_a_step() {
     let sender = with_encoded_link(&visit(&lesson_with_races("step=1")));
-    let link = sender.screen().address();
-    assert_eq!(visit(&link).stated_answer(), Some("Three."));
-    for address in [link, sender.embedded_screen().address(), lesson_with_races("step=1&embed=1")] {
+    let link = sender.linked_view().address();
+    assert_eq!(written(&settle(visit(&link))), Some("Three."));
+    for address in [link, sender.embedded_view().address(), lesson_with_races("step=1&embed=1")] {
         let recipient = visit(&address);
         assert_eq!(values(&recipient, "attempts"), ["2", "3"]);
         assert_eq!(names(&recipient), ["Few", "Many"]);

@@ -1,10 +1,8 @@
 //! Tests of the change queue with a slow worker, and of steps and their answers.
 
-use super::links::{finish_runs, visit};
 use super::*;
-use crate::store::finding::wanted_key;
-use crate::store::target::Target;
 use crate::store::{EntryContext, Environment};
+use netsplit_session::internal::{Target, is_lab_design};
 
 #[test]
 fn queued_changes_keep_their_order_while_the_worker_is_busy() {
@@ -17,7 +15,7 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
             set_control("latency", "soon", false),
         ]
     };
-    let busy_state = actions().into_iter().fold(start_lab(), Reducible::reduce);
+    let busy_state = actions().into_iter().fold(start_lab(), State::reduce);
     assert!(busy_state.edits.is_busy() && !busy_state.settings.is_changed());
     let slow_state = busy_state.process_requests();
     let fast_state = actions().into_iter().fold(start_lab(), SyncWorker::after);
@@ -35,7 +33,7 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
 #[test]
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set_control("rate", rate, true));
-    let state = moves.into_iter().fold(start_lab(), Reducible::reduce);
+    let state = moves.into_iter().fold(start_lab(), State::reduce);
     let first_response =
         state.edits.next_request(&state.settings).unwrap().answer(&Documents::default());
     let state = state.reduce(Action::Received(Box::new(first_response)));
@@ -106,16 +104,16 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
             let state = Rc::clone(&lab).after(Action::Approach(step));
             let context = format!("{} {step:?}", preset.id);
             assert!(
-                state.errors.problems().is_empty() && !after_step.settings.awaits_target_change(),
+                state.errors.problems().is_empty() && !after_step.place().awaits_target_change(),
                 "{context}: {:?}",
                 state.errors
             );
             assert!(
-                !state.settings.awaits_target_change() || state.stated_answer().is_none(),
+                !state.place().awaits_target_change() || written(&state).is_none(),
                 "{context}"
             );
             step_count += 1;
-            waiting_count += usize::from(state.settings.awaits_target_change());
+            waiting_count += usize::from(state.place().awaits_target_change());
             let state = match state.pending_target() {
                 Some(Target::Control(control)) => {
                     state.after(set_control(&control.name, &control.text, false))
@@ -123,7 +121,10 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
                 Some(Target::Part(_)) => continue,
                 None => state,
             };
-            assert!(state.pending_target().is_none() && state.is_step_run(), "{context}");
+            assert!(
+                state.pending_target().is_none() && state.place().is_described_run(),
+                "{context}"
+            );
             assert_eq!(
                 document_of(state.design()).scenario(),
                 document_of(after_step.design()).scenario(),
@@ -137,12 +138,16 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
 #[test]
 fn an_answer_is_stated_only_with_its_own_run() {
     let is_answered = |state: &State| {
-        assert_eq!(wanted_key(state).unwrap().brief.is_answered, state.stated_answer().is_some());
-        state.stated_answer().is_some()
+        assert_eq!(
+            state.wanted_key().unwrap().brief.subject.is_written(),
+            written(state).is_some()
+        );
+        written(state).is_some()
     };
-    let waiting = finish_runs(visit("?lab=start").after(Action::Approach(Step::Try(0))));
+
+    let waiting = settle(visit("?lab=start").after(Action::Approach(Step::Try(0))));
     assert!(!is_answered(&waiting));
-    let done = finish_runs(waiting.after(set_control("attempts", "2", false)));
+    let done = settle(waiting.after(set_control("attempts", "2", false)));
     assert!(is_answered(&done));
     let crash = json!({ "fault": "crash", "target": "db" }).to_string();
     for action in [
@@ -151,13 +156,13 @@ fn an_answer_is_stated_only_with_its_own_run() {
         Action::Seed(2),
         Action::InjectFault(crash),
     ] {
-        let changed = finish_runs(Rc::clone(&done).after(action));
+        let changed = settle(Rc::clone(&done).after(action));
         assert!(!is_answered(&changed));
-        assert!(is_answered(&finish_runs(changed.after(Action::Undo))));
+        assert!(is_answered(&settle(changed.after(Action::Undo))));
     }
-    assert!(done.after(compare()).stated_answer().is_none());
+    assert!(written(&done.after(compare())).is_none());
     assert!(is_answered(&visit("?lab=start&step=2")));
-    assert!(!is_answered(&visit("?lab=start&step=2&embed=1")), "its question is not shown");
+    assert!(is_answered(&visit("?lab=start&step=2&embed=1")));
     assert!(!is_answered(&visit("?lab=start&step=2&seed=2")));
 }
 
@@ -176,34 +181,16 @@ fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
     {
         let mut opened = OpenedLink::of(&Link::to(document.clone())).unwrap();
         opened.view.push(("embed".to_owned(), view.to_owned()));
-        let summary = Box::new(summary.clone());
-        let frame = Frame::default();
-        let result = Action::Received(Box::new(Response::Ran { run: 1, summary, frame }));
-        let entry = EntryContext { embeds_steps: true, ..EntryContext::default() };
+        let result = ran(1, summary.clone(), 0.0);
+        let entry = EntryContext { embeds_steps: view == "1", ..EntryContext::default() };
         let state = State::start(&opened, Environment { entry, ..Environment::default() });
         let state = Rc::new(state).after(result);
         for (index, answer) in (0..).zip(expected) {
             assert_eq!(
-                Rc::clone(&state).after(Action::Step(Step::Try(index))).stated_answer(),
+                written(&settle(Rc::clone(&state).after(Action::Step(Step::Try(index))))),
                 answer
             );
         }
-    }
-}
-
-#[test]
-fn an_old_value_is_unseen_only_if_its_run_was_never_on_screen() {
-    let linked = visit("?lab=start&step=1");
-    assert!(linked.comparison.unseen_run().is_some());
-    let waiting = finish_runs(visit("?lab=start").after(Action::Approach(Step::Try(1))));
-    for state in [
-        waiting.after(Action::Step(Step::Try(1))),
-        linked.after(set_control("rate", "200/s", false)),
-    ] {
-        let state = finish_runs(state);
-        assert!(
-            state.comparison.reference_run().is_some() && state.comparison.unseen_run().is_none()
-        );
     }
 }
 
@@ -215,8 +202,8 @@ fn a_lab_is_the_users_design_while_it_has_a_change_that_it_does_not_offer() {
         dragging: false,
     };
     let lab = start_lab().after(set("rate", "200/s"));
-    assert!(lab.settings.is_changed() && !lab.settings.is_own_design());
+    assert!(lab.settings.is_changed() && is_lab_design(lab.design()));
     let edited = lab.after(set("nodes.app.price", "$7"));
-    assert!(edited.settings.is_own_design());
-    assert!(!edited.after(Action::Undo).settings.is_own_design());
+    assert!(!is_lab_design(edited.design()));
+    assert!(is_lab_design(edited.after(Action::Undo).design()));
 }

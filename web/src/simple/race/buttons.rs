@@ -5,7 +5,7 @@ use netsplit_session::internal::{Choice, Difference};
 use yew::prelude::*;
 
 use crate::store::race::{RaceCommand, SideId, Variant};
-use crate::store::{Action, Dispatch, DispatchExt, Section, State, StateHandle};
+use crate::store::{Action, Dispatch, Section, State, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::Icon;
 use crate::ui::input_value;
@@ -70,7 +70,7 @@ fn swatch(index: usize) -> Html {
 pub(super) fn side_name(state: &StateHandle, index: usize) -> Html {
     let Variant { id, name, .. } = &state.race.variants()[index];
     let label = html! { <>{ swatch(index) }<span>{ name }</span>{ Icon::Down.draw() }</> };
-    if state.view.is_embed() || state.race.is_of_step() {
+    if state.view.is_embed || state.race.is_of_step() {
         return html! { <Popup class="c-name" is_open=false><summary><h2>{ label }</h2></summary>{ own_settings(state, index) }</Popup> };
     }
     let edit = send(state, RaceCommand::Edit(*id));
@@ -111,7 +111,7 @@ pub(crate) fn side_switch(state: &StateHandle) -> Html {
     html! {
         <div class="side-switch">
             <div class="seg" role="group" aria-label="Side">{ for variants.iter().enumerate().map(button) }</div>
-            if state.view.section() == Some(Section::Settings) {
+            if state.layout.section() == Some(Section::Settings) {
                 <p>{ "Design settings change this side only. Latency, load, faults and the stage's sliders act on both." }</p>
                 { own_settings(state, edited) }
                 <div class="side-name">

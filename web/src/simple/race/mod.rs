@@ -6,9 +6,8 @@ mod pane;
 mod statement;
 
 use netsplit_base::params::counted;
-use netsplit_base::summary::{CheckOutcome, Metric, Summary};
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_session::internal::{DOES_NOT_APPLY, checks};
+use netsplit_base::summary::{Metric, Summary};
+use netsplit_session::internal::DOES_NOT_APPLY;
 use yew::prelude::*;
 
 use super::{results, stage};
@@ -44,8 +43,16 @@ pub(crate) fn use_race(state: &StateHandle, is_visible: bool) {
     statement::use_trade_off(state, is_visible);
 }
 
-/// `answer` is the written answer of the step, if it applies.
-pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
+pub(super) fn draw(state: &StateHandle, statement: Html) -> Html {
+    html! {
+        <>
+            <section class="c-trade-off" aria-label="Results">{ statement }{ buttons::apply_fix(state) }</section>
+            { state.at_cursor(sides) }
+        </>
+    }
+}
+
+fn sides(state: &StateHandle) -> Html {
     let metrics = state.shown_metrics();
     let side = |(index, variant): (usize, &Variant)| {
         html! {
@@ -69,8 +76,7 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
         state.race.edited().is_some() && stage::has_side_pane(state) && !pane::shows_charts(state);
     html! {
         <>
-            <section class="c-trade-off" aria-label="Results">{ statement::draw(state, answer) }{ buttons::apply_fix(state) }</section>
-            <div class={classes!("c-race", state.is_callout_off_topic().then_some("is-off-topic"))} data-designs={variants.len().to_string()}>{ for variants.iter().enumerate().map(side) }</div>
+            <div class={classes!("c-race", stage::callout_class(state, None))} data-designs={variants.len().to_string()}>{ for variants.iter().enumerate().map(side) }</div>
             if let Some(summary) = state.runs.summary().filter(|_| has_detail) {
                 <div class="c-pane c-detail">{ stage::chart_or_tab(state, summary.clone()) }</div>
             }
@@ -80,9 +86,6 @@ pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
 
 /// Renders one side's values of the metrics that all sides show.
 fn numbers(state: &StateHandle, metrics: &[&Metric], summary: &Summary) -> Html {
-    let mut failed_checks = checks(summary, &[]);
-    failed_checks
-        .retain(|check| check.holds == CheckOutcome::No && !state.is_decided_later(summary, check));
     let tile = |shown: &&Metric| {
         let Some(metric) = summary.metric(&shown.id) else {
             return results::metric_tile(
@@ -92,11 +95,8 @@ fn numbers(state: &StateHandle, metrics: &[&Metric], summary: &Summary) -> Html 
                 false,
             );
         };
-        let is_failing = failed_checks.iter().any(|check| {
-            let counts_violations = Harm::metric_of_verdict(check.subject()) == Some(&metric.id);
-            check.subject() == metric.id || counts_violations && metric.value > Some(0.0)
-        });
-        results::metric_tile(state, metric, value_with_previous(metric, None, None), is_failing)
+        let is_failing = results::is_failing(state, summary, metric);
+        results::metric_tile(state, metric, value_with_previous(metric, None), is_failing)
     };
     html! { <div class="c-numbers">{ for metrics.iter().map(tile) }</div> }
 }

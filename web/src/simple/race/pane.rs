@@ -13,29 +13,27 @@ use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, Wanted, WantedFinding, use_variant};
 use crate::simple::stage::{FittedChart, menu_target};
 use crate::store::race::{RaceCommand, RaceReport, SideId, Variant};
-use crate::store::{Action, Dispatch, State, StateHandle, finding};
+use crate::store::{Action, Dispatch, State, StateHandle};
 use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 
 /// True if each side shows a chart in place of its figure.
 pub(super) fn shows_charts(state: &State) -> bool {
-    match state.view.options().pictures {
+    match state.view.pictures {
         Pictures::Charts => true,
-        Pictures::Figure => state.view.is_embed() && state.panel.linked_chart().is_some(),
+        Pictures::Figure => state.view.is_embed && state.panel.linked_chart().is_some(),
         Pictures::Diagram | Pictures::Both => false,
     }
 }
 
 pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     let variant = state.race.variants()[index].clone();
-    let options = state.view.options();
+    let options = &state.view;
     let cursor = state.playback.cursor();
     let shows_chart = shows_charts(state);
     let wanted = Wanted {
         at: (!shows_chart && !state.workspace.is_open()).then_some(cursor),
-        figure: options
-            .allows_figure()
-            .then(|| state.playback.figure_query(state.stage().wanted_figure())),
+        figure: options.allows_figure().then(|| state.figure_query(state.stage().wanted_figure())),
         needs_frame: !state.playback.is_playing(),
         finding: wanted_finding(state, index),
         points: wanted_points(state, variant.id),
@@ -52,7 +50,7 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
 
 /// The finding to request for a side, whose figure needs its measured causes. The side that controls playback is served first.
 fn wanted_finding(state: &State, index: usize) -> Option<WantedFinding> {
-    let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging())?;
+    let key = state.wanted_key().filter(|_| !state.settings.is_dragging())?;
     let variant = Some(index as u32);
     let controls_playback = key.variant == variant;
     let run = state.race.variants()[index].run()?.run;

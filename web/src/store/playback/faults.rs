@@ -1,116 +1,126 @@
 //! Playback around the reader's own faults.
 
+use netsplit_model::internal::{ReadersFault, Subject};
 use netsplit_replay::internal::Focus;
 use netsplit_session::internal::Clip;
 use netsplit_session::session::Design;
 
-use super::{ExampleState, InjectedFault, LoopState, Playback};
+use super::{LoopState, Playback, PlaybackContext, provisional_clip};
 use crate::store::FaultList;
 use crate::store::comparison::PendingReference;
-use crate::store::message::{ComparisonMessage, Effects, effects};
-use crate::store::runs::Runs;
+use crate::store::message::{ComparisonMessage, Effects};
 use crate::ui::shared::Shared;
 
 /// What the reader saw just before starting or ending a fault.
 #[derive(Clone, PartialEq, Debug)]
 pub(super) struct EarlierScreen {
-    design: Design,
+    design: Shared<Design>,
     reference: Option<PendingReference>,
-    injected_fault: InjectedFault,
+    fault: Option<ReadersFault>,
     cursor: f64,
     clip: Shared<Clip>,
-    followed_request: Option<Focus>,
+    follow: Option<Focus>,
 }
 
 impl Playback {
-    pub(super) fn save_screen(&mut self, reference: Option<PendingReference>, design: &Design) {
-        let screen = EarlierScreen {
-            design: design.clone(),
-            reference,
-            injected_fault: self.injected_fault,
-            cursor: self.cursor,
-            clip: self.clip.clone(),
-            followed_request: self.followed_request,
-        };
-        let screens = self.earlier_screens.change();
-        screens.retain(|earlier| earlier.design != *design);
-        screens.push(screen);
-    }
-
+    /// Makes a fault the subject, and remembers the screen and the run that it is compared with, for undo.
     pub(super) fn start_fault(
         &mut self,
-        at: f64,
-        drawn_request: Option<Focus>,
-        design: &Design,
+        fault @ (at, drawn): ReadersFault,
+        reference: Option<PendingReference>,
+        context: &mut PlaybackContext<'_>,
     ) -> Effects {
-        // This seek is not a choice of time that should outlast the fault.
-        self.seeks_at_rest += 1;
-        let effects = self.seek(at, design);
-        self.shown_check = None;
-        self.example = ExampleState::default();
-        (self.injected_fault, self.followed_request, self.loop_state) =
-            (Some((at, drawn_request)), drawn_request, LoopState::Provisional);
-        self.is_held = !self.is_playing;
-        if drawn_request.is_none() || drawn_request != self.clip.focus {
-            self.clip =
-                Shared::new(Clip::provisional(design, &self.finding_constraints(self.step)));
+        let screens = self.earlier_screens.change();
+        screens.retain(|earlier| *earlier.design != **context.design);
+        screens.push(EarlierScreen {
+            design: context.design.clone(),
+            reference,
+            fault: context.view.subject.fault(),
+            cursor: self.cursor,
+            clip: self.clip.clone(),
+            follow: context.view.follow,
+        });
+        let effects = self.scrub(at, context);
+        (context.view.subject, context.view.follow) = (Subject::Action(fault, None), drawn);
+        (self.gesture_count, self.loop_state) = (0, LoopState::Provisional);
+        if drawn.is_none() || drawn != self.clip.focus {
+            self.clip = provisional_clip(
+                self.step,
+                context.design,
+                context.view,
+                context.view.subject.clone(),
+            );
         }
         effects
     }
 
     /// Restores the fault of a design that undo or redo has returned to. If a fault was undone, also restores the screen before it.
-    pub(super) fn recall_fault(&mut self, design: &Design) -> Effects {
-        let is_undone = |screen: &&EarlierScreen| {
-            screen.design == *design && screen.injected_fault != self.injected_fault
-        };
+    pub(super) fn recall_fault(&mut self, context: &mut PlaybackContext<'_>) -> Effects {
+        let (design, subject) = (context.design, &mut context.view.subject);
+        let is_undone =
+            |screen: &&EarlierScreen| *screen.design == **design && screen.fault != subject.fault();
         let Some(screen) = self.earlier_screens.iter().find(is_undone).cloned() else {
             let entry = self.earlier_faults.iter().find(|(list, _)| *list == design.fault_list);
-            self.injected_fault = entry.and_then(|(_, fault)| *fault);
+            let fault = entry.map(|(_, fault)| *fault);
+            if fault != subject.fault() {
+                self.release_example(subject);
+                *subject = Subject::of(fault, None);
+            }
             return Effects::new();
         };
-        let mut effects = self.seek(screen.cursor, design);
-        self.injected_fault = screen.injected_fault;
-        self.clip = screen.clip;
-        self.loop_state = LoopState::Provisional;
-        self.followed_request = screen.followed_request.filter(|_| !self.is_playing);
-        effects.extend(effects![
-            screen.reference.map_or(ComparisonMessage::ForgetEarlier, ComparisonMessage::Fetch)
-        ]);
+        self.release_example(subject);
+        *subject = Subject::of(screen.fault, None);
+        (self.clip, self.loop_state) = (screen.clip, LoopState::Provisional);
+        let mut effects = self.seek(screen.cursor, context);
+        context.view.follow = screen.follow.filter(|_| !self.is_playing);
+        effects.push(
+            screen
+                .reference
+                .map_or(ComparisonMessage::ForgetEarlier, ComparisonMessage::Fetch)
+                .into(),
+        );
         effects
     }
 
-    pub(super) fn remember_fault(&mut self, design: &Design) {
+    pub(super) fn remember_fault(&mut self, context: &PlaybackContext<'_>) {
+        let list = &context.design.fault_list;
         let history = self.earlier_faults.change();
-        history.retain(|(list, _)| *list != design.fault_list);
-        history
-            .extend(self.injected_fault.map(|_| (design.fault_list.clone(), self.injected_fault)));
+        history.retain(|(other, _)| other != list);
+        history.extend(context.view.subject.fault().map(|fault| (list.clone(), fault)));
     }
 
     /// Adopts the loop of the message that the reader's fault hits at time `at`. If a change has moved that message, the cursor moves with it.
-    pub(super) fn follow_message(&mut self, clip: Clip, at: f64, design: &Design) -> Effects {
-        let has_moved = !self.is_loop_provisional() && self.clip.message_time != Some(at);
+    pub(super) fn follow_message(
+        &mut self,
+        clip: Clip,
+        at: f64,
+        context: &mut PlaybackContext<'_>,
+    ) -> Effects {
+        let has_moved = !self.awaits_loop() && self.clip.message_time != Some(at);
         let (from, to) = clip.range;
         self.clip = Shared::new(clip);
         self.loop_state = LoopState::Found;
         let is_inside = |cursor: f64| (from..=to).contains(&cursor);
         let effects = match self.is_playing {
-            true if !is_inside(self.cursor) => self.seek(from, design),
-            false if has_moved => self.seek(at, design),
+            true if !is_inside(self.cursor) => self.seek(from, context),
+            false if has_moved => self.seek(at, context),
             _ => Effects::new(),
         };
         if is_inside(self.cursor) {
-            self.followed_request = self.clip.focus.filter(|_| !self.is_playing);
+            context.view.follow = self.clip.focus.filter(|_| !self.is_playing);
         }
         effects
     }
 
     /// The time at which the loop restarts. Unless the followed operation outlasts the reader's fault, playback shows the recovery, and stops at the
     /// next scripted fault.
-    pub(super) fn loop_end(&self, design: &Design, runs: &Runs) -> f64 {
-        let Some(((at, _), summary)) = self.injected_fault.zip(runs.summary()) else {
+    pub(super) fn loop_end(&self, context: &PlaybackContext<'_>) -> f64 {
+        let Some(((at, _), summary)) = context.view.subject.fault().zip(context.runs.summary())
+        else {
             return self.clip.range.1;
         };
-        let fault_end = FaultList::of(design).started_at(at, summary).map_or(at, |span| span.to);
+        let fault_end =
+            FaultList::of(context.design).started_at(at, summary).map_or(at, |span| span.to);
         if self.clip.follows_until(fault_end) {
             return self.clip.range.1;
         }
@@ -119,9 +129,11 @@ impl Playback {
         later_starts.fold(f64::INFINITY, f64::min)
     }
 
-    /// The reader's fault for a link, at the present time of its message.
-    pub(crate) fn linked_fault(&self) -> InjectedFault {
-        let moved = self.clip.message_time.filter(|_| !self.is_loop_provisional());
-        self.injected_fault.map(|fault| moved.map_or(fault, |at| (at, self.clip.focus)))
+    /// The subject for a link, in which the reader's fault has the present time of its message.
+    pub(in crate::store) fn linked_subject(&self, subject: &Subject) -> Subject {
+        match (subject, self.clip.message_time.filter(|_| !self.awaits_loop())) {
+            (Subject::Action(..), Some(at)) => Subject::Action((at, self.clip.focus), None),
+            _ => subject.clone(),
+        }
     }
 }

@@ -1,29 +1,23 @@
-//! The playback state: the cursor, the speed and the stage's loop.
+//! The playback state: the cursor, the speed and the stage's loop. Playback also keeps the subject and the time of the page's view.
 
 mod example;
 mod faults;
 mod marks;
-mod page;
 
 use netsplit_base::frame::Frame;
-use netsplit_model::internal::View;
+use netsplit_model::internal::{ReadersFault, Subject, View};
 use netsplit_replay::internal::{Example, Focus};
-use netsplit_session::internal::{Clip, FindingOptions};
+use netsplit_session::internal::{Clip, Finding, FindingKey, FindingOptions, Lesson};
 use netsplit_session::session::{Design, OpenedLink, SpeedProfile};
 
 use super::comparison::PendingReference;
-use super::message::{Effects, PanelMessage, RunsMessage, effects};
+use super::layout::Layout;
+use super::message::{Effects, LessonMessage, Message, PanelMessage, RunsMessage, effects};
 use super::opening::linked_run;
 use super::runs::Runs;
-use super::screen::Screen;
 use super::{MAX_SPEED, MIN_SPEED, Section, Step};
 use crate::ui::shared::Shared;
-pub(super) use example::ExampleMessage;
-use example::ExampleState;
 use faults::EarlierScreen;
-
-/// The time of the last fault that the reader injected, and the request that the figure showed at that time.
-type InjectedFault = Option<(f64, Option<Focus>)>;
 
 /// The state of playback. Times are simulated seconds.
 #[derive(Clone, PartialEq, Debug)]
@@ -46,19 +40,13 @@ pub struct Playback {
     /// The lesson step that the loop belongs to.
     step: Step,
     loop_state: LoopState,
-    example: ExampleState,
-    injected_fault: InjectedFault,
-    /// The value of `injected_fault` for each earlier list of faults, for undo and redo.
-    earlier_faults: Shared<Vec<(String, InjectedFault)>>,
+    /// The number of drags and other changes since the example was chosen.
+    gesture_count: u32,
+    /// The example that each design had when a change began, to which a drag back returns.
+    earlier_examples: Shared<Vec<(Shared<Design>, Example)>>,
+    /// The reader's fault for each earlier list of faults, for undo and redo.
+    earlier_faults: Shared<Vec<(String, ReadersFault)>>,
     earlier_screens: Shared<Vec<EarlierScreen>>,
-    /// The request that stays in the figure until the next seek, or until a finding's loop plays.
-    followed_request: Option<Focus>,
-    /// The metric or verdict of the failed check whose witness the reader has asked for in this run.
-    shown_check: Option<String>,
-    /// The value of `seek_count` when playback stopped or a paused view opened. Until the next seek, a finding may move the cursor to its evidence.
-    seeks_at_rest: u32,
-    /// True if the reader or the link has stopped playback at the cursor. Only then does a link include the time.
-    is_held: bool,
     /// True if playback should continue from the frame of the next result, because a control has changed.
     follows_result: bool,
 }
@@ -67,7 +55,18 @@ pub struct Playback {
 enum LoopState {
     /// A temporary loop around the time that the story specifies, used until the finding arrives.
     Provisional,
+    /// The reader has asked for another loop.
+    Requested,
     Found,
+}
+
+/// The view that playback changes, and the features that it reads.
+pub(super) struct PlaybackContext<'a> {
+    pub view: &'a mut View,
+    pub design: &'a Shared<Design>,
+    pub runs: &'a Runs,
+    pub layout: &'a Layout,
+    pub is_editing: bool,
 }
 
 pub(super) enum PlaybackMessage {
@@ -75,27 +74,35 @@ pub(super) enum PlaybackMessage {
     Begin {
         is_inspecting: bool,
     },
-    /// Shows a step: in a loop if the view autoplays, and otherwise as a still frame.
-    Present(Step),
-    /// Shows a page of the introduction from its start.
+    /// Shows a step, or a page with its loop: in motion if the view autoplays, and otherwise as a still frame.
+    Present(Step, Option<Clip>),
+    /// Shows a link's page of the introduction.
     OpenPage(Step, Clip),
     /// Changes the page without moving the cursor.
     TurnPage(Step, Clip),
     /// Adopts the playback loop of a finding.
     Loop {
-        clip: Clip,
+        found: Shared<(FindingKey, Finding)>,
         moves_cursor: bool,
     },
-    /// Remembers the screen and the run that it is compared with, for undoing the fault that follows.
-    SaveScreen(Option<PendingReference>),
-    /// The reader has started or ended a fault. The fields are the time and the request that the figure shows.
-    Fault(f64, Option<Focus>),
+    /// The reader has started or ended a fault, on a screen that was compared with this run.
+    Fault(ReadersFault, Option<PendingReference>),
     ForgetFault,
-    Example(ExampleMessage),
-    /// Asks for the finding of a failed check, and pauses at its witness.
-    ShowCheck(String),
     /// Undo or redo has restored a design.
     RecallFault,
+    /// A change of the settings begins, while the figure shows this example.
+    Keep(Example),
+    /// The reader has gone to another step, seed, figure or design, so the next finding chooses the example.
+    Release,
+    /// The design or the seed has changed.
+    Changed {
+        by_control: bool,
+    },
+    ShowExample(Example),
+    /// Asks for the finding of a failed check, and pauses at its witness.
+    ShowCheck(String),
+    /// Returns the cursor to the loop.
+    Return,
     /// Keeps a request in the paused figure.
     Follow(Option<Focus>),
     Seek(f64),
@@ -111,8 +118,6 @@ pub(super) enum PlaybackMessage {
     Frames(Vec<Frame>),
     /// The frame and the description of the event that the reader has stepped to.
     Stepped(Shared<Frame>, Option<String>),
-    /// Sets whether the loop continues from the frame that comes with the next result.
-    FollowResult(bool),
     /// A run's result has arrived, with a frame for the time `at`.
     RunArrived {
         at: f64,
@@ -120,33 +125,34 @@ pub(super) enum PlaybackMessage {
     },
 }
 
+fn provisional_clip(step: Step, design: &Design, view: &View, subject: Subject) -> Shared<Clip> {
+    let options = FindingOptions {
+        step: step.step_index(),
+        window: view.window(),
+        ..FindingOptions::about(subject)
+    };
+    Shared::new(Clip::provisional(design, &options))
+}
+
 impl Playback {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
         let view = View::read(&link.view);
-        let fault = view.acted;
-        let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
-        let example = view.example.as_deref().and_then(Example::parse);
-        let brief =
-            FindingOptions { window: link.window, fault, example, ..FindingOptions::default() };
+        let step = Step::Introduction(0);
         Self {
-            cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
+            cursor: link.at.or(view.subject.fault().map(|(at, _)| at)).unwrap_or(link.first_moment),
             last_timeline_time: f64::INFINITY,
             stepped_event: None,
             seek_count: u32::from(link.at.is_some()),
             play_range: link.window,
             is_playing: false,
             chosen_speed: None,
-            clip: Shared::new(Clip::provisional(&linked_run(link).0, &brief)),
-            step: Step::Introduction(0),
+            clip: provisional_clip(step, &linked_run(link).0, &view, view.subject.clone()),
+            step,
             loop_state: LoopState::Provisional,
-            example: ExampleState { kept: example, ..ExampleState::default() },
-            injected_fault: fault,
+            gesture_count: 0,
+            earlier_examples: Shared::default(),
             earlier_faults: Shared::default(),
             earlier_screens: Shared::default(),
-            followed_request: view.follow.or(drawn_request.flatten()),
-            shown_check: None,
-            seeks_at_rest: 0,
-            is_held: link.at.is_some(),
             follows_result: false,
         }
     }
@@ -158,45 +164,54 @@ impl Playback {
     pub(super) fn update(
         &mut self,
         message: PlaybackMessage,
-        design: &Design,
-        runs: &Runs,
-        view: &Screen,
+        context: &mut PlaybackContext<'_>,
     ) -> Effects {
+        let subject = &mut context.view.subject;
+        // A link's subject outlasts the opening of its step.
+        let is_opening = context.runs.summary().is_none();
         match message {
-            PlaybackMessage::Begin { is_inspecting } => {
-                return self.begin(is_inspecting, design, view);
-            }
-            // Keep the fault from a link when the link's step opens, because `present_step` would clear it.
-            PlaybackMessage::Present(step)
-                if self.injected_fault.is_some() && runs.summary().is_none() =>
-            {
+            PlaybackMessage::Begin { is_inspecting } => return self.begin(is_inspecting, context),
+            PlaybackMessage::Present(step, _) if is_opening && subject.fault().is_some() => {
                 self.step = step;
             }
-            PlaybackMessage::Present(step) => return self.present_step(step, design, view),
-            PlaybackMessage::OpenPage(step, clip) => self.open_page(step, clip),
+            PlaybackMessage::Present(step, page) => return self.present(step, page, context),
+            PlaybackMessage::OpenPage(step, clip) => self.open_page(step, clip, context.view),
             PlaybackMessage::TurnPage(step, clip) => self.turn_page(step, clip),
-            PlaybackMessage::Loop { clip, moves_cursor } => {
-                return self.adopt_loop(clip, moves_cursor, design);
+            PlaybackMessage::Loop { found, moves_cursor } => {
+                return self.adopt((&found.0.brief.subject, &found.1), moves_cursor, context);
             }
-            PlaybackMessage::Fault(at, request) => return self.start_fault(at, request, design),
-            PlaybackMessage::SaveScreen(reference) => self.save_screen(reference, design),
-            PlaybackMessage::RecallFault => return self.recall_fault(design),
-            PlaybackMessage::Follow(request) => self.followed_request = request,
-            PlaybackMessage::Example(message) => self.update_example(&message, design),
-            PlaybackMessage::ForgetFault => self.injected_fault = None,
-            PlaybackMessage::ShowCheck(subject) => self.show_check(subject),
-            PlaybackMessage::Seek(at) => return self.seek(at, design),
-            PlaybackMessage::Scrub(at) => return self.scrub(at, design),
-            PlaybackMessage::Play(should_play) => {
-                return self.set_playing(should_play, design, runs);
+            PlaybackMessage::Fault(fault, reference) => {
+                return self.start_fault(fault, reference, context);
             }
+            PlaybackMessage::ForgetFault => *subject = Subject::of(None, subject.example()),
+            PlaybackMessage::RecallFault => return self.recall_fault(context),
+            PlaybackMessage::Keep(drawn) => self.keep_example(drawn, context),
+            PlaybackMessage::Release | PlaybackMessage::Changed { .. } if is_opening => {}
+            PlaybackMessage::Release => self.release_example(subject),
+            PlaybackMessage::Changed { by_control } => self.follow_change(by_control, context),
+            PlaybackMessage::ShowExample(example) => {
+                self.request_loop(Subject::of(subject.fault(), Some(example)), context);
+            }
+            PlaybackMessage::ShowCheck(id) => {
+                self.request_loop(Subject::Check(id), context);
+                (self.is_playing, context.view.at) = (false, Some(self.cursor));
+                return vec![Message::Adopt];
+            }
+            PlaybackMessage::Return => return self.return_to_loop(context),
+            PlaybackMessage::Follow(request) => context.view.follow = request,
+            // The evidence that an embed's step opens does not keep the cursor from the loop.
+            PlaybackMessage::Seek(at) if context.view.is_embed => return self.seek(at, context),
+            PlaybackMessage::Seek(at) | PlaybackMessage::Scrub(at) => {
+                return self.scrub(at, context);
+            }
+            PlaybackMessage::Play(should_play) => return self.set_playing(should_play, context),
             PlaybackMessage::Stop => self.is_playing = false,
             PlaybackMessage::Speed(speed) => {
                 self.chosen_speed = Some(speed.clamp(MIN_SPEED, MAX_SPEED));
             }
             // A player runs until an effect replaces it, and must not undo a seek in the meantime.
-            PlaybackMessage::Tick(_, seeks) if seeks != self.seek_count => {}
-            PlaybackMessage::Tick(frame, _) => return self.tick(frame, design, runs, view),
+            PlaybackMessage::Tick(_, seeks) if seeks != self.seek_count || !self.is_playing => {}
+            PlaybackMessage::Tick(frame, _) => return self.tick(frame, context),
             PlaybackMessage::Frames(mut frames) => {
                 // During playback, the player schedules the frames.
                 if let Some(frame) = frames.pop().filter(|_| !self.is_playing) {
@@ -204,174 +219,168 @@ impl Playback {
                 }
             }
             PlaybackMessage::Stepped(frame, description) => {
-                self.followed_request = None;
                 self.stepped_event = description.map(|text| (frame.at, text));
-                (self.cursor, self.is_playing, self.is_held) = (frame.at, false, true);
-                return effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
+                (self.is_playing, context.view.at, context.view.follow) =
+                    (false, Some(frame.at), None);
+                return self.show_frame(frame, context.view);
             }
-            PlaybackMessage::FollowResult(follows) => self.follows_result = follows,
             PlaybackMessage::RunArrived { at, duration } => {
-                self.remember_fault(design);
-                self.enter_run(at, duration);
+                self.remember_fault(context);
+                self.enter_run(at, duration, context.view);
             }
         }
         Effects::new()
     }
 
-    fn enter_run(&mut self, frame_time: f64, duration: f64) {
-        (self.cursor, self.shown_check) = (self.cursor.min(duration), None);
-        if std::mem::take(&mut self.follows_result) && self.is_playing {
-            let (from, to) = self.clip.range;
-            self.cursor = if (from..to).contains(&frame_time) { frame_time } else { from };
+    /// A check's witness belongs to one run. An edit of the workspace's diagram or text asks what still fails.
+    fn follow_change(&mut self, is_by_control: bool, context: &mut PlaybackContext<'_>) {
+        self.follows_result = is_by_control;
+        let subject = &mut context.view.subject;
+        if context.is_editing && !is_by_control {
+            *subject = Subject::Diagnosis;
+        } else if matches!(subject, Subject::Check(_) | Subject::Diagnosis) {
+            *subject = Subject::default();
         }
     }
 
-    fn show_check(&mut self, subject: String) {
-        self.example = ExampleState::default();
-        (self.shown_check, self.loop_state) = (Some(subject), LoopState::Provisional);
-        self.injected_fault = None;
-        (self.is_playing, self.is_held) = (false, true);
+    fn enter_run(&mut self, frame_time: f64, duration: f64, view: &mut View) {
+        let (from, to) = self.clip.range;
+        let at = match std::mem::take(&mut self.follows_result) && self.is_playing {
+            true if (from..to).contains(&frame_time) => frame_time,
+            true => from,
+            false => self.cursor.min(duration),
+        };
+        self.move_cursor(at, view);
     }
 
-    fn begin(&mut self, is_inspecting: bool, design: &Design, view: &Screen) -> Effects {
+    fn begin(&mut self, is_inspecting: bool, context: &mut PlaybackContext<'_>) -> Effects {
         let (from, to) = self.bounds();
-        self.cursor = self.cursor.min(to).max(from).min(design.outline.duration);
-        if self.is_held {
+        self.move_cursor(
+            self.cursor.min(to).max(from).min(context.design.outline.duration),
+            context.view,
+        );
+        let autoplays = context.layout.autoplays();
+        if context.view.at.is_some() {
             // A link with a time opens paused, unless it sets autoplay.
-            self.is_playing = view.options().autoplay == Some(true) && view.autoplays();
-        } else if self.injected_fault.is_some() {
-            self.is_playing = view.autoplays() && !is_inspecting;
-        } else if view.autoplays() && !is_inspecting {
-            return self.present_step(self.step, design, view);
+            self.is_playing = context.view.autoplay == Some(true) && autoplays;
+        } else if context.view.subject.fault().is_some() {
+            self.is_playing = autoplays && !is_inspecting;
+        } else if autoplays && !is_inspecting {
+            return self.present(self.step, None, context);
         }
         Effects::new()
     }
 
-    fn present_step(&mut self, step: Step, design: &Design, view: &Screen) -> Effects {
-        self.shown_check = None;
-        let start = self.step_start_time(step, design, view);
-        self.clip = self.initial_clip(step, design);
-        (self.step, self.injected_fault, self.loop_state) = (step, None, LoopState::Provisional);
-        (self.is_held, self.is_playing, self.seeks_at_rest) =
-            (false, view.autoplays(), self.seek_count + 1);
-        self.seek(start, design)
+    fn present(
+        &mut self,
+        step: Step,
+        page: Option<Clip>,
+        context: &mut PlaybackContext<'_>,
+    ) -> Effects {
+        self.clip =
+            page.map_or_else(|| self.initial_clip(step, context.design, context.view), Shared::new);
+        if context.runs.summary().is_some() {
+            context.view.subject = Subject::default();
+            self.release_example(&mut context.view.subject);
+        }
+        (self.step, self.loop_state) = (step, LoopState::Provisional);
+        (self.is_playing, context.view.at) = (context.layout.autoplays(), None);
+        self.return_to_loop(context)
     }
 
-    fn set_playing(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
-        if self.is_playing {
-            self.seeks_at_rest = self.seek_count;
+    /// A link's time, example or fault takes precedence over the page's.
+    fn open_page(&mut self, step: Step, clip: Clip, view: &View) {
+        self.step = step;
+        if view.subject.fault().is_some() || view.at.is_some() && view.subject.example().is_some() {
+            return;
         }
-        self.is_playing = should_play && runs.summary().is_some();
-        self.is_held = !self.is_playing;
-        self.unfollow_request();
-        if self.is_playing && self.cursor >= self.end_time(design) {
-            return self.seek(self.bounds().0, design);
+        if view.at.is_none() {
+            self.cursor = if self.is_playing { clip.range.0 } else { clip.still };
+        }
+        self.turn_page(step, clip);
+    }
+
+    fn turn_page(&mut self, step: Step, clip: Clip) {
+        (self.step, self.clip, self.loop_state) = (step, Shared::new(clip), LoopState::Provisional);
+    }
+
+    fn set_playing(&mut self, should_play: bool, context: &mut PlaybackContext<'_>) -> Effects {
+        self.is_playing = should_play && context.runs.summary().is_some();
+        context.view.at = (!self.is_playing).then_some(self.cursor);
+        // Once the loop plays, it chooses the request to show.
+        if self.is_playing && !self.awaits_fault_loop(context.view) {
+            context.view.follow = None;
+        }
+        if self.is_playing && self.cursor >= self.end_time(context.design) {
+            return self.seek(self.bounds().0, context);
         }
         Effects::new()
     }
 
-    /// Stops following a fixed request once the loop plays, so that the loop chooses the request to show.
-    fn unfollow_request(&mut self) {
-        if self.is_playing && !self.awaits_fault_loop() {
-            self.followed_request = None;
+    /// Seeks on the reader's request. Another operation or time has nothing to be compared with.
+    fn scrub(&mut self, at: f64, context: &mut PlaybackContext<'_>) -> Effects {
+        context.view.at = (!self.is_playing).then_some(at);
+        let effects = self.seek(at, context);
+        if self.has_left_loop(context) {
+            self.gesture_count = 0;
         }
-    }
-
-    /// Adopts a finding's loop. Playback continues without a seek if it is already showing the same event, or the effects of the reader's fault.
-    fn adopt_loop(&mut self, clip: Clip, moves_cursor: bool, design: &Design) -> Effects {
-        if let Some(at) = clip.message_time {
-            return self.follow_message(clip, at, design);
-        }
-        if self.is_example_loop(&clip) {
-            return self.follow_example(clip, design);
-        }
-        self.leave_example();
-        let is_opening = self.is_loop_provisional() && self.step == Step::Introduction(0);
-        let from = if is_opening { clip.opening_time(&design.outline) } else { clip.range.0 };
-        let to = clip.range.1;
-        let still_time = clip.still;
-        let has_missed_rest = clip.rest_time() != self.clip.rest_time()
-            && clip.rest_time().is_some_and(|at| at <= self.cursor);
-        let can_continue = !has_missed_rest
-            && (!clip.has_slow_motion()
-                || clip.focus == self.clip.focus
-                || clip.range == self.clip.range);
-        let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
-        (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
-        if is_requested {
-            let effects = self.seek(still_time, design);
-            self.followed_request = self.clip.focus;
-            return effects;
-        }
-        self.unfollow_request();
-        let is_untouched_pause = !self.is_playing
-            && self.seeks_at_rest == self.seek_count
-            && self.followed_request.is_none();
-        if self.is_held || self.injected_fault.is_some() || !moves_cursor {
-            Effects::new()
-        } else if self.is_playing && !(can_continue && (from..to).contains(&self.cursor)) {
-            self.seek(from, design)
-        } else if is_untouched_pause && (self.cursor - still_time).abs() > 1e-9 {
-            self.seeks_at_rest += 1;
-            self.seek(still_time, design)
-        } else {
-            Effects::new()
-        }
-    }
-
-    fn scrub(&mut self, at: f64, design: &Design) -> Effects {
-        self.is_held = !self.is_playing;
-        let effects = self.seek(at, design);
-        self.forget_gestures_outside_loop();
         effects
     }
 
-    fn seek(&mut self, at: f64, design: &Design) -> Effects {
-        self.cursor = at.clamp(0.0, design.outline.duration);
+    fn seek(&mut self, at: f64, context: &mut PlaybackContext<'_>) -> Effects {
+        self.move_cursor(at.clamp(0.0, context.design.outline.duration), context.view);
         self.seek_count += 1;
-        self.followed_request = None;
-        effects![PanelMessage::FollowCursor]
+        context.view.follow = None;
+        effects![PanelMessage::FollowCursor, LessonMessage::FollowCursor]
     }
 
-    fn tick(
-        &mut self,
-        frame: Shared<Frame>,
-        design: &Design,
-        runs: &Runs,
-        view: &Screen,
-    ) -> Effects {
-        if !self.is_playing {
-            return Effects::new();
-        }
-        let previous_cursor = std::mem::replace(&mut self.cursor, frame.at);
-        self.last_timeline_time = self.timeline_time(design);
-        let has_ended = self.cursor >= self.end_time(design);
-        let mut effects = effects![RunsMessage::ShowFrame(frame), PanelMessage::FollowCursor];
+    /// The view has a time only if the reader or the link has stopped playback.
+    fn move_cursor(&mut self, at: f64, view: &mut View) {
+        (self.cursor, view.at) = (at, view.at.and(Some(at)));
+    }
+
+    fn show_frame(&mut self, frame: Shared<Frame>, view: &mut View) -> Effects {
+        self.move_cursor(frame.at, view);
+        effects![
+            RunsMessage::ShowFrame(frame),
+            PanelMessage::FollowCursor,
+            LessonMessage::FollowCursor
+        ]
+    }
+
+    fn tick(&mut self, frame: Shared<Frame>, context: &mut PlaybackContext<'_>) -> Effects {
+        let previous_cursor = self.cursor;
+        let mut effects = self.show_frame(frame, context.view);
+        self.last_timeline_time = self.timeline_time(context.design);
+        let end = self.end_time(context.design);
         // The Events tab is about the whole run, so it plays to the end.
-        if view.section() == Some(Section::Events) {
-            self.is_playing = !has_ended;
+        if context.layout.section() == Some(Section::Events) {
+            self.is_playing = self.cursor < end;
             return effects;
         }
         // After a seek beyond the loop, the run plays to its end.
-        let (from, to) = (self.clip.range.0, self.loop_end(design, runs));
-        if previous_cursor < to && self.cursor >= to || has_ended {
-            self.is_playing = from < to.min(self.end_time(design));
-            effects.push(PlaybackMessage::Seek(from).into());
+        let (from, to) = (self.clip.range.0, self.loop_end(context));
+        if previous_cursor < to && self.cursor >= to || self.cursor >= end {
+            self.is_playing = from < to.min(end);
+            effects.extend(self.seek(from, context));
         }
         effects
     }
 
-    pub(crate) fn injected_fault(&self) -> InjectedFault {
-        self.injected_fault
-    }
-
-    pub(super) fn followed_request(&self) -> Option<Focus> {
-        self.followed_request
-    }
-
     /// True if the reader has injected a fault, and the loop that shows its effect is not known yet.
-    pub(crate) fn awaits_fault_loop(&self) -> bool {
-        self.injected_fault.is_some() && self.is_loop_provisional()
+    pub(crate) fn awaits_fault_loop(&self, view: &View) -> bool {
+        view.subject.fault().is_some() && self.awaits_loop()
+    }
+
+    pub(super) fn awaits_loop(&self) -> bool {
+        self.loop_state != LoopState::Found
+    }
+
+    /// The loop, unless a finding is about to replace it. A page of the introduction has its own from the start.
+    pub(super) fn known_loop(&self, place: &Lesson<'_>) -> Option<&Clip> {
+        let is_of_page = place.page().is_some_and(|page| page.clip.range == self.clip.range);
+        (!self.awaits_loop() || is_of_page && self.loop_state == LoopState::Provisional)
+            .then_some(&self.clip)
     }
 
     /// The displayed time.
@@ -402,38 +411,8 @@ impl Playback {
         self.is_playing
     }
 
-    pub(crate) fn is_held(&self) -> bool {
-        self.is_held
-    }
-
     pub(crate) fn clip(&self) -> &Shared<Clip> {
         &self.clip
-    }
-
-    pub(crate) fn is_loop_provisional(&self) -> bool {
-        self.loop_state == LoopState::Provisional
-    }
-
-    /// The query for a figure at the cursor.
-    pub(crate) fn figure_query(&self, figure: &str) -> String {
-        if self.followed_request.is_some() {
-            return self.clip.query_following(figure, self.followed_request, self.is_playing);
-        }
-        self.clip.query(figure, self.cursor, self.is_playing)
-    }
-
-    /// The constraints on a step's finding: the playback range and the reader's fault.
-    pub(super) fn finding_constraints(&self, step: Step) -> FindingOptions {
-        FindingOptions {
-            step: step.step_index(),
-            page: step.page_index(),
-            window: self.play_range,
-            fault: self.injected_fault,
-            check: self.shown_check.clone(),
-            example: self.example.kept,
-            wants_harm: self.example.wants_harm,
-            ..FindingOptions::default()
-        }
     }
 
     /// Simulated seconds per second of playback.
@@ -463,19 +442,22 @@ impl Playback {
     }
 
     /// The time at which [`PlaybackMessage::Present`] begins.
-    pub(super) fn step_start_time(&self, step: Step, design: &Design, view: &Screen) -> f64 {
-        let clip = self.initial_clip(step, design);
-        if view.autoplays() { clip.range.0 } else { clip.still }
+    pub(super) fn step_start_time(
+        &self,
+        step: Step,
+        design: &Design,
+        view: &View,
+        layout: &Layout,
+    ) -> f64 {
+        let clip = self.initial_clip(step, design, view);
+        if layout.autoplays() { clip.range.0 } else { clip.still }
     }
 
     /// The initial loop of a step. The current loop is kept when the reader makes the change that the step asks for.
-    fn initial_clip(&self, step: Step, design: &Design) -> Shared<Clip> {
-        if step == self.step && step.step_index().is_some() && self.injected_fault.is_none() {
+    fn initial_clip(&self, step: Step, design: &Design, view: &View) -> Shared<Clip> {
+        if step == self.step && step.step_index().is_some() && view.subject.fault().is_none() {
             return self.clip.clone();
         }
-        Shared::new(Clip::provisional(
-            design,
-            &FindingOptions { fault: None, example: None, ..self.finding_constraints(step) },
-        ))
+        provisional_clip(step, design, view, Subject::default())
     }
 }

@@ -6,7 +6,7 @@ use super::Race;
 use super::setup::{RaceSetup, Seeded, SideId, side_name};
 use crate::store::comparison::Comparison;
 use crate::store::message::{
-    Effects, ErrorsMessage, PinsMessage, ScreenMessage, SettingsMessage, WorkspaceMessage, effects,
+    Effects, ErrorsMessage, LayoutMessage, PinsMessage, SettingsMessage, WorkspaceMessage, effects,
 };
 use crate::store::settings::Settings;
 use crate::store::{HistoryMode, Section};
@@ -129,7 +129,7 @@ impl Race {
     /// Starts the race that has been opening.
     pub(super) fn start(&mut self, pair: Result<Pair, String>, settings: &Settings) -> Effects {
         let Some(opening) = self.opening.take() else { return Effects::new() };
-        let mut effects = effects![ScreenMessage::ShowDialog(None)];
+        let mut effects = effects![LayoutMessage::ShowDialog(None)];
         let Pair { designs, mut choices } = match pair {
             Ok(pair) => pair,
             Err(problem) => {
@@ -153,10 +153,10 @@ impl Race {
             effects.push(PinsMessage::Slider(slider.to_owned(), true).into());
         }
         if *runs[0].0 == *runs[1].0 {
-            effects.push(ScreenMessage::Explore(Some(Section::Settings)).into());
+            effects.push(LayoutMessage::Explore(Some(Section::Settings)).into());
         } else {
             effects.push(WorkspaceMessage::Leave.into());
-            effects.extend(fix.map(|_| ScreenMessage::Explore(None).into()));
+            effects.extend(fix.map(|_| LayoutMessage::Explore(None).into()));
         }
         let run = runs[usize::from(edited.0)].clone();
         effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push).into());

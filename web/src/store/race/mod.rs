@@ -6,7 +6,8 @@ mod setup;
 
 use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_session::internal::{
-    Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, TradeOff, race_metrics,
+    self, Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, RaceKind, TradeOff,
+    TradeOffRequest, race_metrics,
 };
 use netsplit_session::session::Design;
 
@@ -73,6 +74,16 @@ pub struct LineupKey(Shared<RaceSetup>, Seeded);
 pub struct TradeOffKey {
     pub(crate) runs: Vec<Shared<Baseline>>,
     pub(crate) shown: Vec<String>,
+}
+
+impl TradeOffKey {
+    pub(crate) fn request(&self) -> TradeOffRequest {
+        TradeOffRequest {
+            sides: self.runs.iter().map(|run| (run.design.text().to_owned(), run.seed)).collect(),
+            shown: self.shown.clone(),
+            events: self.runs.iter().map(|run| run.summary.events).sum(),
+        }
+    }
 }
 
 /// A worker's contribution to a race.
@@ -305,9 +316,30 @@ impl Race {
         Some(self.run_of(home)?.0)
     }
 
-    /// The side of the fix, if the race shows one.
+    /// The side of the fix, if the reader's own design faces one.
     pub(crate) fn fix_side(&self) -> Option<SideId> {
-        self.setup.fix.as_ref().map(|_| SideId(1))
+        self.setup.fix.as_ref().filter(|_| self.setup.home == Some(SideId(0))).map(|_| SideId(1))
+    }
+
+    /// The sides and their results, without the trade-off.
+    pub(super) fn results(&self) -> Option<internal::Race<'_>> {
+        let kind = match self.is_readers() {
+            true => RaceKind::Readers,
+            false if self.is_of_step() => RaceKind::Step,
+            false => RaceKind::Authors,
+        };
+        let sides = self
+            .variants
+            .iter()
+            .map(|side| (side.name.as_str(), side.run().map(|run| &*run.summary)));
+        self.is_active().then(|| internal::Race {
+            kind,
+            sides: sides.collect(),
+            differences: self.differences(),
+            metrics: &self.metrics,
+            fix: self.fix_statement(),
+            trade_off: None,
+        })
     }
 
     /// The statement of the fix, while both sides are as the search has tested them.
@@ -331,10 +363,6 @@ impl Race {
         self.setup.shared.iter().any(|moved| moved == name)
             || self.differences.is_shared(name)
                 && self.setup.fixed.iter().all(|fixed| fixed != name)
-    }
-
-    pub(super) fn metrics(&self) -> &[String] {
-        &self.metrics
     }
 
     /// The time axes of all sides but this one.

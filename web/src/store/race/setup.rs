@@ -70,7 +70,11 @@ impl RaceSetup {
         let runs = [&link.first, second].map(|(design, seed)| (design.clone().into(), *seed));
         let names = view.names.each_ref().map(|name| name.as_deref().unwrap_or_default());
         let setup = Self::of_pair(&runs, names, SideId(1));
-        Self { home: setup.home.filter(|_| !view.is_embed), ..setup }
+        Self {
+            home: setup.home.filter(|_| !view.is_embed),
+            fix: view.fix.map(|text| (text, runs)),
+            ..setup
+        }
     }
 
     /// Reads the `designs` of `web/element/protocol.d.ts`.

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{StudyCardProps, use_scroll_into_view};
-use crate::store::{Action, Dispatch, DispatchExt, Topic};
+use crate::store::{Action, Dispatch, Topic};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::{input_value, labelled_dropdown};
 use crate::workers::optimization::{Over, Request};

@@ -7,7 +7,7 @@ use netsplit_picture::chart;
 use netsplit_scenario::internal::bound_prefix;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, DispatchExt};
+use crate::store::{Action, Dispatch};
 use crate::studies::search::titled_list;
 use crate::studies::trials::Trials;
 use crate::studies::{

@@ -1,11 +1,11 @@
 //! Encodes the simulation worker's messages. Chart values are transferred as raw arrays alongside the serialized response.
 
 use js_sys::{Array, Float64Array};
-use netsplit_session::internal::{CurveQuery, FindingRequest, Move, Update};
-use netsplit_session::session::{Hint, Reply, Request, Response};
+use netsplit_session::internal::{CurveQuery, FindingRequest, Move, PageSession, Update};
+use netsplit_session::session::{Hint, Reply, Request, Response, Session};
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::Report;
+use super::{Report, RunResult};
 use crate::workers::client::Service;
 use crate::workers::{program, protocol};
 
@@ -67,38 +67,38 @@ impl Service for Simulator {
             let Some(chart_values) = pair[1].dyn_ref::<Float64Array>() else {
                 return protocol::unpack(&pair[0]).map(Report::Update);
             };
-            let mut response = protocol::unpack(&pair[0])?;
-            if let Response::Ran { summary, .. } = &mut response {
-                summary.attach(&chart_values.to_vec());
-            }
-            Some(Report::Response(Box::new(response)))
+            Some(match protocol::unpack(&pair[0])? {
+                (Response::Ran { run, mut summary, frame }, caveats) => {
+                    summary.attach(&chart_values.to_vec());
+                    Report::Ran(RunResult::new(run, *summary, frame, caveats))
+                }
+                (response, _) => Report::Response(Box::new(response)),
+            })
         };
         let reports: Option<_> = batch.to_vec().chunks_exact(2).map(report).collect();
         reports.map(Output::Reports)
     }
 }
 
-/// Encodes a run's caveats, replies and updates as one batch. Returns the batch and the buffers to transfer with it.
+/// Encodes replies, each with its caveats, and updates as one batch. Returns the batch and the buffers to transfer with it.
 pub(super) fn encode_batch(
-    caveats: Option<&Update>,
+    session: &Session,
     replies: &[Reply],
     updates: &[Update],
 ) -> (Array, Array) {
     let batch = Array::new();
     let buffers = Array::new();
-    let push_update = |update: &Update| {
-        batch.push(&protocol::pack(update));
-        batch.push(&JsValue::NULL);
-    };
-    caveats.into_iter().for_each(push_update);
     for reply in replies {
-        let response = protocol::pack(&reply.answer);
+        let response = protocol::pack(&(&reply.answer, session.caveats(&reply.answer)));
         let chart_values = Float64Array::from(reply.bulk.as_slice());
         buffers.push(&response.buffer());
         buffers.push(&chart_values.buffer());
         batch.push(&response);
         batch.push(&chart_values);
     }
-    updates.iter().for_each(push_update);
+    for update in updates {
+        batch.push(&protocol::pack(update));
+        batch.push(&JsValue::NULL);
+    }
     (batch, buffers)
 }

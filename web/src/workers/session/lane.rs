@@ -3,6 +3,8 @@
 
 use netsplit_session::session::{Request, Response, ScenarioRequest};
 
+use super::Report;
+
 /// A kind of request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum Lane {
@@ -41,8 +43,13 @@ impl Lane {
         }
     }
 
-    /// Returns the lane and run number of the request that a response completes, or `None` for an early frame.
-    pub(super) fn of_response(response: &Response) -> Option<(Self, u32)> {
+    /// Returns the lane and run number of the request that a report completes, if there is one.
+    pub(super) fn of_report(report: &Report) -> Option<(Self, u32)> {
+        let response = match report {
+            Report::Ran(result) => return Some((Self::Run, result.run)),
+            Report::Response(response) => &**response,
+            Report::Update(_) | Report::Failed(_) => return None,
+        };
         Some(match response {
             Response::EarlyFrame(_) => return None,
             Response::Ran { run, .. } | Response::Refused { run, .. } => (Self::Run, *run),

@@ -12,6 +12,9 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
+use netsplit_base::frame::Frame;
+use netsplit_base::internal::Caveat;
+use netsplit_base::summary::Summary;
 use netsplit_session::internal::{CurveQuery, FindingRequest, Move, Update};
 use netsplit_session::session::{Documents, Hint, Request, Response};
 use wasm_bindgen::JsValue;
@@ -20,6 +23,7 @@ use yew::Callback;
 
 use super::client::{Client, Event, Failure};
 use crate::browser::download;
+use crate::ui::shared::Shared;
 use codec::{Input, Output, Simulator};
 use lane::{Lane, LaneState};
 
@@ -28,10 +32,36 @@ use lane::{Lane, LaneState};
 pub enum Report {
     /// A response from the worker.
     Response(Box<Response>),
+    /// A run has finished.
+    Ran(RunResult),
     /// A result of the worker's background work.
     Update(Update),
     /// The worker has failed, with this message. It is replaced automatically.
     Failed(String),
+}
+
+/// A finished run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct RunResult {
+    /// Its number.
+    pub run: u32,
+    /// Its results.
+    pub summary: Shared<Summary>,
+    /// The frame at the cursor.
+    pub frame: Shared<Frame>,
+    /// Its warnings and notices.
+    pub caveats: Shared<Vec<Caveat>>,
+}
+
+impl RunResult {
+    pub(crate) fn new(run: u32, summary: Summary, frame: Frame, caveats: Vec<Caveat>) -> Self {
+        Self {
+            run,
+            summary: Shared::new(summary),
+            frame: Shared::new(frame),
+            caveats: Shared::new(caveats),
+        }
+    }
 }
 
 /// A shared handle to the simulation worker.
@@ -123,9 +153,7 @@ impl SessionClient {
             Event::Progress(Output::Reports(reports))
             | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
-                    if let Report::Response(response) = &report {
-                        self.0.borrow_mut().record_response(response);
-                    }
+                    self.0.borrow_mut().record(&report);
                     let on_report = self.0.borrow().on_report.clone();
                     on_report.emit(report);
                 }
@@ -252,13 +280,11 @@ impl SessionState {
         }
     }
 
-    /// Frees the response's lane and sends its waiting request.
-    fn record_response(&mut self, response: &Response) {
-        let Some((lane, run)) = Lane::of_response(response) else {
-            return;
-        };
-        match response {
-            Response::Ran { .. } => {
+    /// Frees the report's lane and sends its waiting request.
+    fn record(&mut self, report: &Report) {
+        let Some((lane, run)) = Lane::of_report(report) else { return };
+        match report {
+            Report::Ran(_) => {
                 self.last_completed_run = Some(run);
                 // The worker will not respond to requests about the previous run.
                 let reads_recording = |traffic: &&mut LaneState| {
@@ -269,11 +295,10 @@ impl SessionState {
                     .filter(reads_recording)
                     .for_each(|traffic| *traffic = LaneState::default());
             }
-            Response::Amended(amended) => {
-                if let Some(Move { run, at, .. }) = self
-                    .pending_move
-                    .take()
-                    .filter(|pending| pending.design_to_run(amended).is_some())
+            Report::Response(response) => {
+                if let Response::Amended(amended) = &**response
+                    && let Some(pending @ Move { run, at, .. }) = self.pending_move.take()
+                    && pending.design_to_run(amended).is_some()
                 {
                     self.last_started_run = Some(run);
                     self.lanes[Lane::Run as usize].in_flight =

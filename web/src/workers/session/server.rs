@@ -188,8 +188,7 @@ impl Server {
         }
         let is_early = |reply: &Reply| matches!(reply.answer, Response::EarlyFrame(_));
         let kind = if replies.iter().all(is_early) { "progress" } else { "response" };
-        let (batch, buffers) =
-            codec::encode_batch(self.session.take_caveats().as_ref(), &replies, &updates);
+        let (batch, buffers) = codec::encode_batch(&self.session, &replies, &updates);
         server::post(kind, &batch, &buffers);
     }
 }

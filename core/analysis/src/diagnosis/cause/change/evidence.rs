@@ -57,6 +57,8 @@ pub(super) struct Effect<'a> {
     pub(super) is_confirmed: bool,
     /// True if the metric is displayed to the user.
     pub(super) is_seen: bool,
+    /// True if an SLO limits the metric or demands the verdict.
+    pub(super) has_slo: bool,
 }
 
 impl<'a> Subject<'a> {
@@ -276,10 +278,16 @@ impl Effect<'_> {
     }
 }
 
+/// True if an SLO is about the metric or verdict with this id.
+fn limits(slo: &Slo, id: &str) -> bool {
+    let (Slo::Metric { id: limited, .. } | Slo::Verdict(limited)) = slo;
+    limited == id
+}
+
 /// True if an SLO on a metric passes in one run and fails in the other.
 fn flips_slo(metric: &str, slos: &[(String, Slo)], runs: [&RunResults; 2]) -> bool {
     slos.iter().any(|(expression, goal)| {
-        matches!(goal, Slo::Metric { id, .. } if id == metric)
+        limits(goal, metric)
             && matches!(
                 runs.map(|run| run.outcome(expression)),
                 [Some(CheckOutcome::Yes), Some(CheckOutcome::No)]
@@ -332,6 +340,7 @@ pub(super) fn noticeable_effects<'a>(
             size,
             is_confirmed: false,
             is_seen,
+            has_slo: slos.iter().any(|(_, slo)| limits(slo, subject.id())),
         };
         effect.is_confirmed = effect.passes_confirmation(pairs.len() >= MAX_SEEDS);
         Some(effect)

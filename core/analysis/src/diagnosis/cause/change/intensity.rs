@@ -67,6 +67,15 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
             "@ rejects its step more often",
             "@ rejects its step less often",
         ),
+        (M::Failed(outcome @ (Outcome::Error | Outcome::ServiceUnavailable)), _) => {
+            // Callers that avoid a failing replica see fewer errors, although that replica is as before.
+            let is_own_change =
+                !is_one_replica(pair.bad, growth) || pair.good.plan.faults != pair.bad.plan.faults;
+            let rate =
+                |run: &Profile| Some(failures(run, outcome)? / attempts(run, &growth.place_name));
+            compare(&rate, "# returns more errors", "# returns fewer errors")
+                .filter(|_| is_own_change)
+        }
         (M::Failed(outcome), _) => {
             let [worse, better] = failure_phrases(outcome)?;
             compare(&|run| failures(run, outcome), worse, better)
@@ -75,12 +84,22 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
     }
 }
 
+/// True if the cause is at one of several replicas.
+fn is_one_replica(run: &Profile, growth: &CauseGrowth) -> bool {
+    let shape = &run.plan.shape;
+    growth.is_exact
+        && shape.topology.nodes[usize::from(growth.cause.place.node(shape))].replicas > 1
+}
+
+/// The attempts on a route, or on all routes to a node.
+fn attempts(run: &Profile, name: &str) -> f64 {
+    run.routes_to(name).into_iter().map(|route| run.summary.routes[route].attempts).sum::<u64>()
+        as f64
+}
+
 /// The phrases for more and for fewer attempts with this outcome.
 fn failure_phrases(outcome: Outcome) -> Option<[&'static str; 2]> {
     Some(match outcome {
-        Outcome::Error | Outcome::ServiceUnavailable => {
-            ["# returns more errors", "# returns fewer errors"]
-        }
         Outcome::Rejected => ["@'s queue sheds more load", "@'s queue sheds less load"],
         Outcome::Conflict => {
             ["more transactions conflict at @", "fewer transactions conflict at @"]

@@ -54,6 +54,8 @@ pub struct Change {
     pub subject: Option<String>,
     /// The id of the metric that must be on the screen beside a statement.
     pub metric: Option<String>,
+    /// The id of the metric on the other side of the trade-off that a statement names.
+    pub opposed_metric: Option<String>,
     /// If several settings differ, the paths of those that produce this effect.
     pub settings: Vec<String>,
     /// The causes of the main effects, starting with those that the sentences state.

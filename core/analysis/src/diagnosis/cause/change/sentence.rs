@@ -311,7 +311,11 @@ fn skip_shared_cause(
 }
 
 /// True if a sizeable effect opposes `lead` and is not merely a by-product of it.
-fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>]) -> bool {
+pub(super) fn is_trade_off(
+    lead: &Effect<'_>,
+    effect: &Effect<'_>,
+    confirmed: &[&Effect<'_>],
+) -> bool {
     let base = split_metric_id(effect.subject.id()).0;
     let has_availability_moved = confirmed.iter().any(|other| {
         Harm::of(other.subject.id()) == Some(Harm::Failures)

@@ -1,5 +1,6 @@
 //! The statement of a screen: one effect and its cause, in the fullest wording that fits.
 
+use netsplit_scenario::internal::Declaration;
 use netsplit_scenario::internal::cause::Harm;
 
 use super::clauses::{attribution, cause_clause, describe_effect};
@@ -57,7 +58,7 @@ fn can_replace(effect: &Effect<'_>, other: &Effect<'_>) -> bool {
     effect.is_seen && MAX_HIDDEN_FACTOR * effect.size >= other.size
 }
 
-/// True until one effect that is worth the statement is confirmed, or the seeds have contradicted them all.
+/// True until one effect that is worth the statement and any price of it are confirmed, or the seeds have contradicted them all.
 fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
     let mut open = effects.iter().filter(|effect| effect.is_confirmed || !effect.is_contradicted());
     let Some(largest) = open.clone().find(|effect| !effect.subject.is_verdict()) else {
@@ -74,6 +75,17 @@ fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
         largest.is_confirmed
             && Harm::of(largest.subject.id()).is_some_and(|harm| harms.contains(&harm))
     };
+    let is_open_price = |effect: &Effect<'_>| {
+        let opposes =
+            |other: &Effect<'_>| other.is_confirmed && sentence::is_trade_off(other, effect, &[]);
+        is_watched(effect)
+            && !effect.is_confirmed
+            && effect.is_unanimous()
+            && effects.iter().any(opposes)
+    };
+    if open.clone().any(is_open_price) {
+        return true;
+    }
     // A verdict that changes on every seed is confirmed after three.
     match open.find(|effect| effect.subject.is_verdict() && effect.is_unanimous()) {
         Some(verdict) if !verdict.is_confirmed && !is_counted(verdict) => true,
@@ -108,8 +120,14 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
         causes.extend(cause);
     }
     let stated = displayed_equivalent(study, &confirmed, stated.unwrap_or(selection.lead))?;
+    let (stated, opposed) = match opposed_effect(study, &confirmed, stated) {
+        Some(other) if is_about_correctness(other) && !is_about_correctness(stated) => {
+            (other, Some(stated))
+        }
+        other => (stated, other),
+    };
     let id = stated.subject.id();
-    let (says, cause) = word(study, stated)?;
+    let (says, cause) = word(study, stated, opposed)?;
     causes.retain(|other| other.subject != id);
     if let Some(cause) = cause {
         causes.insert(0, cause);
@@ -119,9 +137,34 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
         is_better: stated.is_better(),
         subject: Some(id.to_owned()),
         metric: metric_of(study, stated).map(str::to_owned),
+        opposed_metric: opposed.and_then(|effect| metric_of(study, effect)).map(str::to_owned),
         causes,
         ..Change::default()
     })
+}
+
+fn is_about_correctness(effect: &Effect<'_>) -> bool {
+    Declaration::of(effect.subject.id()).is_some_and(Declaration::checks_correctness)
+        || effect.subject.counts_violations()
+}
+
+/// True for a result that the reader watches: a displayed number, or one that an SLO limits.
+fn is_watched(effect: &Effect<'_>) -> bool {
+    effect.is_seen || effect.has_slo
+}
+
+/// The largest watched result that clearly moves against `stated`: the price of a gain, or the gain that a harm buys.
+fn opposed_effect<'a>(
+    study: &ChangeStudy,
+    confirmed: &[&'a Effect<'a>],
+    stated: &Effect<'a>,
+) -> Option<&'a Effect<'a>> {
+    let mut opposed = confirmed.iter().copied().filter(|effect| {
+        is_watched(effect)
+            && sentence::is_trade_off(stated, effect, confirmed)
+            && metric_of(study, effect) != metric_of(study, stated)
+    });
+    opposed.clone().find(|effect| !effect.subject.is_verdict()).or_else(|| opposed.next())
 }
 
 /// The metric of an effect, or the metric that counts a verdict's violations.
@@ -167,24 +210,43 @@ fn displayed_equivalent<'a>(
     Ok(effect)
 }
 
-/// The fullest wording of an effect that fits, and the effect's cause.
+/// The fullest wording of an effect that fits beside the `opposed` one, and the effect's cause.
 fn word(
     study: &ChangeStudy,
     effect: &Effect<'_>,
+    opposed: Option<&Effect<'_>>,
 ) -> Result<(String, Option<Attribution>), RequiredRun> {
     // The page may end the statement of a harm with a button.
     let button = if effect.is_worse() { " Show me" } else { "" };
+    let price =
+        opposed.map_or_else(String::new, |other| format!(" But {}.", describe_direction(other)));
     for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
         let clause = cause_clause(study, effect, wording)?;
         if let Some(clause) =
-            clause.filter(|clause| fits_statement(&(clause.text.clone() + button)))
+            clause.filter(|clause| fits_statement(&[&clause.text, &price, button].concat()))
         {
             let cause = attribution(effect, &clause);
-            return Ok((clause.text, cause));
+            return Ok((clause.text + &price, cause));
         }
     }
     let fallback = if effect.has_risen() { "This number rises." } else { "This number falls." };
-    Ok((first_that_fits(&[describe_effect(effect) + "."], fallback), None))
+    let fallback =
+        if opposed.is_some() { "One number gets better, and the other worse." } else { fallback };
+    Ok((first_that_fits(&[format!("{}.{price}", describe_effect(effect))], fallback), None))
+}
+
+/// States an effect without its values, which the screen shows beside the statement.
+fn describe_direction(effect: &Effect<'_>) -> String {
+    match effect.subject {
+        Subject::Verdict { .. } => describe_effect(effect),
+        Subject::Metric(metric) => {
+            format!(
+                "\u{201c}{}\u{201d} {}",
+                metric.name,
+                if effect.has_risen() { "rises" } else { "falls" }
+            )
+        }
+    }
 }
 
 /// The statement if no effect is confirmed. It speaks of the displayed number or the check that has moved all the same.

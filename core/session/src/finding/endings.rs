@@ -1,0 +1,127 @@
+//! How operations end, and the first operation whose ending a change has moved.
+
+use netsplit_analysis::internal::Profile;
+use netsplit_base::sort;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::plan::Plan;
+use netsplit_replay::internal::{Ending, Episode, Example, FinalState, Focus, episode, occurrence};
+use netsplit_replay::replay::Replay;
+use netsplit_scenario::internal::cause::stale_reads;
+
+use super::clip::episode_time_range;
+use super::witness::WitnessPicker;
+
+/// An example whose times change by less than this factor looks the same.
+const VISIBLE_FACTOR: f64 = 1.1;
+
+/// Where no outcome changes, an operation counts as affected if its duration changes by this factor.
+const CLEAR_FACTOR: f64 = 2.0;
+
+/// The maximum number of affected operations that a figure tries to draw. The request figure reruns the simulation for each.
+const MAX_OPERATIONS_TRIED: usize = 8;
+
+/// The endings of the operations of one run.
+pub(super) struct Endings<'a> {
+    replay: &'a Replay,
+    /// The sorted ids of the requests that have read stale data.
+    stale: Vec<u32>,
+}
+
+impl<'a> Endings<'a> {
+    /// A stale read is an outcome only if the run of `shown` measures stale reads.
+    pub(super) fn of((plan, replay): (&Plan, &'a Replay), shown: &Profile) -> Self {
+        let facts = EvaluationContext::new(plan, replay.recording());
+        let mut stale = Vec::new();
+        for (store, traits) in plan.shape.traits.iter().enumerate() {
+            if traits.is_store && shown.summary().metric("stale_reads").is_some() {
+                stale.extend(stale_reads(&facts, store).iter().map(|(read, _)| *read));
+            }
+        }
+        sort::ascending(&mut stale);
+        Self { replay, stale }
+    }
+
+    /// How a request ended; `None` if the run lacks it.
+    fn of_request(&self, focus: Focus) -> Option<Ending> {
+        let recording = self.replay.recording();
+        let id = focus.request.filter(|id| Focus::request(recording, *id) == Some(focus))?;
+        let request = &recording.operations[id as usize];
+        let state = match self.stale.binary_search(&id) {
+            _ if !request.is_success() => FinalState::Failed,
+            Ok(_) => FinalState::Stale,
+            Err(_) => FinalState::Succeeded,
+        };
+        Some(Ending {
+            noun: request.kind.word(),
+            result: request.latency().map(|span| (state, span)),
+        })
+    }
+
+    /// How a request ended, or else the transaction that a figure draws for it.
+    pub(super) fn in_figure(&self, figure: &str, focus: Focus) -> Option<Ending> {
+        let own = self.of_request(focus)?;
+        Some(episode(self.replay, figure, focus).and_then(|drawn| drawn.transaction).unwrap_or(own))
+    }
+}
+
+pub(super) fn final_state(ending: &Ending) -> Option<FinalState> {
+    ending.result.map(|(state, _)| state)
+}
+
+fn differ_by(factor: f64, [a, b]: [f64; 2]) -> bool {
+    a.max(b) > factor * a.min(b)
+}
+
+fn outcomes_differ([now, then]: &[Ending; 2]) -> bool {
+    final_state(now) != final_state(then)
+}
+
+fn durations_differ(factor: f64, endings: &[Ending; 2]) -> bool {
+    differ_by(factor, endings.map(|ending| ending.result.map_or(0.0, |(_, span)| span.as_secs())))
+}
+
+impl WitnessPicker<'_> {
+    /// The first operation that ends differently in the `earlier` run; `None` unless `kept` is an operation that looks the same in both.
+    pub(super) fn first_changed(
+        &self,
+        kept: Example,
+        shown: &Profile,
+        earlier: (&Plan, &Replay),
+    ) -> Option<Example> {
+        kept.focus.request.filter(|_| kept.moment.is_none())?;
+        let drawn = occurrence(self.replay, self.figure, kept)?.episode;
+        let drawn_before = occurrence(earlier.1, self.figure, kept)?.episode;
+        let runs = [(shown.plan(), self.replay), earlier].map(|run| Endings::of(run, shown));
+        let endings_of = |focus| {
+            let [now, then] = runs.each_ref().map(|run| match drawn.transaction {
+                Some(_) => run.in_figure(self.figure, focus),
+                None => run.of_request(focus),
+            });
+            Some([now?, then?])
+        };
+        let length = |episode: &Episode| {
+            let (from, to) = episode_time_range(episode);
+            to - from
+        };
+        endings_of(drawn.focus).filter(|own| {
+            !outcomes_differ(own)
+                && !durations_differ(VISIBLE_FACTOR, own)
+                && !differ_by(VISIBLE_FACTOR, [&drawn, &drawn_before].map(length))
+        })?;
+        let recording = self.replay.recording();
+        let requests = (0..).map_while(|id| Focus::request(recording, id));
+        let operations = requests.filter_map(|focus| Some((focus, endings_of(focus)?)));
+        let first_where = |differs: &dyn Fn(&[Ending; 2]) -> bool| {
+            let affected = operations.clone().filter(|(_, endings)| differs(endings));
+            affected.take(MAX_OPERATIONS_TRIED).find_map(|(focus, _)| {
+                let episode = self.episode(focus).filter(|episode| !episode.pace.is_empty())?;
+                let example = self
+                    .with_example(self.timing.clip_for_episode(&episode, episode.still))
+                    .example();
+                example.filter(|example| example.focus == focus)
+            })
+        };
+        first_where(&outcomes_differ)
+            .or_else(|| first_where(&|both| durations_differ(CLEAR_FACTOR, both)))
+    }
+}

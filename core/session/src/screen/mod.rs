@@ -1,0 +1,307 @@
+//! Decides what a screen says. The page, an embed, a poster and `netsplit render` all draw the [`Screen`] that [`Screen::of`] returns.
+//!
+//! | module | job |
+//! |---|---|
+//! | `lesson` | finds the text that is written for a run, and resolves the subject |
+//! | `target` | finds the change that a step asks for |
+//! | `results` | holds what the runs have produced |
+//! | `cue` | finds the story's cue at an instant |
+//! | `statement` | words the statement |
+
+pub(crate) mod cue;
+pub(crate) mod lesson;
+pub(crate) mod results;
+pub(crate) mod statement;
+pub(crate) mod target;
+
+use netsplit_analysis::internal::distinct;
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_model::figures::DIAGRAM;
+use netsplit_model::internal::{Subject, View};
+use netsplit_replay::figures::Figure;
+use netsplit_replay::internal::{CauseKey, Example, drawing};
+
+use crate::finding::Finding;
+use crate::finding::clip::Clip;
+use crate::finding::outcome::OperationResult;
+use crate::finding::statement::StatementTopic;
+use crate::session::Design;
+use crate::session::checks::{Check, checks};
+use crate::session::design::is_lab_design;
+use crate::session::simple_view::default_metrics;
+pub(crate) use lesson::{Lesson, Step, Venue};
+use results::{Progress, Race, RaceKind, Results};
+use statement::{Statement, Words, measured_words};
+use target::Target;
+
+/// The statement of settings whose run was stopped.
+pub const NO_RESULT: &str =
+    "These settings have no result. The dimmed results are from an earlier run.";
+
+/// What the stage shows.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Screen {
+    /// What it is about.
+    pub subject: Subject,
+    /// The text above the figure.
+    pub statement: Statement,
+    /// An example of the harm that the statement speaks of, if the figure lacks it.
+    pub harm_example: Option<Example>,
+    /// The ids of the numbers, the headline first.
+    pub numbers: Vec<String>,
+    /// The operation whose result takes the place of the numbers.
+    pub operation: Option<OperationResult>,
+    /// The ids of the metrics and verdicts that the step's answer is about. Their failures are named first.
+    pub topics: Vec<String>,
+    /// The id or family of the figure.
+    pub figure: String,
+    /// Which of the figure's callouts are drawn.
+    pub callout: Callout,
+    /// True if the cursor is outside the loop.
+    pub is_elsewhere: bool,
+}
+
+/// Which of a figure's callouts are drawn.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub enum Callout {
+    /// All of them.
+    #[default]
+    All,
+    /// Those on the topic of the written text.
+    OnTopic,
+    /// Those that do not repeat the cause in the statement.
+    Except(CauseKey),
+    /// None, because the statement is the callout.
+    None,
+}
+
+impl Callout {
+    /// True if a frame of the loop `clip` leaves out its callout. The sides of a race have different callouts, so they pass no figure.
+    pub fn is_hidden(
+        &self,
+        clip: &Clip,
+        figure: Option<&Figure>,
+        at: f64,
+        is_playing: bool,
+    ) -> bool {
+        match (self, figure.map(drawing::of)) {
+            (Self::All, _) | (Self::Except(_) | Self::None, None) => false,
+            (Self::OnTopic, None) => clip.hides_callouts(at),
+            (Self::OnTopic, Some(drawing)) => clip.is_off_topic(drawing, at, is_playing),
+            (Self::Except(cause), Some(drawing)) => drawing.callout_cause.as_ref() == Some(cause),
+            (Self::None, Some(_)) => true,
+        }
+    }
+}
+
+/// True if a design that is neither a lab nor a challenge misses an SLO.
+pub fn misses_own_slo(design: &Design, summary: &Summary) -> bool {
+    is_own(design) && summary.objectives.iter().any(|slo| slo.holds == CheckOutcome::No)
+}
+
+fn is_own(design: &Design) -> bool {
+    !is_lab_design(design) && design.locks().is_none()
+}
+
+impl Screen {
+    /// The screen for a view, the reader's place in the lesson, and the results so far.
+    pub fn of(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Self {
+        let subject = lesson.subject(view, results);
+        let is_elsewhere = results.clip.is_some_and(|clip| !clip.includes(results.cursor));
+        let is_about_answer = lesson.unfolded_answer(results).is_some()
+            && (subject.is_written() || lesson.awaits_target_change() && subject.check().is_none());
+        let mut statement = match (lesson.text(view, results), &results.race) {
+            _ if results.progress == Progress::Aborted && results.race.is_none() => {
+                Statement::Notice(NO_RESULT)
+            }
+            (Some(text), _) => written_statement(text, view, results),
+            (None, _) if !results.is_current() => Statement::Pending,
+            (None, Some(race)) => race_statement(race, task(lesson).filter(|_| is_about_answer)),
+            (None, None) => measured_statement(view, lesson, results),
+        };
+        let mut topic = stated_topic(&statement, &subject, results);
+        if is_elsewhere && belongs_to_loop(&statement, topic, view) {
+            let callout = results.figure.filter(|_| results.race.is_none());
+            let headline = callout.map(|figure| drawing::of(figure).callout.text.clone());
+            let headline = headline.filter(|text| !text.is_empty());
+            statement = Statement::Headline(
+                headline.unwrap_or_else(|| "This is another time in the run".to_owned()) + ".",
+            );
+            topic = None;
+        }
+        let topics = if is_about_answer { lesson.topics() } else { Vec::new() };
+        let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
+        Self {
+            callout: match (&statement, topic.and_then(|topic| topic.cause.clone())) {
+                (Statement::Headline(_), _) => Callout::None,
+                (_, Some(cause)) => Callout::Except(cause),
+                _ if subject.is_written() || is_about_answer => Callout::OnTopic,
+                _ => Callout::All,
+            },
+            harm_example: current_finding(results)
+                .filter(|_| {
+                    matches!(statement, Statement::Change(..)) && lesson.venue != Venue::Editor
+                })
+                .and_then(|finding| {
+                    finding.harm_example.filter(|offer| Some(*offer) != subject.example())
+                }),
+            numbers: numbers(view, lesson, results, (&topics, topic)),
+            operation: topic.and_then(|topic| topic.operation.clone()),
+            figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
+            subject,
+            statement,
+            topics,
+            is_elsewhere,
+        }
+    }
+}
+
+fn current_finding<'a>(results: &Results<'a>) -> Option<&'a Finding> {
+    results.finding.filter(|_| results.progress == Progress::Explained).map(|(_, finding)| finding)
+}
+
+/// A written text waits for its run and its loop. A page that is being turned keeps the layout of a caption.
+fn written_statement(text: Statement, view: &View, results: &Results<'_>) -> Statement {
+    match text {
+        _ if results.is_current() && (results.clip.is_some() || results.race.is_some()) => text,
+        Statement::Caption(_) if view.subject.is_written() => Statement::Caption(String::new()),
+        _ => Statement::Pending,
+    }
+}
+
+/// The change that the step asks for. A quiz asks only for the change that it has prepared.
+fn task(lesson: &Lesson<'_>) -> Option<Statement> {
+    let is_asked = |_: &Target| lesson.venue != Venue::Quiz || lesson.awaits_target_change();
+    Some(Statement::task(&lesson.pending_target().filter(is_asked)?, lesson.design))
+}
+
+fn race_statement(race: &Race<'_>, task: Option<Statement>) -> Statement {
+    let plain = |text: &str| Statement::Race(vec![Words::Plain(text.to_owned())]);
+    if race.sides.iter().any(|(_, summary)| summary.is_none()) {
+        return plain("A design has no result, so there is nothing to compare.");
+    }
+    let names: Vec<_> = race.sides.iter().map(|(name, _)| *name).collect();
+    task.or(race.fix.map(plain)).unwrap_or_else(|| match race.differences {
+        [] => plain("Both sides are the same."),
+        [only] if only.name == "seed" => {
+            plain("Only the random seed differs, so any difference is chance.")
+        }
+        _ => race.trade_off.map_or(Statement::Pending, |found| Statement::trade_off(found, &names)),
+    })
+}
+
+/// The statement of a single run that has no written text.
+fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Statement {
+    let is_check = view.subject.check().is_some();
+    let is_changed = results.earlier.is_some() && !is_check;
+    let fails = results.summary.is_some_and(|summary| misses_own_slo(lesson.design, summary));
+    let remark = match is_changed {
+        true => results.incomparable_reason().map(Statement::Notice),
+        false => task(lesson).filter(|_| !is_check),
+    };
+    let Some(finding) = current_finding(results) else {
+        return remark.filter(|_| !fails).unwrap_or_default();
+    };
+    let is_about_failure =
+        !is_changed || fails && (view.subject == Subject::Diagnosis || !finding.has_effect);
+    let diagnosis = finding.diagnosis.as_ref().filter(|diagnosis| {
+        is_about_failure
+            && !is_check
+            && !diagnosis.parts.is_empty()
+            && is_own(lesson.design)
+            && lesson.venue != Venue::Quiz
+    });
+    let passes =
+        |summary: &Summary| checks(summary, results.caveats).iter().all(Check::is_plain_pass);
+    let diagnosis = diagnosis.map(|diagnosis| Statement::Diagnosis(diagnosis.parts.clone()));
+    diagnosis.or(remark).unwrap_or_else(|| match results.cue {
+        _ if is_changed => {
+            let is_better = finding
+                .is_better
+                .filter(|is_better| !is_better || results.summary.is_none_or(passes));
+            Statement::Change(measured_words(finding), is_better)
+        }
+        _ if !finding.says.is_empty() => Statement::Cause(measured_words(finding)),
+        Some((at, text)) => Statement::Cue(*at, text.clone()),
+        None if view.controls.as_ref().is_some_and(Vec::is_empty) => Statement::Notice(""),
+        None => Statement::Notice("Change a setting to see what it does, and why."),
+    })
+}
+
+/// What a measured statement speaks of. While the next one is pending, that is the last one's topic, so that a drag makes nothing flicker.
+fn stated_topic<'a>(
+    statement: &Statement,
+    subject: &Subject,
+    results: &Results<'a>,
+) -> Option<&'a StatementTopic> {
+    let (options, finding) = results.finding?;
+    let is_stated = match statement {
+        Statement::Cause(_) | Statement::Change(..) => true,
+        Statement::Pending => {
+            results.earlier.is_some() && !subject.is_written() && !options.subject.is_written()
+        }
+        _ => false,
+    };
+    is_stated.then_some(&finding.topic)
+}
+
+/// True for a statement about the moment or the operation of the loop, and not about the whole run. Playback runs on after the reader's fault.
+fn belongs_to_loop(statement: &Statement, topic: Option<&StatementTopic>, view: &View) -> bool {
+    let is_about_operation =
+        topic.is_some_and(|topic| topic.operation.is_some()) && view.at.is_some();
+    match statement {
+        Statement::Caption(text) | Statement::Opening(text) | Statement::Answer(text) => {
+            !text.is_empty()
+        }
+        Statement::Cause(_) if view.subject.fault().is_none() => {
+            topic.is_some_and(|topic| topic.cause.is_some())
+        }
+        Statement::Cause(_) | Statement::Change(..) => is_about_operation,
+        _ => false,
+    }
+}
+
+/// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`.
+fn numbers(
+    view: &View,
+    lesson: &Lesson<'_>,
+    results: &Results<'_>,
+    (answer_topics, stated): (&[String], Option<&StatementTopic>),
+) -> Vec<String> {
+    let summaries = results.summaries();
+    let is_measured = |id: &String| summaries.iter().any(|summary| summary.metric(id).is_some());
+    let mut ids = match (&view.tiles, &results.race, lesson.page()) {
+        (Some(chosen), ..) if chosen.is_empty() => return Vec::new(),
+        // A reader who continues the lesson needs the numbers that its answers quote.
+        (Some(chosen), ..)
+            if !view.is_embed && view.step.map(|step| step.index) != lesson.step.step_index() =>
+        {
+            [&lesson.topics(), &chosen[..]].concat()
+        }
+        (Some(chosen), ..) => chosen.clone(),
+        (None, Some(race), _) => match race.kind {
+            RaceKind::Readers => race.metrics.to_vec(),
+            RaceKind::Step if lesson.topics().iter().any(is_measured) => lesson.topics(),
+            RaceKind::Step | RaceKind::Authors => [&lesson.topics(), race.metrics].concat(),
+        },
+        (None, None, Some(page)) if !page.tiles.is_empty() => page.tiles.clone(),
+        (None, None, _) => {
+            let defaults =
+                summaries.iter().flat_map(|summary| default_metrics(summary, &results.metrics));
+            defaults.map(|metric| metric.id.clone()).collect()
+        }
+    };
+    let stated = stated.iter().flat_map(|topic| topic.metric.iter().chain(&topic.opposed_metric));
+    let stated: Vec<_> = stated.filter(|id| is_measured(id)).cloned().collect();
+    ids.retain(is_measured);
+    if view.tiles.is_none() && !stated.iter().all(|id| ids.contains(id)) {
+        // The stated numbers take the places of default numbers, the last first.
+        ids.truncate(1);
+        ids.retain(|id| stated.len() < 2 || stated.contains(id));
+    }
+    ids.extend(stated);
+    if view.tiles.is_none() && ids.iter().any(|id| answer_topics.contains(id)) {
+        ids.retain(|id| answer_topics.contains(id));
+    }
+    distinct(ids)
+}

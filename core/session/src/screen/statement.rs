@@ -1,0 +1,141 @@
+//! The one text above the figure.
+
+use netsplit_base::time::Span;
+use netsplit_scenario::scenario::Widget;
+
+use super::Target;
+use crate::finding::Finding;
+use crate::race::trade_off::TradeOff;
+use crate::session::Design;
+
+/// A part of a text.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum Words {
+    /// Plain words.
+    Plain(String),
+    /// The name of a control, a node or a design.
+    Name(String),
+}
+
+/// The one text above the figure.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub enum Statement {
+    /// The run or its finding has not arrived.
+    #[default]
+    Pending,
+    /// The caption of a page of the introduction.
+    Caption(String),
+    /// The text with which a lab opens.
+    Opening(String),
+    /// The answer of a step.
+    Answer(String),
+    /// The figure's own headline, in place of a text about another time.
+    Headline(String),
+    /// The change that a step asks for.
+    Task(Vec<Words>),
+    /// The labelled trigger and cause of a custom design's failure.
+    Diagnosis(Vec<(String, String)>),
+    /// The cause of a result of the run.
+    Cause(Vec<Words>),
+    /// The effect of the last change, and whether the run is better for it.
+    Change(Vec<Words>, Option<bool>),
+    /// What each side of a race wins, or what a fix achieves.
+    Race(Vec<Words>),
+    /// The story's latest cue, with its time in seconds.
+    Cue(f64, String),
+    /// A remark where there is nothing to explain.
+    Notice(&'static str),
+}
+
+impl Statement {
+    /// The statement as plain text.
+    pub fn text(&self) -> String {
+        match self {
+            Self::Pending => String::new(),
+            Self::Caption(text)
+            | Self::Opening(text)
+            | Self::Answer(text)
+            | Self::Headline(text) => text.clone(),
+            Self::Task(words) | Self::Cause(words) | Self::Change(words, _) | Self::Race(words) => {
+                words.iter().map(|(Words::Plain(text) | Words::Name(text))| text.as_str()).collect()
+            }
+            Self::Diagnosis(parts) => parts
+                .iter()
+                .map(|(label, text)| format!("{label}: {text}"))
+                .collect::<Vec<_>>()
+                .join(" "),
+            Self::Cue(at, text) => format!("{} {text}", Span::from_secs(*at)),
+            Self::Notice(text) => (*text).to_owned(),
+        }
+    }
+
+    pub(super) fn task(target: &Target, design: &Design) -> Self {
+        let (verb, name, rest) = match target {
+            Target::Control(control) => {
+                let value = control.label_of(&control.text);
+                let (verb, rest) = match control.editor {
+                    Widget::Flag => {
+                        ("switch", if control.text == "true" { "on" } else { "off" }.to_owned())
+                    }
+                    Widget::Slider { .. } if control.text != "none" => {
+                        ("drag", format!("to {value}"))
+                    }
+                    _ => ("set", format!("to \u{201c}{value}\u{201d}")),
+                };
+                (verb, control.label.clone(), rest)
+            }
+            Target::Part(part) => {
+                let (node, instance) = part.split_once('/').unwrap_or((part, ""));
+                let label = design
+                    .nodes
+                    .iter()
+                    .find(|(name, _)| name == node)
+                    .map_or(node, |(_, label)| label);
+                (
+                    "click",
+                    format!("{label} {instance}").trim_end().to_owned(),
+                    "to make it fail".to_owned(),
+                )
+            }
+        };
+        Self::Task(around(&format!("Your turn: {verb} "), &name, &format!(" {rest}.")))
+    }
+
+    pub(super) fn trade_off(trade_off: &TradeOff, names: &[&str]) -> Self {
+        let mut words = Vec::new();
+        for (side, text) in &trade_off.sentences {
+            let gap = if words.is_empty() { "" } else { " " };
+            words.extend(match side.and_then(|side| names.get(side as usize)) {
+                Some(name) => around(gap, short_name(name, names), &format!(" {text}")),
+                None => vec![Words::Plain(format!("{gap}{text}"))],
+            });
+        }
+        Self::Race(words)
+    }
+}
+
+fn around(before: &str, name: &str, after: &str) -> Vec<Words> {
+    vec![
+        Words::Plain(before.to_owned()),
+        Words::Name(name.to_owned()),
+        Words::Plain(after.to_owned()),
+    ]
+}
+
+/// The abbreviation before the colon of a name, if no other side starts with it.
+fn short_name<'a>(name: &'a str, names: &[&str]) -> &'a str {
+    let prefix = name.split_once(": ").map_or(name, |(prefix, _)| prefix);
+    let is_unique = names.iter().filter(|other| other.starts_with(prefix)).count() == 1;
+    if is_unique && !prefix.contains(char::is_lowercase) { prefix } else { name }
+}
+
+/// A finding's sentence, in which the first mention of its cause's place is a name.
+pub(super) fn measured_words(finding: &Finding) -> Vec<Words> {
+    let mention = finding.topic.place_labels.iter().find_map(|label| {
+        let (before, after) = finding.says.split_once(label.as_str())?;
+        let is_word =
+            !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric);
+        is_word.then(|| around(before, label, after))
+    });
+    mention.unwrap_or_else(|| vec![Words::Plain(finding.says.clone())])
+}

@@ -1,0 +1,137 @@
+//! The target of a lesson step: the one change that it asks the reader to make.
+
+use netsplit_scenario::internal::PartSlider;
+use netsplit_scenario::scenario::{ControlState, Widget, read_json};
+use serde_json::Value;
+
+use super::{Lesson, Step};
+use crate::session::simple_view::raised_part_sliders;
+use crate::session::steps::StepScene;
+use crate::session::{Design, EditCommand, TrySetting};
+
+/// The action that a step asks for.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Target {
+    /// Set a control to the value that this `ControlState` holds.
+    Control(Box<ControlState>),
+    /// Click this process or node, to start a fault there.
+    Part(String),
+}
+
+impl Target {
+    /// The value that this control should get, if it is the target.
+    pub fn value_of(&self, control: &ControlState) -> Option<String> {
+        match self {
+            Self::Control(target) if target.name == control.name => Some(target.text.clone()),
+            _ => None,
+        }
+    }
+}
+
+/// Finds a control by its name, or by the path of a parameter that a lesson step has changed.
+pub fn find_control<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
+    let setting = || design.try_settings().iter().find(|setting| setting.name == name);
+    let control = design.control(name).or_else(|| setting()?.parameter.as_ref());
+    control.filter(|control| control.editor != Widget::Part)
+}
+
+/// The settings of a step.
+pub fn step_settings(design: &Design, step: Step) -> impl Iterator<Item = &TrySetting> {
+    design.try_settings().iter().filter(move |setting| Step::Try(setting.index) == step)
+}
+
+/// The process or node to click for a setting that adds a fault or changes a fault's target.
+pub fn clicked_part(setting: &TrySetting) -> Option<String> {
+    if setting.name.strip_prefix("faults.")?.ends_with(".target") {
+        return Some(setting.value.clone());
+    }
+    let fault = read_json(setting.value.as_bytes()).ok()?;
+    Some(fault["target"].as_str().or(fault["from"][0].as_str())?.to_owned())
+}
+
+/// The setting that a step leaves to the reader.
+pub fn target_setting(step_design: &Design, step: Step) -> Option<(&TrySetting, Target)> {
+    let setting = step_settings(step_design, step).find(|setting| setting.is_control)?;
+    // A race shows both values of its own difference at once, and has no single part to click.
+    if let Some(scene) = StepScene::of_race(step_design, step.step_index())
+        && (clicked_part(setting).is_some()
+            || scene.versus.iter().any(|(name, _)| *name == setting.name))
+    {
+        return None;
+    }
+    if let Some(part) = clicked_part(setting) {
+        return Some((setting, Target::Part(part)));
+    }
+    let control = find_control(step_design, &setting.name)
+        .filter(|control| control.is_changed() || setting.from.is_some())?;
+    Some((setting, Target::Control(Box::new(control.clone()))))
+}
+
+/// The edit that applies all of a step's settings except its target, which gives the run to compare the step with. `None` if the step has no target.
+pub fn preparation_edit(step_design: &Design, step: Step) -> Option<EditCommand> {
+    let (target, _) = target_setting(step_design, step)?;
+    let other_settings =
+        step_settings(step_design, step).filter(|setting| setting.name != target.name);
+    Some(EditCommand::Change(
+        other_settings
+            .map(|setting| (setting.name.clone(), setting.value.clone()))
+            .chain(target.from.clone().map(|value| (target.name.clone(), value)))
+            .collect(),
+    ))
+}
+
+/// The faults of a design that no slider has created.
+pub fn scripted_faults(design: &Design) -> Vec<Value> {
+    let Ok(Value::Array(mut faults)) = read_json(design.fault_list.as_bytes()) else {
+        return Vec::new();
+    };
+    faults.retain(|fault| PartSlider::of_fault(fault).is_none());
+    faults
+}
+
+impl Lesson<'_> {
+    /// The target of the step. On the home page, it is the lab's first fault.
+    fn target(&self) -> Option<Target> {
+        match self.step {
+            Step::Try(_) => Some(target_setting(self.described, self.step)?.1),
+            Step::Page(_) => None,
+            Step::Introduction(_) => {
+                let faults = self.prepared.map(|_| scripted_faults(self.described))?;
+                Some(Target::Part(faults.first()?["target"].as_str()?.to_owned()))
+            }
+        }
+    }
+
+    /// True if the target has the same value on screen as in `other`. A design lists only the parameters that it changes.
+    fn agrees_on(&self, target: &Target, other: &Design) -> bool {
+        let Target::Control(control) = target else {
+            return self.design.fault_list == other.fault_list;
+        };
+        let value =
+            |design| find_control(design, &control.name).map_or(&control.original, |set| &set.text);
+        value(self.design) == value(other)
+    }
+
+    /// True if the reader has moved the slider of a part.
+    pub fn has_moved_part_slider(&self) -> bool {
+        raised_part_sliders(self.design).iter().any(|control| control.is_changed())
+    }
+
+    /// The target, until the reader has made that change.
+    pub fn pending_target(&self) -> Option<Target> {
+        self.target().filter(|target| match target {
+            Target::Part(_) if self.has_moved_part_slider() => {
+                self.prepared.map(scripted_faults) == Some(scripted_faults(self.design))
+            }
+            _ => !self.agrees_on(target, self.described),
+        })
+    }
+
+    /// True until the reader has changed the target of a prepared step.
+    pub fn awaits_target_change(&self) -> bool {
+        let is_untouched = |prepared| {
+            self.pending_target().is_some_and(|target| self.agrees_on(&target, prepared))
+        };
+        self.prepared.is_some_and(is_untouched)
+    }
+}

@@ -1,0 +1,77 @@
+//! Draws the screen's statement.
+
+use netsplit_analysis::internal::fits_statement;
+use netsplit_base::time::Span;
+use netsplit_session::internal::{Statement, Words};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::lesson::glossary::{Explained, Term};
+use crate::store::{Action, State, StateHandle};
+use crate::ui::fitted::Fitted;
+use crate::ui::pointer;
+use crate::ui::shared::Shared;
+
+/// The CSS class of the statement. A caption without numbers is a story, which has the room of the results to itself.
+pub(super) fn tone(state: &State) -> &'static str {
+    let has_numbers = state.view.tiles.is_some()
+        || state.layout.section().is_some()
+        || state.settings.page().is_some_and(|page| !page.tiles.is_empty());
+    match &state.screen.statement {
+        Statement::Pending => "is-pending",
+        Statement::Caption(_) if has_numbers => "is-caption",
+        Statement::Caption(_) => "is-story",
+        Statement::Opening(_) | Statement::Answer(_) => "is-answer",
+        Statement::Headline(_) => "is-headline",
+        Statement::Diagnosis(_) => "is-diagnosed",
+        Statement::Change(_, Some(true)) => "is-better",
+        Statement::Change(_, Some(false)) => "is-worse",
+        Statement::Change(_, None) | Statement::Race(_) => "is-explained",
+        Statement::Task(_) | Statement::Cause(_) | Statement::Cue(..) | Statement::Notice(_) => {
+            "is-idle"
+        }
+    }
+}
+
+pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
+    let statement = &state.screen.statement;
+    let text = match statement {
+        Statement::Answer(text) => html! { <Explained text={text.clone()} place="answer" glossary={glossary.clone()} /> },
+        Statement::Task(words) | Statement::Cause(words) | Statement::Change(words, _) | Statement::Race(words) => {
+            let draw = |words: &Words| match words {
+                Words::Plain(text) => html! { { text } },
+                Words::Name(name) => html! { <b>{ name }</b> },
+            };
+            words.iter().map(draw).collect()
+        }
+        Statement::Diagnosis(parts) => parts.iter().map(|(label, text)| html! { <span class="why-part"><b>{ label }{ ":" }</b>{ " " }{ text }{ " " }</span> }).collect(),
+        Statement::Cue(at, text) => html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ text }</> },
+        plain => html! { { plain.text() } },
+    };
+    let button = match (statement, state.screen.harm_example) {
+        (Statement::Headline(_), _) => {
+            Some(("Back to the example", state.dispatcher().callback(|()| Action::ReturnToLoop)))
+        }
+        (_, example) => example.map(|example| {
+            ("Show me", state.dispatcher().callback(move |()| Action::ShowExample(example)))
+        }),
+    };
+    let is_short =
+        !matches!(statement, Statement::Diagnosis(_)) && fits_statement(&statement.text());
+    html! {
+        <Fitted class={classes!("because", tone(state), is_short.then_some("is-short"))} role="status">
+            { text }
+            if let Some((label, action)) = button {
+                { " " }<button type="button" class="show-me" onclick={action.reform(|event: MouseEvent| focus_timeline(&event).unwrap_or_default())}>{ label }</button>
+            }
+        </Fitted>
+    }
+}
+
+/// The button is about to disappear, so the keyboard continues at the playback controls.
+fn focus_timeline(event: &MouseEvent) -> Option<()> {
+    let card = pointer::closest_element(event, ".c-card").filter(|_| event.detail() == 0)?;
+    let button = card.query_selector(".c-time button").ok()??;
+    button.unchecked_ref::<HtmlElement>().focus().ok()
+}

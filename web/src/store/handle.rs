@@ -1,0 +1,119 @@
+//! Holds the state outside the components. A frame of playback renders only the components that follow the cursor.
+
+use std::cell::RefCell;
+use std::ops::Deref;
+use std::rc::{Rc, Weak};
+
+use yew::prelude::*;
+
+use super::{Action, State};
+
+/// The changes of the state after which a component renders.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Follows {
+    /// All but the frames of playback.
+    Actions,
+    Frames,
+}
+
+struct Store {
+    state: RefCell<Rc<State>>,
+    subscribers: RefCell<Vec<Weak<(Follows, UseForceUpdateHandle)>>>,
+}
+
+/// Sends actions to the reducer.
+#[derive(Clone)]
+pub(crate) struct Dispatch(Rc<Store>);
+
+impl PartialEq for Dispatch {
+    fn eq(&self, other: &Self) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl Dispatch {
+    pub(crate) fn new(state: State) -> Self {
+        Self(Rc::new(Store { state: Rc::new(state).into(), subscribers: RefCell::default() }))
+    }
+
+    /// The newest state, which may be frames ahead of the state that a component has rendered.
+    pub(crate) fn latest(&self) -> StateHandle {
+        StateHandle { state: self.0.state.borrow().clone(), dispatch: self.clone() }
+    }
+
+    pub(crate) fn dispatch(&self, action: Action) {
+        let before = self.latest().state;
+        let is_frame = action.is_frame();
+        let after = Rc::clone(&before).reduce(action);
+        let moves_only_cursor = is_frame && after.has_same_page(&before);
+        self.0.state.replace(after);
+        self.0.subscribers.borrow_mut().retain(|subscriber| subscriber.strong_count() > 0);
+        let subscribers = self.0.subscribers.borrow().clone();
+        for subscriber in subscribers.iter().filter_map(Weak::upgrade) {
+            if subscriber.0 == Follows::Frames || !moves_only_cursor {
+                subscriber.1.force_update();
+            }
+        }
+    }
+
+    /// Turns events into actions, as Yew's `Scope::callback` does for the messages of a component.
+    pub(crate) fn callback<E: 'static>(
+        &self,
+        action: impl Fn(E) -> Action + 'static,
+    ) -> Callback<E> {
+        let dispatch = self.clone();
+        Callback::from(move |event| dispatch.dispatch(action(event)))
+    }
+}
+
+/// The state with its dispatcher.
+#[derive(Clone)]
+pub(crate) struct StateHandle {
+    state: Rc<State>,
+    dispatch: Dispatch,
+}
+
+impl Deref for StateHandle {
+    type Target = State;
+
+    fn deref(&self) -> &State {
+        &self.state
+    }
+}
+
+impl StateHandle {
+    pub(crate) fn dispatch(&self, action: Action) {
+        self.dispatch.dispatch(action);
+    }
+
+    pub(crate) fn dispatcher(&self) -> Dispatch {
+        self.dispatch.clone()
+    }
+
+    /// Renders a part of the page that depends on the cursor, the frame or the figure.
+    pub(crate) fn at_cursor(&self, draw: impl Fn(&Self) -> Html + 'static) -> Html {
+        html! { <AtCursor dispatch={self.dispatcher()} draw={Callback::from(move |state| draw(&state))} /> }
+    }
+}
+
+#[hook]
+pub(crate) fn use_store(dispatch: &Dispatch, follows: Follows) -> StateHandle {
+    let update = use_force_update();
+    use_memo((), |()| {
+        let subscriber = Rc::new((follows, update));
+        dispatch.0.subscribers.borrow_mut().push(Rc::downgrade(&subscriber));
+        subscriber
+    });
+    dispatch.latest()
+}
+
+#[derive(Properties, PartialEq)]
+struct AtCursorProps {
+    dispatch: Dispatch,
+    draw: Callback<StateHandle, Html>,
+}
+
+#[component]
+fn AtCursor(props: &AtCursorProps) -> Html {
+    props.draw.emit(use_store(&props.dispatch, Follows::Frames))
+}

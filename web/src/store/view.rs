@@ -1,0 +1,50 @@
+//! The page's [`View`]. Playback keeps its subject and its time, and the reader's other choices arrive here.
+
+use netsplit_model::figures::DIAGRAM;
+use netsplit_model::internal::{View, ViewStep};
+use netsplit_session::session::OpenedLink;
+
+use super::message::{Effects, PlaybackMessage, effects};
+
+pub(super) enum ViewMessage {
+    /// Chooses a figure; `None` stands for the lesson's.
+    Figure(Option<String>),
+    /// Chooses the numbers, in the step with this index.
+    Numbers(Vec<String>, Option<u32>),
+    Title(String),
+}
+
+pub(super) fn for_link(link: &OpenedLink) -> View {
+    let view = View::read(&link.view);
+    let figure = view.figure.clone().or(view.select.as_ref().map(|_| DIAGRAM.to_owned()));
+    let drawn = view.subject.fault().and_then(|(_, drawn)| drawn).filter(|_| link.at.is_none());
+    View { figure, at: link.at, follow: view.follow.or(drawn), ..view }
+}
+
+/// The view of another scenario. An embed keeps its author's options.
+pub(super) fn reopened(old: &View, link: &OpenedLink) -> View {
+    let new = for_link(link);
+    if !old.is_embed {
+        return new;
+    }
+    let View { subject, at, follow, figure, title, .. } = new;
+    View { subject, at, follow, figure, title, ..old.clone() }
+}
+
+pub(super) fn update(view: &mut View, message: ViewMessage) -> Effects {
+    match message {
+        ViewMessage::Figure(id) if id == view.figure => {}
+        ViewMessage::Figure(id) => {
+            view.figure = id;
+            return effects![PlaybackMessage::Release];
+        }
+        ViewMessage::Numbers(ids, step) => {
+            view.tiles = Some(ids);
+            if view.step.map(|step| step.index) != step {
+                view.step = step.map(|index| ViewStep { index, is_applied: true });
+            }
+        }
+        ViewMessage::Title(title) => view.title = Some(title),
+    }
+    Effects::new()
+}
