@@ -13,6 +13,7 @@
 //! labs/<id>/index.html  the page of a lab
 //! posters/<id>.svg      its moving poster; also <id>.narrow.svg
 //! labs.json             every lab and revision, which netsplit.js loads at import
+//! llms.txt              the scenario format on one page, for AI assistants
 //! docs/                 the manual, rendered from docs/*.md
 //! ```
 //!
@@ -63,6 +64,8 @@ fn main() -> ExitCode {
 fn write_site(folder: &Path, template: &Path) -> Result<(), String> {
     let site = SiteUrl::from_environment()?;
     write_manual(&folder.join("docs"))?;
+    let one_page = read_file(&manual::repository_root().join("docs/one-page.md"))?;
+    write_file(&folder.join("llms.txt"), one_page)?;
     for name in ["api/", "check/", "validate/"] {
         let file = folder.join(name).join("index.html");
         write_file(&file, page::with_navigation(&read_file(&file)?, name)?)?;

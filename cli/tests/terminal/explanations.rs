@@ -157,13 +157,13 @@ fn a_missing_target_points_to_the_spares() {
 }
 
 #[test]
-fn a_misshapen_backoff_or_parallel_step_gets_an_example() {
-    let text = "v: 1\nnodes: { users: { kind: client }, app: { kind: service, handlers: { any: [{ parallel: [{ call: db }] }] } } }\n\
+fn a_misshapen_backoff_or_async_step_gets_an_example() {
+    let text = "v: 1\nnodes: { users: { kind: client }, app: { kind: service, handlers: { any: [{ async: [{ call: db }, { work: 1ms }] }] } } }\n\
         calls: { users->app: { retry: { backoff: 300ms } } }";
     let errors = run_with_stdin(&["run", "-"], text.as_bytes()).stderr;
     assert!(
         errors.contains("`backoff: exponential, base: 100ms`")
-            && errors.contains("`parallel: [db, cache]`"),
+            && errors.contains("`async: [mail, audit]`"),
         "{errors}"
     );
 }

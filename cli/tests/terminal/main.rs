@@ -27,6 +27,7 @@ mod links;
 mod lint;
 mod lower_bounds;
 mod model;
+mod one_page;
 mod optimize;
 mod outcomes;
 mod own_settings;

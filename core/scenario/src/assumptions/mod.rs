@@ -91,7 +91,7 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
         slos = document.assumed_slos();
         assumptions.slos = (!slos.is_empty()).then(|| {
             let slo_list = slos.join(", ");
-            format!("These SLOs are assumed, because the importer chose them: {slo_list}. Set your own in `slos`.")
+            format!("These SLOs are assumed: {slo_list}. Set your own in `slos`.")
         });
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {

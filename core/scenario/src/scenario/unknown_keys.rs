@@ -58,7 +58,8 @@ fn value_example(scenario: &Value, path: &str) -> Option<&'static str> {
     let mut keys = path.rsplit('.');
     match (keys.next()?, keys.next()?, super::document::value_at(scenario, path)?) {
         ("backoff", "retry", _) => Some("backoff: exponential, base: 100ms"),
-        (_, "parallel", Value::Object(_)) => Some("parallel: [db, cache]"),
+        (_, "async", Value::Object(_)) => Some("async: [mail, audit]"),
+        ("retry", _, Value::Number(_) | Value::Bool(_)) => Some("retry: { attempts: 3 }"),
         _ => None,
     }
 }
@@ -66,7 +67,13 @@ fn value_example(scenario: &Value, path: &str) -> Option<&'static str> {
 fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Option<String> {
     let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
     let parts: Vec<_> = parent.split_terminator('.').collect();
-    super::document::value_at(scenario, path)?;
+    let value = super::document::value_at(scenario, path)?;
+    if let (["workload", _, "mix"], "writes") = (&parts[..], key) {
+        return Some(format!(
+            "expected a percentage that adds up to 100% with `reads`, found {}",
+            shorten(&super::typed::input_text(value))
+        ));
+    }
     let aliases = aliases::aliases_at(scenario, &parts);
     if let Some([_, canonical, _]) = aliases.iter().find(|[alias, ..]| *alias == key) {
         return Some(aliases::duplicate_key_error(key, canonical));

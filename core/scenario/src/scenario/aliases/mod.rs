@@ -3,6 +3,7 @@
 //! A [`Document`](super::Document) replaces each alias with the *canonical* spelling when it is read or edited, so other code never sees aliases. An
 //! alias applies only at a specific place in the scenario, so user-chosen names are never rewritten.
 
+mod drafts;
 mod paths;
 mod schema;
 pub(crate) mod shorthands;
@@ -155,7 +156,15 @@ impl<'a> AliasResolver<'a> {
                 each_value(value, rest, visit);
             }
         };
+        let rewrite_drafts = |value: &mut Value, rewrites: &[drafts::Rewrite]| {
+            for (owner, rewrite) in rewrites {
+                visit_matches(value, owner, &mut |object| {
+                    object.as_object_mut().into_iter().for_each(rewrite);
+                });
+            }
+        };
         if value.is_object() || value.is_array() {
+            rewrite_drafts(value, drafts::BEFORE_ALIASES);
             for (owner, keys) in KEYS {
                 visit_matches(value, owner, &mut |object| {
                     if let Value::Object(object) = object {
@@ -163,6 +172,7 @@ impl<'a> AliasResolver<'a> {
                     }
                 });
             }
+            rewrite_drafts(value, drafts::AFTER_ALIASES);
         }
         for (owner, key, words) in OPTIONS {
             let mut normalize_spelling = |option: &mut Value| normalize_option(option, key, words);
