@@ -1574,12 +1574,16 @@ export type ScenarioFields<Short> = {
       callout?: boolean | null;
       /** Names of up to three controls. By default, they are the introduction's, or else those that the lab opens with. */
       controls?: string[];
+      /** The process that the text asks the reader to crash, such as `db/2`. A click on it crashes it at once. */
+      crash?: string | null;
       /** The figure. By default, it is the introduction's, or else `story.figure`. */
       figure?: string | null;
       /** Replaces the introduction's `follow` on this page. Range: 0s to 86400s. */
       follow?: string | Shorthand<Short, 0> | null;
       /** The start of this page. By default, it is the end of the previous page. Range: 0s to 86400s. */
       from?: string | Shorthand<Short, 0> | null;
+      /** The heading. By default, it is the scenario's title. */
+      heading?: string | null;
       /** The playback time of one loop. By default, it is the introduction's, or else 4 s. Range: 1s to 20s. */
       plays?: string | Shorthand<Short, 0> | null;
       /** The settings of the run, keyed by control name or parameter path. A page's settings are added to the introduction's. */
@@ -4499,9 +4503,11 @@ export type CanonicalScenario = {
     pages: {
       callout?: boolean | null;
       controls?: string[];
+      crash?: string | null;
       figure?: string | null;
       follow?: string | null;
       from?: string | null;
+      heading?: string | null;
       plays?: string | null;
       set?: Record<string, unknown>;
       still?: string | null;

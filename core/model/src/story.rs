@@ -127,6 +127,15 @@ fn check_page(
     {
         issues.add(&path.child("figure"), mismatch_message(&expected, id));
     }
+    let processes = &plan.shape.topology.processes;
+    if let Some(name) = &page.crash
+        && processes.iter().all(|process| process.name != *name)
+    {
+        issues.add(
+            &path.child("crash"),
+            mismatch_message("the name of a process, such as db/2", name),
+        );
+    }
     for (key, time) in [("until", Some(page.until)), ("follow", page.follow)] {
         if let Some(time) = time.filter(|time| *time > plan.duration) {
             let expected = format!("a time within the run (at most {})", plan.duration);

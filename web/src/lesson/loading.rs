@@ -105,7 +105,7 @@ pub(crate) fn fetch_and_open(
 }
 
 /// Fetches the lab and the revisions that a link needs.
-async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadError> {
+pub(crate) async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadError> {
     let base_url = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
     let load_error =

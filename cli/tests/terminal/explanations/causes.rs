@@ -65,7 +65,7 @@ fn a_store_without_progress_names_its_mechanism() {
     let slow_votes =
         cause("app: { kind: store, fsync: 350ms, replication: { mode: raft } }", "", &[]);
     assert!(
-        slow_votes.contains("Votes at app take longer than the election timeout"),
+        slow_votes.contains("Votes for app's leader take longer than the election timeout"),
         "{slow_votes}"
     );
     let yaml = "network: { links: { app->app: { latency: 40ms } } }\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }";

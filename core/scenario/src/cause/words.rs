@@ -7,12 +7,15 @@
 //! An explanation states each [`state`], root first, and then the [`effect`] on its victims.
 
 pub mod callouts;
+mod names;
 
 use netsplit_base::params::capitalize;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Place, Vacancy};
+use names::node_name;
+pub use names::{of_request_type, subject};
 
 /// The replicas of a node that a cause involves.
 #[derive(Clone, Copy, Debug)]
@@ -52,7 +55,7 @@ pub fn sentence(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> St
 
 /// Like [`locate`], for a cause that may involve every replica of its node.
 pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) -> String {
-    let label = |node: u16| shape.topology.nodes[usize::from(node)].label.as_str();
+    let shape_of = |node: u16| &shape.topology.nodes[usize::from(node)];
     let (caller, node) = match place {
         Place::Process(process) => (None, shape.processes[process as usize].node),
         Place::Call(route) => {
@@ -62,28 +65,32 @@ pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) 
     };
     let mut text = String::new();
     // "Orders' queue", not "Orders's queue".
-    let mut phrase = phrase.replace("@'s", if label(node).ends_with('s') { "@'" } else { "@'s" });
+    let possessive = if shape_of(node).label.ends_with('s') { "@'" } else { "@'s" };
+    let mut phrase = phrase
+        .replace("@'s", possessive)
+        .replace('^', if caller.is_some() { "< and @" } else { "the replicas of @" })
+        .replace(
+            '~',
+            if matches!(place, Place::Call(_)) { "for calls to @" } else { "that @ enforces" },
+        );
     if let Extent::Replicas(count) = extent {
         phrase = phrase.replace("* is ", &format!("{count} replicas of @ are "));
     }
-    for letter in phrase.chars() {
-        match (letter, place, caller) {
-            ('#' | '*', Place::Process(process), _) if matches!(extent, Extent::Process) => {
+    let is_replicated = shape_of(node).replicas > 1;
+    for (index, letter) in phrase.char_indices() {
+        let name = |node, before: &str| node_name(shape_of(node), before, &phrase[index + 1..]);
+        match (letter, place) {
+            ('#' | '*', Place::Process(process))
+                if is_replicated && matches!(extent, Extent::Process) =>
+            {
                 text += &shape.topology.processes[process as usize].label;
             }
-            ('*', ..)
-                if !matches!(extent, Extent::WholeNode)
-                    && shape.topology.nodes[usize::from(node)].replicas > 1 =>
-            {
-                let article = if text.is_empty() { "A" } else { "a" };
-                text.extend([article, " replica of ", label(node)]);
+            ('*', _) if is_replicated && !matches!(extent, Extent::WholeNode) => {
+                text += if text.is_empty() { "A replica of " } else { "a replica of " };
+                text += &name(node, &text);
             }
-            ('<', ..) => text += label(caller.unwrap_or(node)),
-            ('@' | '#' | '*', ..) => text += label(node),
-            ('^', _, Some(caller)) => text.extend([label(caller), " and ", label(node)]),
-            ('^', _, None) => text.extend(["the replicas of ", label(node)]),
-            ('~', Place::Process(_), _) => text.extend(["that ", label(node), " enforces"]),
-            ('~', ..) => text.extend(["for calls to ", label(node)]),
+            ('<', _) => text += &name(caller.unwrap_or(node), &text),
+            ('@' | '#' | '*', _) => text += &name(node, &text),
             _ => text.push(letter),
         }
     }
@@ -282,13 +289,13 @@ fn delay_state(delay: Delay) -> &'static str {
         Delay::Leaderless(Vacancy::AbsentLeader) => "the leader of @ is|was out of reach of its followers: it returns|returned before they replace|replaced it",
         Delay::Leaderless(Vacancy::Failover) => "failover has|had not yet promoted a follower of @",
         Delay::Leaderless(Vacancy::SelfFenced) => "@'s leader fences|fenced itself: it has|had lost contact with the failover monitor",
-        Delay::Leaderless(Vacancy::SplitVote) => "elections at @ end|ended in split votes",
-        Delay::Leaderless(Vacancy::SlowVotes) => "votes at @ take|took longer than the election timeout",
+        Delay::Leaderless(Vacancy::SplitVote) => "@'s leader elections end|ended in split votes",
+        Delay::Leaderless(Vacancy::SlowVotes) => "votes for @'s leader take|took longer than the election timeout",
         Delay::Leaderless(Vacancy::LostElection) => "a candidate of @ gets|got too few votes",
         Delay::Leaderless(Vacancy::Voting) => "@ is|was still electing a leader",
         Delay::Leaderless(Vacancy::Handover) => "the leader of @ hands|handed over to a successor",
         Delay::Leaderless(Vacancy::Deposed) => "a follower of @ deposes|deposed a working leader",
-        Delay::Leaderless(Vacancy::RareHeartbeats) => "election timeouts at @ expire|expired between two heartbeats",
+        Delay::Leaderless(Vacancy::RareHeartbeats) => "@'s election timeouts expire|expired between two heartbeats",
         Delay::Preempted => "rival proposers of @ preempt|preempted each other's ballots",
         Delay::BallotBackoff => "proposers of @ back|backed off after a lost ballot",
         Delay::Lock => "requests wait|waited for the same lock at @",

@@ -61,8 +61,12 @@ declare! {
 }
 
 declare! {
-    /// The optional times of a page.
-    struct PageTimes {
+    /// The optional keys of a page.
+    struct PageKeys {
+        /// The heading. By default, it is the scenario's title.
+        heading: Option<String> = None;
+        /// The process that the text asks the reader to crash, such as `db/2`. A click on it crashes it at once.
+        crash: Option<String> = None;
         /// The start of this page. By default, it is the end of the previous page.
         from: Option<Span> = None, in 0.0..=86400.0;
         /// Replaces the introduction's `follow` on this page.
@@ -109,7 +113,7 @@ impl Field for IntroductionPage {
         let mut object = Object::open(&value, path, issues)?;
         let page = Self::read_fields(&mut object, issues);
         InheritedKeys::read_fields(&mut object, issues);
-        PageTimes::read_fields(&mut object, issues);
+        PageKeys::read_fields(&mut object, issues);
         object.close(issues);
         page
     }
@@ -119,7 +123,7 @@ impl Field for IntroductionPage {
     }
 
     fn schema() -> Value {
-        extended_schema(Self::declared_schema(), &[InheritedKeys::schema(), PageTimes::schema()])
+        extended_schema(Self::declared_schema(), &[InheritedKeys::schema(), PageKeys::schema()])
     }
 }
 
@@ -143,6 +147,10 @@ fn extended_schema(mut schema: Value, extensions: &[Value]) -> Value {
 /// A page of an introduction, with the keys that it inherits.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ResolvedPage {
+    /// The heading, unless it is the scenario's title.
+    pub heading: Option<String>,
+    /// The name of the process that the reader is asked to crash.
+    pub crash: Option<String>,
     /// The caption.
     pub text: String,
     /// The start of the loop.
@@ -193,6 +201,8 @@ fn resolve_pages(introduction: &Value) -> Vec<ResolvedPage> {
             }
         }
         pages.push(ResolvedPage {
+            heading: page["heading"].as_str().map(str::to_owned),
+            crash: page["crash"].as_str().map(str::to_owned),
             text: page["text"].as_str().unwrap_or_default().to_owned(),
             from: time(&page["from"]).or(time(previous_end)).unwrap_or(Span::ZERO),
             until: time(&page["until"]).unwrap_or(NEVER),

@@ -27,7 +27,8 @@ pub struct Settings {
     /// Names of the states of an order.
     pub(super) state_names: Vec<String>,
     pub(super) transitions: Vec<Transition>,
-    pub(crate) rule: events::Rule,
+    /// How duplicate and early events are treated.
+    pub rule: events::Rule,
     /// The fraction of orders that the ledger rejects.
     pub(super) reject_ratio: f64,
     /// The changes that are published, in the order of their background programs.

@@ -171,7 +171,7 @@ pub(super) fn victims_phrase(
     let backlog = run.harms.get(&harm).filter(|_| harm == Harm::Backlog);
     match (backlog.and_then(|parts| parts.iter().find(|(part, _)| part.cause == cause)), kind) {
         (Some((_, route)), _) => words::locate("events for @", *route, false, &run.plan.shape),
-        (None, Some(kind)) => format!("\u{201c}{kind}\u{201d} {victims}"),
+        (None, Some(kind)) => words::of_request_type(victims, kind),
         (None, None) => victims.to_owned(),
     }
 }

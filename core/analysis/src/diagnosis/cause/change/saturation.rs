@@ -152,9 +152,8 @@ fn thread_holder_clause(
             if let Some(name) = moved_request_type(pair, &queue.place_name) {
                 let now = pair.pick_by_direction("now", "no longer");
                 let threads = queue.fill_in_place("the threads of @", shape);
-                return Some(format!(
-                    "Slow \u{201c}{name}\u{201d} requests {now} occupy {threads}."
-                ));
+                let requests = words::of_request_type("requests", name);
+                return Some(format!("Slow {requests} {now} occupy {threads}."));
             }
             "on the average request".to_owned()
         }
