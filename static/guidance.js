@@ -47,7 +47,7 @@ class Guidance extends HTMLElement {
 class Advice extends Guidance {
   async show() {
     const scenario = this.getAttribute("scenario");
-    const { seeds, failures, advice, assumptions } = await ask("advise", scenario);
+    const { seeds, failures, advice, assumptions } = await ask("advise", scenario, this.hasAttribute("lab"));
     const hint = (textContent) => element("p", { className: "hint", textContent });
     const list = element("ol", { className: "advice" }, ...advice.map((one) => this.#finding(one)));
     const failed = element("ol", { className: "advice failures" }, ...failures.map((one) => this.#failure(scenario, one)));
@@ -62,7 +62,7 @@ class Advice extends Guidance {
     const measured = [];
     for (const [place, item] of [...list.children].entries()) {
       if (!this.isConnected) return;
-      const change = await ask("worth", scenario, place);
+      const change = await ask("worth", scenario, this.hasAttribute("lab"), place);
       item.querySelector(".worth").replaceWith(...this.#change(scenario, change));
       const next = measured.findIndex((other) => (change.rank - other.change.rank || other.change.benefit - change.benefit) < 0);
       // Only the new item moves, so an item that has the focus keeps it.

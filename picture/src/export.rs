@@ -6,7 +6,7 @@ use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Highlight, Query, on_shared_axis, set_highlight};
+use netsplit_replay::internal::{Highlight, Query, figure_for, on_shared_axis, set_highlight};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
@@ -79,8 +79,12 @@ impl<'a> Renderer<'a> {
     /// # Errors
     /// If the run has no such figure.
     pub fn figure(&self, id: &str, at: f64) -> Result<Scene, Issue> {
+        self.figure_for(&id.into(), at)
+    }
+
+    pub(crate) fn figure_for(&self, query: &Query, at: f64) -> Result<Scene, Issue> {
         let (seconds, at) = (at, Instant::from_secs(at));
-        if id == DIAGRAM {
+        if query.id == DIAGRAM {
             let diagram = self.diagram.get_or_init(|| {
                 let topology = &self.run.summary.topology;
                 let latencies = netsplit_replay::internal::latencies(&self.run.plan, at);
@@ -94,13 +98,13 @@ impl<'a> Renderer<'a> {
                 .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight, &|_| {})
                 .scene);
         }
-        let snapshot = self.snapshot(id, seconds).ok_or_else(|| {
+        let snapshot = self.snapshot(query, seconds).ok_or_else(|| {
             let ids = self.replay.figures().into_iter().map(|name| name.id);
-            not_found("figure", Query::parse(id).id, [DIAGRAM.to_owned()].into_iter().chain(ids))
+            not_found("figure", &query.id, [DIAGRAM.to_owned()].into_iter().chain(ids))
         })?;
         let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
         let (mut scene, _) = figure::draw_on(&snapshot, &self.sheet, false);
-        let is_playing = Query::parse(id).is_playing;
+        let is_playing = query.is_playing;
         if self.callout.is_some_and(|(clip, callout)| {
             callout.is_hidden(clip, Some(&snapshot), snapshot.at, is_playing)
         }) {
@@ -110,15 +114,15 @@ impl<'a> Renderer<'a> {
     }
 
     /// The content of a figure other than the diagram.
-    pub(crate) fn snapshot(&self, id: &str, at: f64) -> Option<Figure> {
+    pub(crate) fn snapshot(&self, query: &Query, at: f64) -> Option<Figure> {
         netsplit_analysis::internal::measure_causes(&self.replay, self.run);
         set_highlight(&self.replay, &self.highlight);
-        self.replay.figure(id, Instant::from_secs(at))
+        figure_for(&self.replay, query, Instant::from_secs(at))
     }
 
     /// The time axis of a figure that follows one operation.
-    pub(crate) fn axis(&self, id: &str, at: f64) -> Option<TimeMap> {
-        drawing::of(&self.replay.figure(id, Instant::from_secs(at))?).time_map.clone()
+    pub(crate) fn axis(&self, query: &Query, at: f64) -> Option<TimeMap> {
+        drawing::of(&figure_for(&self.replay, query, Instant::from_secs(at))?).time_map.clone()
     }
 
     /// A chart with its title and legend. With a cursor, the legend has the values at that time.

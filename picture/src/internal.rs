@@ -1,7 +1,7 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 use netsplit_base::frame::Frame;
-use netsplit_replay::internal::Highlight;
+use netsplit_replay::internal::{Highlight, Query};
 use netsplit_session::internal::Finding;
 
 use netsplit_replay::figures::Figure;
@@ -60,4 +60,16 @@ pub fn draw_adjusted(
 /// Makes a renderer's pictures show the diagnosis in a finding of its run.
 pub fn show_diagnosis(renderer: &mut crate::export::Renderer<'_>, finding: &Finding) {
     renderer.highlight = finding.highlight().clone();
+}
+
+/// Draws the figure that a query asks for.
+///
+/// # Errors
+/// If the run has no such figure.
+pub fn queried_figure(
+    renderer: &crate::export::Renderer<'_>,
+    query: &Query,
+    at: f64,
+) -> Result<crate::scene::Scene, netsplit_base::params::Issue> {
+    renderer.figure_for(query, at)
 }

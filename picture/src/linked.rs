@@ -6,8 +6,9 @@ use netsplit_base::params::Issues;
 use netsplit_model::internal::{View, reference_run};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
+use netsplit_replay::internal::Query;
 use netsplit_replay::replay::narration;
-use netsplit_scenario::internal::{DIAGRAM, marked_text};
+use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_session::internal::{
@@ -187,7 +188,7 @@ fn complete(
         }
         _ if screen.statement == Statement::Pending => {
             let request = TradeOffRequest {
-                sides: sides.iter().map(|side| (marked_text(side.document), side.seed)).collect(),
+                sides: sides.iter().map(|side| (side.document.into(), side.seed)).collect(),
                 shown: screen.numbers,
                 events: sides.iter().map(|side| side.run.summary.events).sum(),
             };
@@ -206,7 +207,7 @@ fn differences(sides: &[Side<'_>]) -> Result<Differences, Issues> {
 }
 
 /// The figure query of a paused screen, which may follow the request that the link names.
-pub(crate) fn still_query(clip: &Clip, id: &str, view: &View, at: f64) -> String {
+pub(crate) fn still_query(clip: &Clip, id: &str, view: &View, at: f64) -> Query {
     view.follow.map_or_else(
         || clip.query(id, at, false),
         |focus| clip.query_following(id, Some(focus), false),

@@ -304,10 +304,10 @@ impl Panel {
         renderer.callout = self.name.is_empty().then_some((clip, &poster.callout));
         let frame = |at: &f64| match &self.content {
             PanelContent::Figure(id) if instants.len() > 1 => {
-                renderer.figure(&clip.query(id, *at, true), *at)
+                renderer.figure_for(&clip.query(id, *at, true), *at)
             }
             PanelContent::Figure(id) => {
-                renderer.figure(&still_query(clip, id, &poster.view, *at), *at)
+                renderer.figure_for(&still_query(clip, id, &poster.view, *at), *at)
             }
             PanelContent::Chart(id) => renderer.chart(id, Some(*at)),
         };

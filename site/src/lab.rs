@@ -6,6 +6,7 @@ use netsplit_core::experiment::{self, Run};
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
 use netsplit_core::internal::model::Subject;
+use netsplit_core::internal::replay::figure_for;
 use netsplit_core::internal::scenario::{ResolvedPage, opening_text, question};
 use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
 use netsplit_core::link::DEFAULT_SEED;
@@ -63,7 +64,7 @@ impl Still {
             topology: run.summary.topology.clone(),
             frame: Replay::first_frame(&run.plan, &run.recording, at),
             figure: replay
-                .and_then(|replay| replay.figure(&clip.query(&figure, clip.still, true), at)),
+                .and_then(|replay| figure_for(&replay, &clip.query(&figure, clip.still, true), at)),
         })
     }
 

@@ -6,7 +6,7 @@ use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_picture::export::Renderer;
-use netsplit_picture::internal::show_diagnosis;
+use netsplit_picture::internal::{queried_figure, show_diagnosis};
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -33,6 +33,6 @@ pub(crate) fn svg(
     let at = at.unwrap_or(clip.still);
     let mut renderer = Renderer::new(&document, &run, None, None)?;
     show_diagnosis(&mut renderer, &finding);
-    let scene = renderer.figure(&clip.query(id, at, false), at)?;
+    let scene = queried_figure(&renderer, &clip.query(id, at, false), at)?;
     Ok(svg::standalone(&scene, Theme::Light))
 }

@@ -14,7 +14,7 @@ use netsplit_core::session::SpeedProfile;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Span;
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
-use netsplit_picture::internal::{LinkedScreen, Side, show_diagnosis};
+use netsplit_picture::internal::{LinkedScreen, Side, queried_figure, show_diagnosis};
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -100,7 +100,7 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let scene_at = |at: Option<f64>| match subject {
         PictureChoice::Figure(id) => {
             let at = at.unwrap_or(still_time);
-            renderer.figure(&clip.query(id, at, args.animate), at)
+            queried_figure(&renderer, &clip.query(id, at, args.animate), at)
         }
         PictureChoice::Chart(id) => renderer.chart(id, at),
     };

@@ -1,5 +1,14 @@
 //! Items that only other Netsplit crates need. They are no API, and any release may change them.
 
+use std::sync::Arc;
+
+use netsplit_base::frame::Frame;
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
+
+use crate::figures::Figure;
+
 pub use crate::figures::architecture::highlight::{DiagnosedFault, Highlight};
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
@@ -11,6 +20,21 @@ pub use crate::figures::example::{Example, Occurrence, Partner, name_checksum};
 pub use crate::figures::opening::opening_figure;
 pub use crate::figures::system::SYSTEM;
 pub use crate::figures::time_map::on_shared_axis;
+
+/// The figure that a query asks for; `None` if the run lacks it.
+pub fn figure_for(replay: &crate::replay::Replay, query: &Query, at: Instant) -> Option<Figure> {
+    replay.figure_for(query, at)
+}
+
+/// The frame and the figure of a run that may be unfinished, from one pass over its recording.
+pub fn first_picture(
+    plan: &Arc<Plan>,
+    recording: &Arc<Recording>,
+    at: Instant,
+    query: &Query,
+) -> (Frame, Option<Figure>) {
+    crate::replay::Replay::first_picture(plan, recording, at, query)
+}
 
 /// The playback schedule with which the figure `id` shows `focus`; `None` if the figure cannot draw it.
 pub fn episode(replay: &crate::replay::Replay, id: &str, focus: Focus) -> Option<Episode> {

@@ -20,9 +20,7 @@ pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
-pub use crate::scenario::built_in::{
-    as_lab, inherit_lab, is_lab, marked_text, parse_marked, with_mark,
-};
+pub use crate::scenario::built_in::{as_lab, inherit_lab, is_lab};
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
@@ -37,6 +35,7 @@ pub use crate::scenario::part_slider::{
 };
 pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, opening_text, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
+pub use crate::scenario::scenario_text::ScenarioText;
 pub use crate::scenario::typed::input_text;
 
 /// The measured causes of harms.

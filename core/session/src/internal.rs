@@ -1,9 +1,8 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 pub use crate::editor::controls::apply_fix;
-pub use crate::editor::naming::NAMED;
 pub use crate::editor::operations::{OperationChoice, operation_choices};
-pub use crate::editor::placement::NEAR;
+pub use crate::editor::workspace_edit::WorkspaceEdit;
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
@@ -34,14 +33,15 @@ pub use crate::session::curves::{
     is_clear_change,
 };
 pub use crate::session::design::{control_name, is_lab_design};
-pub use crate::session::edit_command::step_document;
+pub use crate::session::edit_command::{Command, EditRequest, step_document};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::introduction::{
     Page, has_introduction, implied_page, introduction, page_document,
 };
+pub use crate::session::message::{LinkedDesigns, Message, Reading, RunQuery, RunRequest};
 pub use crate::session::metric_groups::{chart_of, has_values, metric_group};
-pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
-pub use crate::session::prefetch::CurveQuery;
+pub use crate::session::moves::{Move, PageSession, Update};
+pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
     INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, is_immune,
@@ -50,3 +50,5 @@ pub use crate::session::simple_view::{
 };
 pub use crate::session::slow_motion::REST_SECONDS;
 pub use crate::session::steps::{StepScene, step_rival};
+pub use netsplit_analysis::internal::View as PictureView;
+pub use netsplit_scenario::internal::ScenarioText;

@@ -2,6 +2,7 @@
 
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::internal::analysis::{Profile, Profiler};
+use netsplit_core::internal::replay::figure_for;
 use netsplit_core::internal::scenario::cause::{Harm, Part};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
@@ -144,14 +145,13 @@ fn render_frames(scenario: &Value, figure: &str) -> String {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     netsplit_core::internal::analysis::measure_causes(&replay, &run);
     let query = netsplit_core::internal::replay::Query {
-        id: figure,
+        id: figure.to_owned(),
         is_playing: true,
         focus: None,
         example: None,
-    }
-    .to_string();
-    let frames =
-        (8..20).map(|quarter| replay.figure(&query, Instant::from_secs(f64::from(quarter) / 4.0)));
+    };
+    let frames = (8..20)
+        .map(|quarter| figure_for(&replay, &query, Instant::from_secs(f64::from(quarter) / 4.0)));
     format!("{:?}", frames.collect::<Vec<_>>())
 }
 

@@ -2,7 +2,7 @@
 
 use netsplit_core::figures::Body;
 use netsplit_core::internal::replay::drawing::{Drawing, Style};
-use netsplit_core::internal::replay::{Focus, Query};
+use netsplit_core::internal::replay::{Focus, Query, figure_for};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Summary;
@@ -37,11 +37,11 @@ fn a_client_fails_as_often_as_the_timeline_says() {
         let (run, replay) = run_lab(lab, settings);
         for seconds in times {
             let expected = 100.0 * (1.0 - timeline_value(&run.summary, "availability", seconds));
-            for query in ["system", &playback_query("system")] {
-                let shown = failure_percent(&drawing_at(&replay, query, seconds));
+            for query in ["system".into(), playback_query("system")] {
+                let shown = failure_percent(&drawing_at(&replay, query.clone(), seconds));
                 assert!(
                     (shown - expected).abs() < 3.0,
-                    "{lab}, {query} at {seconds}: {shown}, not {expected}"
+                    "{lab}, {query:?} at {seconds}: {shown}, not {expected}"
                 );
             }
         }
@@ -60,14 +60,13 @@ fn a_failed_witness_leaves_with_its_cause() {
             .rposition(|request| !request.is_success() && request.completed.as_secs() < failed_by)
             .unwrap();
         let query = Query {
-            id: "system",
+            id: "system".to_owned(),
             is_playing: true,
             focus: Focus::request(&run.recording, id as u32),
             example: None,
         };
         for step in 0..10 {
-            let drawing =
-                drawing_at(&replay, &query.to_string(), recovered + 0.3 * f64::from(step));
+            let drawing = drawing_at(&replay, query.clone(), recovered + 0.3 * f64::from(step));
             assert!(
                 drawing.focus.is_none() && drawing.callout.style != Style::Bad,
                 "{lab}, {step}: {:?}",
@@ -148,12 +147,12 @@ fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
     let request =
         run.recording.operations.partition_point(|request| request.arrived.as_secs() < 8.68);
     let query = Query {
-        id: "request",
+        id: "request".to_owned(),
         is_playing: true,
         focus: Focus::request(&run.recording, request as u32),
         example: None,
     };
-    let figure = replay.figure(&query.to_string(), Instant::from_secs(10.0)).unwrap();
+    let figure = figure_for(&replay, &query, Instant::from_secs(10.0)).unwrap();
     let scene = netsplit_picture::figure::draw(&figure, 840.0, 380.0);
     let texts = super::text_boxes(&scene.elements);
     let (_, label) = texts.iter().find(|(text, _)| *text == "queued").unwrap();
@@ -213,9 +212,8 @@ fn no_replica_is_singled_out_if_the_outage_of_any_one_fails_requests() {
             .take(3)
             .map(|(id, request)| {
                 let focus = Focus::request(&run.recording, id);
-                let query =
-                    Query { id: "timeline:replicas", is_playing: false, focus, example: None };
-                drawing_at(&replay, &query.to_string(), request.arrived.as_secs()).callout.text
+                let query = Query::following("timeline:replicas", focus);
+                drawing_at(&replay, query, request.arrived.as_secs()).callout.text
             })
             .collect();
         assert_eq!(callouts, [text; 3]);

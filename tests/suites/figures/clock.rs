@@ -52,7 +52,7 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
     for seconds in sample_times(crash.from - 2.0, crash.from)
         .chain(sample_times(crash.to + 0.05, crash.to + 2.0))
     {
-        let drawing = drawing_at(&replay, &playback_query("system"), seconds);
+        let drawing = drawing_at(&replay, playback_query("system"), seconds);
         let mut tokens_in_replica = drawing
             .tokens
             .iter()
@@ -135,8 +135,8 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
     document.intervene(json!({ "fault": "crash", "target": "a", "at": Span::from_secs(seconds).to_string(), "lasts": "1s" }));
     let run = labs::run(&document, 1);
     let replay = Replay::new(run.plan, run.recording);
-    let query = Query { id: "transaction", is_playing: false, focus, example: None };
-    let stuck_drawing = drawing_at(&replay, &query.to_string(), seconds + 0.5);
+    let query = Query::following("transaction", focus);
+    let stuck_drawing = drawing_at(&replay, query, seconds + 0.5);
     assert_eq!(stuck_drawing.focus, focus);
     let callout = &stuck_drawing.callout.text;
     assert!(

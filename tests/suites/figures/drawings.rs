@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Stop, Style};
-use netsplit_core::internal::replay::{Query, opening_figure};
+use netsplit_core::internal::replay::{Query, figure_for, opening_figure};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Document, changed};
@@ -23,12 +23,13 @@ pub(super) fn run_lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
     (run, replay)
 }
 
-pub(super) fn drawing_at(replay: &Replay, id: &str, seconds: f64) -> Drawing {
-    drawing::of(&replay.figure(id, Instant::from_secs(seconds)).expect("offered")).clone()
+pub(super) fn drawing_at(replay: &Replay, query: impl Into<Query>, seconds: f64) -> Drawing {
+    drawing::of(&figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered"))
+        .clone()
 }
 
-pub(super) fn playback_query(id: &str) -> String {
-    Query { id, is_playing: true, focus: None, example: None }.to_string()
+pub(super) fn playback_query(id: &str) -> Query {
+    Query { is_playing: true, ..id.into() }
 }
 
 #[test]
@@ -42,7 +43,7 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
         for step in 0..1000 {
             let drawing = drawing_at(
                 &replay,
-                &playback_query("system"),
+                playback_query("system"),
                 run.summary.duration * f64::from(step) / 1e3,
             );
             for token in

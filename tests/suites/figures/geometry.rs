@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::{SYSTEM, latencies};
+use netsplit_core::internal::replay::{SYSTEM, figure_for, latencies};
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
@@ -111,10 +111,9 @@ impl Pictures {
 
     fn problems(&self, name: &str, seconds: f64) -> Vec<String> {
         let nodes = self.run.summary.topology.nodes.len();
-        let playing = self
-            .replay
-            .figure(&playback_query(SYSTEM), Instant::from_secs(seconds))
-            .expect("offered");
+        let playing =
+            figure_for(&self.replay, &playback_query(SYSTEM), Instant::from_secs(seconds))
+                .expect("offered");
         let mut problems = Vec::new();
         for (width, max_height) in
             [(390.0, f64::MAX), (624.0, if nodes <= 5 { 400.0 } else { f64::MAX }), (840.0, 900.0)]

@@ -32,11 +32,7 @@ fn still_frames((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
     let still = |request| {
         let focus = Focus::request(&run.recording, request);
         let at = episode(replay, id, focus?)?.still.as_secs();
-        let drawing = drawing_at(
-            replay,
-            &Query { id, is_playing: false, focus, example: None }.to_string(),
-            at,
-        );
+        let drawing = drawing_at(replay, Query::following(id, focus), at);
         for message in drawing.all_messages() {
             assert_ne!(message.delivery, Delivery::Untraced, "{message:?}");
         }
@@ -362,8 +358,8 @@ fn events_that_a_service_publishes_together_keep_their_names() {
     let (run, replay) = run_lab("saga-choreography", &settings);
     // Inventory reserves and releases this order's item before it publishes either event.
     let focus = Focus::request(&run.recording, 121);
-    let query = Query { id: "transaction", is_playing: false, focus, example: None };
-    let drawing = drawing_at(&replay, &query.to_string(), 3.0603);
+    let query = Query::following("transaction", focus);
+    let drawing = drawing_at(&replay, query, 3.0603);
     let reports = drawing.arrows.iter().filter(|arrow| arrow.lanes == [1, 0]);
     let names: Vec<_> = reports.map(|arrow| arrow.bar.label.text.as_str()).collect();
     assert_eq!(names, ["inventory-reserved", "inventory-released"]);
@@ -376,8 +372,8 @@ fn a_restarted_coordinator_is_not_in_its_prepare_phase() {
     let mut requests = run.recording.operations.iter();
     let blocked = requests.position(|request| request.arrived.as_secs() >= 7.901).unwrap();
     let focus = Focus::request(&run.recording, blocked as u32);
-    let query = Query { id: "transaction:transfer", is_playing: false, focus, example: None };
-    assert_eq!(drawing_at(&replay, &query.to_string(), 16.01).callout.text, "Recovery");
+    let query = Query::following("transaction:transfer", focus);
+    assert_eq!(drawing_at(&replay, query, 16.01).callout.text, "Recovery");
 }
 
 #[test]

@@ -2,6 +2,7 @@
 
 use netsplit_core::figures::request::{Lane, LatencyCategory, RequestTrace};
 use netsplit_core::figures::{Body, Figure};
+use netsplit_core::internal::replay::{Query, figure_for};
 use netsplit_core::internal::session::{Finder, FindingOptions};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
@@ -27,11 +28,12 @@ fn replay_lab(lab: &str, seed: u32) -> Replay {
 struct RequestFigure(Figure, RequestTrace);
 
 impl RequestFigure {
-    fn at(replay: &Replay, id: &str, seconds: f64) -> Self {
-        let figure = replay.figure(id, Instant::from_secs(seconds)).expect("offered");
+    fn at(replay: &Replay, query: impl Into<Query>, seconds: f64) -> Self {
+        let figure =
+            figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered");
         assert_eq!(drawing_problems(&figure), [""; 0]);
         let Body::Request(trace) = figure.body.clone() else {
-            panic!("{id} is not a request figure");
+            panic!("{} is not a request figure", figure.name.id);
         };
         Self(figure, trace)
     }
@@ -62,7 +64,7 @@ impl RequestFigure {
         let clip = finding.clip;
         let replay = Replay::new(run.plan, run.recording);
         let request_figure =
-            Self::at(&replay, &clip.query(&finding.figure, clip.still, false), clip.still);
+            Self::at(&replay, clip.query(&finding.figure, clip.still, false), clip.still);
         assert!(request_figure.1.caption.headline.starts_with(headline), "{:#?}", request_figure.1);
         request_figure
     }

@@ -3,6 +3,7 @@
 use netsplit_core::experiment::{self, Run};
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::replay::drawing::{Card, Content, Drawing, Style};
+use netsplit_core::internal::replay::{Query, figure_for};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
@@ -41,8 +42,17 @@ fn find_card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
     drawing.cards.iter().find(|card| card.id.starts_with(node)).expect("drawn")
 }
 
-fn draw_scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -> Scene {
-    figure::draw(&replay.figure(id, Instant::from_secs(seconds)).expect("offered"), width, height)
+fn draw_scene(
+    replay: &Replay,
+    query: impl Into<Query>,
+    seconds: f64,
+    (width, height): (f64, f64),
+) -> Scene {
+    figure::draw(
+        &figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered"),
+        width,
+        height,
+    )
 }
 
 fn layer_elements<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
@@ -90,7 +100,7 @@ fn no_request_is_rejected_beside_a_limiter_that_has_tokens() {
         for moment in 0..200 {
             let drawing = drawing_at(
                 &replay,
-                &playback_query("system"),
+                playback_query("system"),
                 run.summary.duration * f64::from(moment) / 200.0,
             );
             let has_rejection =
@@ -161,7 +171,7 @@ fn a_breaker_counts_failures_and_then_time() {
 fn breaker_lab_labels_appear_once_at_every_screen_size() {
     let (_, replay) = run_lab("circuit-breaker", &[]);
     for size in [(1360.0, 480.0), (680.0, 300.0), (350.0, 340.0)] {
-        let scene = draw_scene(&replay, &playback_query("system"), 20.0, size);
+        let scene = draw_scene(&replay, playback_query("system"), 20.0, size);
         let count = |word: &str| {
             text_boxes(&scene.elements).iter().filter(|(text, _)| text.starts_with(word)).count()
         };
@@ -229,7 +239,7 @@ fn requests_cover_no_label() {
             (1..60).zip([(1360.0, 480.0), (680.0, 220.0), (350.0, 340.0)].into_iter().cycle())
         {
             let seconds = run.summary.duration * f64::from(step) / 60.0;
-            let scene = draw_scene(&replay, &playback_query("system"), seconds, size);
+            let scene = draw_scene(&replay, playback_query("system"), seconds, size);
             for (text, bounds) in [
                 text_boxes(layer_elements(&scene, "f-words")),
                 text_boxes(layer_elements(&scene, "f-labels")),

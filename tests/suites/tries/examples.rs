@@ -12,7 +12,9 @@ use netsplit_core::figures::Figure;
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
-use netsplit_core::internal::replay::{Continuity, FinalState, Gesture, Occurrence, occurrence};
+use netsplit_core::internal::replay::{
+    Continuity, FinalState, Gesture, Occurrence, figure_for, occurrence,
+};
 use netsplit_core::internal::session::{
     Finder, Finding, FindingOptions, all_controls, coarse_scale,
 };
@@ -46,7 +48,7 @@ impl Still {
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         measure_causes(&replay, &run);
         let figure =
-            replay.figure(&clip.query(id, clip.still, false), Instant::from_secs(clip.still));
+            figure_for(&replay, &clip.query(id, clip.still, false), Instant::from_secs(clip.still));
         let found = occurrence(&replay, id, clip.example().expect("an example")).expect("a figure");
         Self { run, figure: Rc::new(figure.expect("a figure")), found }
     }
@@ -210,8 +212,11 @@ fn a_harm_that_the_example_lacks_is_shown_on_request() {
     let mut find = |options: &FindingOptions| {
         let finding = finder.find(&document, &run, Some(&before), options).unwrap();
         let Finding { clip, figure, .. } = &finding;
-        let still =
-            replay.figure(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
+        let still = figure_for(
+            &replay,
+            &clip.query(figure, clip.still, false),
+            Instant::from_secs(clip.still),
+        );
         (drawing::of(&still.unwrap()).callout.style == Style::Bad, finding)
     };
     let (is_stale, kept) = find(&opening.keeping());

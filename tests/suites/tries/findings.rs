@@ -4,6 +4,7 @@ use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
+use netsplit_core::internal::replay::figure_for;
 use netsplit_core::internal::scenario::Lesson;
 use netsplit_core::internal::session::{
     Finder, Finding, FindingOptions, opening_metrics, step_comparison, step_rival, worst_run,
@@ -69,8 +70,11 @@ impl Screen {
         let mut cut_callouts = Vec::new();
         let mut fitted_callouts = Vec::new();
         let mut draw = |at, is_playing| {
-            let figure =
-                replay.figure(&clip.query(&finding.figure, at, is_playing), Instant::from_secs(at));
+            let figure = figure_for(
+                &replay,
+                &clip.query(&finding.figure, at, is_playing),
+                Instant::from_secs(at),
+            );
             let drawn = figure.as_ref().map(drawing::of).cloned().unwrap_or_default();
             if !fitted_callouts.contains(&drawn.callout) {
                 fitted_callouts.push(drawn.callout.clone());
@@ -352,7 +356,8 @@ fn a_read_inversion_draws_both_reads_under_a_red_headline() {
     let brief = FindingOptions::about(Subject::Check("linearizable".to_owned()));
     let Finding { clip, figure, .. } = Finding::of(&document, &run, &brief).unwrap();
     let query = clip.query(&figure, clip.still, false);
-    let still = Replay::new(run.plan, run.recording).figure(&query, Instant::from_secs(clip.still));
+    let still =
+        figure_for(&Replay::new(run.plan, run.recording), &query, Instant::from_secs(clip.still));
     let still = still.unwrap();
     let drawn = drawing::of(&still);
     assert_eq!(drawn.callout.style, Style::Bad, "{}", drawn.callout.text);
@@ -384,7 +389,7 @@ fn still_callout(run: &Run, Finding { clip, figure, .. }: &Finding) -> String {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     measure_causes(&replay, run);
     let still =
-        replay.figure(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
+        figure_for(&replay, &clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
     drawing::of(&still.expect("a figure")).callout.text.clone()
 }
 

@@ -5,6 +5,7 @@ use netsplit_core::figures::DIAGRAM;
 use netsplit_core::internal::analysis::{fits_statement, measure_causes};
 use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Delivery};
+use netsplit_core::internal::replay::figure_for;
 use netsplit_core::internal::scenario::{ResolvedPage, is_lab};
 use netsplit_core::internal::session::{Finder, Finding, FindingOptions, page_document};
 use netsplit_core::link::Link;
@@ -73,7 +74,8 @@ fn watch(replay: &Replay, finding: &Finding) -> Watched {
     let mut texts = Vec::new();
     for at in times.chain([clip.still]) {
         let query = clip.query(&finding.figure, at, true);
-        let figure = replay.figure(&query, Instant::from_secs(at)).expect("the page's figure");
+        let figure =
+            figure_for(&replay, &query, Instant::from_secs(at)).expect("the page's figure");
         let drawn = drawing::of(&figure);
         watched.is_moving |= first.get_or_insert_with(|| drawn.clone()) != drawn;
         watched.has_activity |= !drawn.tokens.is_empty() || 0.0 < drawn.now && drawn.now < 1.0;

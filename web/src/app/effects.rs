@@ -6,6 +6,7 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use netsplit_formats::run_export::Format;
 use netsplit_session::editor::Edit;
+use netsplit_session::internal::{Message, Reading, RunRequest};
 use netsplit_session::session::{Request, Response};
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
@@ -46,7 +47,6 @@ pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visibl
         }));
     });
     use_link(state, client);
-    // A result comes with the last requested figure, which a change may just have given its example.
     use_figure(state, client);
     use_runs(state, client);
     use_frames(state, client);
@@ -96,9 +96,9 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
             Some(reference) => (&reference.design, reference.seed),
             None => (state.design(), state.seed()),
         };
-        let scenario = design.text().to_owned();
-        let at = state.playback.cursor();
-        deferred_request.replace(Some(Request::Run { run, scenario, seed, at }));
+        let scenario = design.scenario();
+        let view = state.picture_at(state.playback.cursor());
+        deferred_request.replace(Some(Message::Run(RunRequest { run, scenario, seed, view })));
     }
     use_memo((run, is_opening, state.defers_run()), |&(.., is_deferred)| {
         let client = client.clone();
@@ -116,8 +116,8 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
     let last_sent_edit = use_mut_ref(|| 0);
     if last_sent_edit.replace(state.edits.sent_count()) != state.edits.sent_count() {
         match (state.pending_edit_and_run(), state.edits.next_request(&state.settings)) {
-            (Some(request), _) => client.make_move(request),
-            (None, Some(request)) => client.request(Request::Read(request)),
+            (Some(request), _) => client.request(Message::Move(request)),
+            (None, Some(request)) => client.request(Message::Read(Reading::Edit(request))),
             (None, None) => {}
         }
     }

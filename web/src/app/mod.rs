@@ -105,7 +105,7 @@ fn Page(props: &SessionProps) -> Html {
         Callback::from(move |format| effects::request_export(&state, &client, format))
     };
     let on_step = use_callback(state.dispatcher(), move |forward, dispatch| {
-        requests::step_to_event(&dispatch.latest(), &client, forward)
+        requests::step_to_event(&dispatch.latest(), &client, forward);
     });
     let is_exploring = state.layout.section().is_some();
     let is_editing = state.workspace.is_open() && !is_embed;

@@ -1,7 +1,7 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_session::internal::{CurveQuery, coarse_scale};
-use netsplit_session::session::{EditCommand, Hint};
+use netsplit_session::internal::{CurveQuery, Prefetch, coarse_scale};
+use netsplit_session::session::EditCommand;
 
 use crate::store::{ActiveSlider, State};
 use netsplit_session::internal::Target;
@@ -46,18 +46,13 @@ fn positions_by_likelihood(position: u32, last: u32, last_move: i64) -> impl Ite
 }
 
 /// Builds the worker's prefetch hint, with at most `limit` positions. Prefetches nothing if the page is off screen or the scenario is expensive.
-pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hint {
-    let mut hint = Hint::default();
-    hint.at = state.playback.result_time();
-    hint.wants_early_frame = is_visible && state.runs.summary().is_some();
-    if hint.wants_early_frame && !state.runs.is_heavy() {
-        let mut changes = likely_changes(state);
-        changes.truncate(limit);
-        hint.changes = changes.into();
-        state.design().text().clone_into(&mut hint.scenario);
-        hint.seed = state.seed();
-    }
-    hint
+pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Prefetch {
+    let wants_early_frame = is_visible && state.runs.summary().is_some();
+    let run = (wants_early_frame && !state.runs.is_heavy())
+        .then(|| (state.design().scenario(), state.seed()));
+    let changes = run.iter().flat_map(|_| likely_changes(state)).take(limit).collect();
+    let view = state.picture_at(state.playback.result_time());
+    Prefetch { wants_early_frame, view, run, changes, ..Prefetch::default() }
 }
 
 /// Returns the active slider's nearest positions, and after the user's first action the lesson step's target.

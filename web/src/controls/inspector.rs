@@ -269,7 +269,7 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
                 let loaded = if is_call {
                     product_defaults::load_defaults(&name).await
                 } else if is_requested {
-                    product_defaults::load_node_defaults(&name, design.text()).await
+                    product_defaults::load_node_defaults(&name, &design.json()).await
                 } else {
                     return;
                 };
@@ -309,12 +309,12 @@ struct ConfigurationProps {
 fn Configuration(props: &ConfigurationProps) -> Html {
     let policies = use_query(Some(queries::Policies {
         call: props.call.clone(),
-        scenario: props.design.text().to_owned(),
+        scenario: props.design.json(),
     }));
     if policies.value.is_empty() {
         return Html::default();
     }
     let apply_settings =
         props.dispatch.callback(|event| Action::Change(scripts::settings_of(&event)));
-    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.text().to_owned()} onchange={apply_settings} /> }
+    html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.json()} onchange={apply_settings} /> }
 }

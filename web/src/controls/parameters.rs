@@ -50,8 +50,8 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
     let listing = use_query(Some(queries::Parameters {
         paths: props.paths.clone(),
         calls: props.calls.clone(),
-        scenario: props.design.text().to_owned(),
-        original: props.original.text().to_owned(),
+        scenario: props.design.json(),
+        original: props.original.json(),
     }));
     let form = FormContext {
         props,

@@ -29,11 +29,11 @@ pub(crate) fn duration_value(index: usize) -> Option<&'static str> {
 }
 
 /// The query for the faults and sliders of a part.
-pub(crate) fn options_query(part: &str, design: &Design) -> FaultOptions {
+pub(crate) fn options_query(part: &str, design: &Shared<Design>) -> FaultOptions {
     FaultOptions {
         part: part.to_owned(),
         durations: DURATIONS.map(|(_, value)| value.map(str::to_owned)).into(),
-        scenario: design.text().to_owned(),
+        scenario: design.json(),
     }
 }
 

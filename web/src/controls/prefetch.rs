@@ -1,6 +1,7 @@
 //! Tells the worker what to prefetch, and stops it while the page is off screen.
 
 use gloo_timers::callback::Timeout;
+use netsplit_session::internal::{Message, Prefetch};
 use yew::prelude::*;
 
 use super::hint;
@@ -21,14 +22,10 @@ const IDLE_MS: u32 = 200;
 pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     // The time and figure are dependencies because cached frames are specific to both, but only while a slider is active, so scrubbing alone
     // prefetches nothing. The slider's position is not a dependency: a move sends one hint, when its result arrives.
-    let slider = state.sliders.active().map(|slider| {
-        (
-            slider.name.clone(),
-            state.playback.result_time(),
-            state.stage().wanted_figure().to_owned(),
-            state.playback.clip().focus,
-        )
-    });
+    let slider = state
+        .sliders
+        .active()
+        .map(|slider| (slider.name.clone(), state.picture_at(state.playback.result_time())));
     let curve_inputs = (
         state.layout.has_acted(),
         state.slider_in_use(),
@@ -38,17 +35,17 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
     use_memo(
         (is_visible, state.playback.is_playing(), state.runs.newest_id(), slider, curve_inputs),
         |_| {
-            let mut hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
-            hint.expects_move = !hint.changes.is_empty();
-            let points = (!hint.expects_move).then(|| hint::wanted_points(state));
-            client.hint(&hint, points.as_ref());
-            let state = state.clone();
-            let client = client.clone();
+            let hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
+            let expects_move = !hint.changes.is_empty();
+            let points = (!expects_move).then(|| hint::wanted_points(state));
+            client.request(Message::Prefetch(Prefetch { expects_move, points, ..hint }));
+            let (state, client) = (state.clone(), client.clone());
             let send_all = move || {
                 let hint = hint::prefetch_hint(&state, is_visible, MAX_POSITIONS);
-                client.hint(&hint, Some(&hint::wanted_points(&state)));
+                let points = Some(hint::wanted_points(&state));
+                client.request(Message::Prefetch(Prefetch { points, ..hint }));
             };
-            hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
+            expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },
     );
 }

@@ -1,6 +1,7 @@
 //! Requests the finding of a run, and offers the search for a fix.
 
 use gloo_timers::callback::Timeout;
+use netsplit_session::internal::Message;
 
 use yew::prelude::*;
 
@@ -18,10 +19,10 @@ pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
         let request = state.finding_request(key.clone()?);
         let client = client.clone();
         if !state.settings.is_dragging() {
-            client.find(&request);
+            client.request(Message::Find(request));
             return None;
         }
-        Some(Timeout::new(DEBOUNCE_MS, move || client.find(&request)))
+        Some(Timeout::new(DEBOUNCE_MS, move || client.request(Message::Find(request))))
     });
 }
 

@@ -12,7 +12,7 @@ pub(crate) fn use_incident_costs(state: &StateHandle) {
     use_memo(state.unmeasured_incident(), |run| {
         worker.take();
         let (summary, (design, seed)) = run.clone()?;
-        let query = IncidentCost { scenario: design.text().to_owned(), seed };
+        let query = IncidentCost { scenario: design.json(), seed };
         let dispatch = state.dispatcher();
         let deliver = move |metrics| dispatch.dispatch(Action::Incident(summary.clone(), metrics));
         Some(Timeout::new(DEBOUNCE_MS, move || {

@@ -80,7 +80,7 @@ fn Panel(props: &PanelProps) -> Html {
             <h1>{ &props.design.outline.title }</h1>
             <p class="task">{ &props.design.outline.claim }</p>
             if has_failed { <LoadFailure feature="The challenge" /> }
-            <netsplit-challenge challenge={locks.map(|_| props.original.text().to_owned())} solution={props.design.text().to_owned()}
+            <netsplit-challenge challenge={locks.map(|_| props.original.json())} solution={props.design.json()}
                 labels={props.summary.as_deref().map(slo_labels_json)} link={props.link.clone()} replay={is_replay.then_some("")}
                 start={id.map(lab_url)} rules={(*rules).clone()}
                 next={next.as_ref().map(|(id, _)| lab_url(id))} next-label={next.map(|(_, label)| label)} {onchange} />

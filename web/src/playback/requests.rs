@@ -4,6 +4,7 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use netsplit_model::figures::DIAGRAM;
+use netsplit_session::internal::{Message, RunQuery};
 use netsplit_session::session::Request;
 use yew::prelude::*;
 
@@ -49,8 +50,8 @@ pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
         // Skip the request only if a new run already came with this figure. Otherwise an older response that is still in flight could replace the
         // current figure.
         if !(is_new_run && state.stage().has_figure_at(state.playback.cursor())) {
-            let at = state.playback.cursor();
-            client.request(Request::Figure { run, at, id });
+            let view = state.picture_at(state.playback.cursor());
+            client.request(Message::Query(run, RunQuery::Figure(view)));
         }
     }
 }

@@ -3,10 +3,14 @@
 use std::rc::Rc;
 
 use netsplit_base::frame::Frame;
+use netsplit_base::time::Instant;
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_replay::internal::Query;
-use netsplit_session::internal::{Curve, CurveQuery, FindingKey, FindingRequest, Update};
-use netsplit_session::session::{Hint, Request, Response};
+use netsplit_session::internal::{
+    Curve, CurveQuery, FindingKey, FindingRequest, Message, PictureView, Prefetch, RunQuery,
+    RunRequest, Update,
+};
+use netsplit_session::session::Response;
 use yew::prelude::*;
 
 use crate::store::race::{RaceReport, Seeded, SideId, Variant, VariantResult, is_same_run};
@@ -18,12 +22,12 @@ use crate::workers::session::{Report, SessionClient};
 const FIRST_RUN: u32 = 1 << 30;
 
 /// What the page wants of a side besides its run.
-#[derive(Clone, PartialEq)]
+#[derive(Clone, PartialEq, Default)]
 pub(crate) struct Wanted {
     /// The time of the picture; `None` if there is no picture.
     pub at: Option<f64>,
     /// The figure's query; `None` for the architecture diagram.
-    pub figure: Option<String>,
+    pub figure: Option<Query>,
     /// True if a figure needs the frame too, as the popover of a paused figure does.
     pub needs_frame: bool,
     pub finding: Option<WantedFinding>,
@@ -87,9 +91,9 @@ pub(crate) fn use_variant(
         SessionClient::start(None, Callback::from(on_report))
     });
     use_memo(attempt, |_| worker.borrow_mut().finished_job = None);
-    let at = wanted.at.unwrap_or_default();
+
     let request =
-        variant.wanted.as_ref().ok().and_then(|job| worker.borrow_mut().next_run(job, at));
+        variant.wanted.as_ref().ok().and_then(|job| worker.borrow_mut().next_run(job, wanted));
     if let Some(request) = request {
         client.request(request);
     }
@@ -105,26 +109,21 @@ pub(crate) fn use_variant(
             finding.clone().zip(variant.run())
         {
             worker.borrow_mut().controls_playback = controls_playback;
-            let run = (run.design.text().to_owned(), run.seed);
-            client.find(&FindingRequest { key, run, before: None });
+            let run = (run.design.scenario(), run.seed);
+            client.request(Message::Find(FindingRequest { key, run, before: None }));
         }
     });
     use_memo(wanted.points.as_ref().map(|(slider, query)| (slider.clone(), query.run)), |_| {
-        let mut hint = Hint::default();
-        let points = wanted.points.as_ref().map(|(_, query)| query);
-        if let Some(run) = variant.run().filter(|_| points.is_some()) {
-            run.design.text().clone_into(&mut hint.scenario);
-            hint.seed = run.seed;
-        }
-        hint.at = at;
-        client.hint(&hint, points);
+        let points = wanted.points.clone().map(|(_, query)| query);
+        let run = variant.run().map(|run| (run.design.scenario(), run.seed));
+        client.request(Message::Prefetch(Prefetch { run, points, ..Prefetch::default() }));
     });
     worker.borrow().picture.clone()
 }
 
 impl WorkerState {
     /// The request for a run, if the worker is free and its result is outdated.
-    fn next_run(&mut self, job: &Seeded, at: f64) -> Option<Request> {
+    fn next_run(&mut self, job: &Seeded, wanted: &Wanted) -> Option<Message> {
         self.wanted_job = Some(job.clone());
         let is_done = self.finished_job.as_ref().is_some_and(|done| is_same_run(done, job));
         if self.current_job.is_some() || is_done {
@@ -132,27 +131,36 @@ impl WorkerState {
         }
         self.current_job = Some(job.clone());
         self.run_count += 1;
-        let scenario = job.0.text().to_owned();
-        Some(Request::Run { run: FIRST_RUN + self.run_count, scenario, seed: job.1, at })
+        let view = PictureView {
+            at: Instant::from_secs(wanted.at.unwrap_or_default()),
+            figure: self.figure(wanted).unwrap_or_default(),
+        };
+        let run = FIRST_RUN + self.run_count;
+        Some(Message::Run(RunRequest { run, scenario: job.0.scenario(), seed: job.1, view }))
     }
 
-    /// The requests for the picture. If the design lacks the figure, its first (most specific) figure is used instead.
-    fn picture_requests(&mut self, wanted: &Wanted) -> Vec<Request> {
+    /// The figure to draw. If the design lacks the wanted one, that is its first (most specific) figure.
+    fn figure(&self, wanted: &Wanted) -> Option<Query> {
+        let query = wanted.at.and(wanted.figure.clone()).filter(|query| query.id != DIAGRAM)?;
+        match &self.figures {
+            Some(names) if !names.iter().any(|name| name.matches(&query.id)) => {
+                Some(Query { id: names.first()?.id.clone(), ..query })
+            }
+            _ => Some(query),
+        }
+    }
+
+    fn picture_requests(&mut self, wanted: &Wanted) -> Vec<Message> {
         let Some((run, at)) = self.completed_run.as_ref().map(|done| done.run).zip(wanted.at)
         else {
             return Vec::new();
         };
-        let figure = wanted.figure.as_deref().filter(|query| Query::parse(query).id != DIAGRAM);
-        let id = figure.and_then(|id| match &self.figures {
-            Some(names) if !names.iter().any(|name| name.matches(id)) => {
-                names.first().map(|name| Query { id: &name.id, ..Query::parse(id) }.to_string())
-            }
-            _ => Some(id.to_owned()),
-        });
-        self.picture.figure.take_if(|_| id.is_none());
-        let frames =
-            (id.is_none() || wanted.needs_frame).then(|| Request::Frames { run, at: vec![at] });
-        id.map(|id| Request::Figure { run, at, id }).into_iter().chain(frames).collect()
+        let view =
+            self.figure(wanted).map(|figure| PictureView { at: Instant::from_secs(at), figure });
+        self.picture.figure.take_if(|_| view.is_none());
+        let frames = (view.is_none() || wanted.needs_frame).then(|| RunQuery::Frames(vec![at]));
+        let queries = view.map(RunQuery::Figure).into_iter().chain(frames);
+        queries.map(|query| Message::Query(run, query)).collect()
     }
 
     /// Handles a report. Returns the action for the page, if it concerns more than this side's picture.
@@ -170,6 +178,7 @@ impl WorkerState {
                 self.finding_count += 1;
                 return self.controls_playback.then_some(Action::Updated(found));
             }
+            Report::Update(Update::Checkpoint(_)) => return None,
             Report::Failed(reason) => {
                 // Stop also ends the job that waits, which would otherwise start at once.
                 self.current_job = self.current_job.take().and(self.wanted_job.clone());
@@ -213,7 +222,7 @@ mod tests {
     fn stop_also_ends_the_job_that_waits() {
         let design = OpenedLink::of(&Link::open("", "")).unwrap().first.0;
         let starts = |worker: &mut WorkerState, seed| {
-            worker.next_run(&(design.clone().into(), seed), 0.0).is_some()
+            worker.next_run(&(design.clone().into(), seed), &Wanted::default()).is_some()
         };
         let mut worker = WorkerState::default();
         assert!(starts(&mut worker, 1) && !starts(&mut worker, 2));

@@ -1,7 +1,7 @@
 //! Keeps the address bar in sync with the application state.
 
 use gloo_timers::callback::Timeout;
-use netsplit_session::session::Request;
+use netsplit_session::internal::Message;
 use yew::prelude::*;
 
 use crate::browser::address;
@@ -22,7 +22,7 @@ pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
     use_memo((state.runs.newest_id(), state.linked_runs(), is_dragging, waits), |_| {
         let state = state.clone();
         let client = client.clone();
-        let request_link = move || client.request(Request::Read(state.encode_request()));
+        let request_link = move || client.request(Message::Read(state.encode_request()));
         if is_dragging || can_wait {
             let delay = if is_dragging { DEBOUNCE_MS } else { LINK_DELAY_MS };
             return (!waits).then(|| Timeout::new(delay, request_link));

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Uint8Array};
 use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
 use netsplit_model::figures::Figure;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
@@ -13,7 +14,8 @@ use netsplit_picture::internal::{Collage, Diagram, Sheet, draw_diagnosed, draw_f
 use netsplit_picture::scene::Scene;
 use netsplit_replay::internal::{Highlight, Query, drawing, on_shared_axis};
 use netsplit_session::internal::{
-    Clip, FindingKey, FindingOptions, FindingRequest, Update, region_latencies,
+    Clip, FindingKey, FindingOptions, FindingRequest, Message, PictureView, RunQuery, RunRequest,
+    Update, region_latencies,
 };
 use netsplit_session::session::{Design, Request, Response, SpeedProfile};
 use web_sys::Blob;
@@ -78,7 +80,7 @@ pub(crate) struct AnimationProps {
     /// Id of the figure; `None` for the architecture diagram.
     pub figure: Option<String>,
     /// The query of the figure at the cursor, which names the operation on screen.
-    pub still_query: String,
+    pub still_query: Query,
     /// The file format. SVG and PNG show only the start of the time range.
     pub format: Format,
 }
@@ -186,11 +188,11 @@ impl ExportJob {
     fn request_causes(&self, run: u32) {
         let Some(side) = self.props.sides.get(self.position().0) else { return };
         let key = FindingKey { run, before: None, variant: None, brief: FindingOptions::default() };
-        self.client.find(&FindingRequest {
+        self.client.request(Message::Find(FindingRequest {
             key,
-            run: (side.design.text().to_owned(), side.seed),
+            run: (side.design.scenario(), side.seed),
             before: None,
-        });
+        }));
     }
 
     /// Handles a worker response: keeps any frames it contains and continues the export.
@@ -235,12 +237,12 @@ impl ExportJob {
     fn proceed(self: &Rc<Self>) {
         let (side, frame) = self.position();
         match self.props.sides.get(side) {
-            Some(side) if frame == 0 => self.client.request(Request::Run {
+            Some(side) if frame == 0 => self.client.request(Message::Run(RunRequest {
                 run: self.run_id(),
-                scenario: side.design.text().to_owned(),
+                scenario: side.design.scenario(),
                 seed: side.seed,
-                at: 0.0,
-            }),
+                view: PictureView::default(),
+            })),
             Some(_) => self.request_picture(self.props.figure.as_deref()),
             None => {
                 let job = Rc::clone(self);
@@ -260,13 +262,16 @@ impl ExportJob {
         let query = |id: &str| match self.props.format {
             Format::Gif => self.props.clip.query(id, at, true),
             Format::Svg | Format::Png => {
-                Query { id, is_playing: false, ..Query::parse(&self.props.still_query) }.to_string()
+                Query { id: id.to_owned(), is_playing: false, ..self.props.still_query }
             }
         };
         self.awaits_picture.set(true);
         self.client.request(match figure {
-            Some(id) => Request::Figure { run, at, id: query(id) },
-            None => Request::Frames { run, at: self.frame_times.clone() },
+            Some(id) => Message::Query(
+                run,
+                RunQuery::Figure(PictureView { at: Instant::from_secs(at), figure: query(id) }),
+            ),
+            None => Request::Frames { run, at: self.frame_times.clone() }.into(),
         });
     }
 

@@ -173,8 +173,8 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
         };
         let query = PathControls {
             paths,
-            scenario: design.text().to_owned(),
-            original: state.settings.defaults().text().to_owned(),
+            scenario: design.json(),
+            original: state.settings.defaults().json(),
         };
         reader::ask(query, move |mut controls| {
             for control in &mut controls {

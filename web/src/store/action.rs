@@ -7,7 +7,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{DefaultCurves, Update};
+use netsplit_session::internal::{DefaultCurves, Update, WorkspaceEdit};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
@@ -74,6 +74,8 @@ pub enum Action {
     ShowText(bool),
     /// Edits the diagram.
     Edit(Edit),
+    /// Edits the diagram as only the workspace can.
+    WorkspaceEdit(WorkspaceEdit),
     /// Replaces the scenario with the editor's text. The second field is that text as JSON, or its syntax error.
     Write(String, Result<String, String>),
     /// Marks the scenario of the preceding [`Self::Open`] as the user's own design. It has no effect if opening fails.

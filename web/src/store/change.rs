@@ -1,7 +1,7 @@
 //! A change to the settings that waits in the queue.
 
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::preparation_edit;
+use netsplit_session::internal::{WorkspaceEdit, preparation_edit};
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::target::has_settings;
@@ -13,6 +13,7 @@ use crate::ui::shared::Shared;
 pub(super) enum PendingChange {
     /// A change that the worker applies.
     Amend(EditCommand, HistoryMode),
+    Workspace(WorkspaceEdit),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     SetOwnership(Ownership),
@@ -82,7 +83,14 @@ impl PendingChange {
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
         !self.opens_scenario()
-            && matches!(self, Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_))
+            && matches!(
+                self,
+                Self::Amend(..)
+                    | Self::Workspace(_)
+                    | Self::Reset
+                    | Self::Step(_)
+                    | Self::Approach(_)
+            )
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
@@ -124,7 +132,25 @@ impl NodeRename {
         *name = ends.join("->");
     }
 
-    pub(super) fn applied_to(&self, mut intention: EditCommand) -> EditCommand {
+    /// A queued change with the new key; `None` if it names no node.
+    pub(super) fn applied_to(&self, change: &PendingChange) -> Option<PendingChange> {
+        match change {
+            PendingChange::Amend(command, mode) => {
+                Some(PendingChange::Amend(self.in_command(command.clone()), *mode))
+            }
+            PendingChange::Workspace(edit) => {
+                let mut edit = edit.clone();
+                match &mut edit {
+                    WorkspaceEdit::AddNear { previous, .. } => self.apply(previous.as_mut()?),
+                    WorkspaceEdit::DeriveKey { node, .. } => self.apply(node),
+                }
+                Some(PendingChange::Workspace(edit))
+            }
+            _ => None,
+        }
+    }
+
+    fn in_command(&self, mut intention: EditCommand) -> EditCommand {
         match &mut intention {
             EditCommand::Edit(
                 Edit::Add { at: Some(name), .. }

@@ -2,8 +2,8 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::NAMED;
-use netsplit_session::session::{Design, EditCommand, EditResult, ScenarioRequest, Source};
+use netsplit_session::internal::{Command, EditRequest, WorkspaceEdit};
+use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::change::{NodeRename, PendingChange};
 use super::comparison::PendingReference;
@@ -101,6 +101,7 @@ impl PendingEdits {
                 WorkspaceMessage::DraftBlocksChange.into()
             }
             PendingChange::Amend(..)
+            | PendingChange::Workspace(_)
             | PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
@@ -144,18 +145,25 @@ impl PendingEdits {
         settings: &Settings,
     ) -> Effects {
         match (change, amended) {
+            (
+                PendingChange::Workspace(_) | PendingChange::Amend(EditCommand::Edit(_), _),
+                EditResult::Refused(issues),
+            ) => {
+                let problems = issues.0.into_iter().map(|issue| issue.problem);
+                effects![WorkspaceMessage::EditRefused(problems.collect())]
+            }
             (PendingChange::Amend(intention, _), EditResult::Refused(issues)) => {
                 self.report_refusal(intention, &issues)
             }
             (PendingChange::Amend(_, mode), EditResult::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
             }
-            (PendingChange::Amend(intention, _), amended) => {
+            (PendingChange::Amend(..) | PendingChange::Workspace(_), amended) => {
                 let mut effects = effects![SettingsMessage::Touch];
                 if let Some((name, text)) = change.setting() {
                     effects.push(SlidersMessage::Assigned(name.to_owned(), text.to_owned()).into());
                 }
-                effects.extend(self.accept_change(change, intention, amended));
+                effects.extend(self.accept_change(change, amended));
                 effects
             }
             (PendingChange::Write(text, _), EditResult::Changed(design)) => {
@@ -194,31 +202,29 @@ impl PendingEdits {
         }
     }
 
-    fn accept_change(
-        &mut self,
-        change: &PendingChange,
-        intention: &EditCommand,
-        amended: EditResult,
-    ) -> Effects {
+    fn accept_change(&mut self, change: &PendingChange, amended: EditResult) -> Effects {
         let input = EditInput {
             control: change.setting().map(|(name, _)| name.to_owned()),
             gesture: change.gesture_name().map(str::to_owned),
         };
-        match (amended, intention) {
-            (EditResult::Edited { design, new, .. }, EditCommand::Set(name, _)) => {
-                self.apply_rename(name, design.into(), new)
-            }
+        match (amended, change) {
+            (
+                EditResult::Edited { design, new, .. },
+                PendingChange::Workspace(WorkspaceEdit::DeriveKey { node, .. }),
+            ) => self.apply_rename(node, design.into(), new),
             (EditResult::Edited { design, new, dropped }, _) => {
                 let mut effects = effects![
                     SettingsMessage::Edit(design.into(), input),
                     WorkspaceMessage::Edited(dropped)
                 ];
-                if new.is_some() || matches!(intention, EditCommand::Edit(Edit::Remove(_))) {
+                if new.is_some()
+                    || matches!(change, PendingChange::Amend(EditCommand::Edit(Edit::Remove(_)), _))
+                {
                     effects.push(InspectorMessage::SelectAdded(new).into());
                 }
                 effects
             }
-            (EditResult::Changed(design), EditCommand::Try(index)) => {
+            (EditResult::Changed(design), PendingChange::Amend(EditCommand::Try(index), _)) => {
                 effects![LessonMessage::Enter(Step::Try(*index), design.into(), None)]
             }
             (EditResult::Changed(design), _) => {
@@ -234,22 +240,18 @@ impl PendingEdits {
     /// queued changes, because the click that ended the label edit may have queued a change with the old key.
     fn apply_rename(
         &mut self,
-        setting: &str,
+        old: &str,
         design: Shared<Design>,
         new_key: Option<String>,
     ) -> Effects {
-        let Some((old, new)) = setting.split('.').nth(1).map(str::to_owned).zip(new_key) else {
-            return Effects::new();
-        };
-        let rename = NodeRename { old, new };
+        let Some(new) = new_key else { return Effects::new() };
+        let rename = NodeRename { old: old.to_owned(), new };
         for change in &mut self.queue {
-            if let PendingChange::Amend(intention, mode) = &**change {
-                *change =
-                    Shared::new(PendingChange::Amend(rename.applied_to(intention.clone()), *mode));
+            if let Some(renamed) = rename.applied_to(change) {
+                *change = Shared::new(renamed);
             }
         }
-        let input =
-            EditInput { control: None, gesture: setting.strip_suffix(NAMED).map(str::to_owned) };
+        let input = EditInput { control: None, gesture: Some(format!("nodes.{old}.label")) };
         effects![SettingsMessage::Edit(design, input), InspectorMessage::Rename(rename)]
     }
 
@@ -258,17 +260,16 @@ impl PendingEdits {
         if let Some(PendingChange::SetOwnership(_)) = self.in_flight() {
             self.queue.remove(0);
         }
-        let mut problems = issues.0.iter().map(|issue| issue.problem.clone());
+
         let report = |prefix: &str| -> Effects {
             let message = |issue| ErrorsMessage::Report(format!("{prefix}{issue}")).into();
             issues.0.iter().map(message).collect()
         };
         match intention {
             EditCommand::Set(name, text) => {
-                self.record_input(name, text, problems.next());
+                self.record_input(name, text, issues.0.first().map(|issue| issue.problem.clone()));
                 Effects::new()
             }
-            EditCommand::Edit(_) => effects![WorkspaceMessage::EditRefused(problems.collect())],
             EditCommand::Open(
                 Source::Link { query, fragment, .. }
                 | Source::LinkWithRevisions { query, fragment, .. },
@@ -309,34 +310,31 @@ impl PendingEdits {
     }
 
     /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
-    pub(crate) fn next_request(&self, settings: &Settings) -> Option<ScenarioRequest> {
-        let mut seed = settings.seed();
-        let intention = match &**self.queue.first()? {
-            PendingChange::Seed(new_seed) => {
-                seed = *new_seed;
-                EditCommand::Change(Vec::new())
+    pub(crate) fn next_request(&self, settings: &Settings) -> Option<EditRequest> {
+        let change = self.in_flight()?;
+        let command = match change {
+            PendingChange::Workspace(edit) => Command::Workspace(edit.clone()),
+            PendingChange::Seed(_) => Command::Scenario(EditCommand::Change(Vec::new())),
+            PendingChange::Write(_, Ok(json)) => {
+                Command::Scenario(EditCommand::Write(json.clone()))
             }
-            PendingChange::Write(_, Ok(json)) => EditCommand::Write(json.clone()),
             PendingChange::Approach(index) | PendingChange::Resume(index) => {
-                EditCommand::Try(*index)
+                Command::Scenario(EditCommand::Try(*index))
             }
-            PendingChange::Amend(intention, _)
-            | PendingChange::Prepare(_, _, intention)
-            | PendingChange::CompareWith(intention) => intention.clone(),
+            PendingChange::Amend(edit, _)
+            | PendingChange::Prepare(_, _, edit)
+            | PendingChange::CompareWith(edit) => Command::Scenario(edit.clone()),
             _ => return None,
         };
         let base = &settings.lesson_position().base;
-        let (scenario, original) = match (&*self.queue[0], &intention) {
-            (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => (base, base),
-            (_, EditCommand::Try(_)) => (settings.design(), base),
-            _ => (settings.design(), settings.defaults()),
+        let designs = match (change, &command) {
+            (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => [base, base],
+            (_, Command::Scenario(EditCommand::Try(_))) => [settings.design(), base],
+            _ => [settings.design(), settings.defaults()],
         };
-        Some(ScenarioRequest::Amend {
-            intention,
-            scenario: scenario.text().to_owned(),
-            original: original.text().to_owned(),
-            seed,
-        })
+        let [scenario, original] = designs.map(Shared::scenario);
+        let seed = if let PendingChange::Seed(seed) = change { *seed } else { settings.seed() };
+        Some(EditRequest { command, scenario, original, seed })
     }
 
     pub(super) fn in_flight(&self) -> Option<&PendingChange> {

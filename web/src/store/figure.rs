@@ -51,7 +51,7 @@ impl Figures {
         wanted: &str,
         runs: &Runs,
     ) -> bool {
-        // The worker sends the last requested figure before a run's result, but the user may have chosen another figure since.
+        // A run comes with the figure of its request, but the user may have chosen another figure since.
         let is_wanted =
             |figure: &Figure| self.run > 0 && figure.name.matches(self.first_offered(&[wanted]));
         run >= runs.first_id().max(self.run)

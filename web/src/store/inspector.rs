@@ -2,9 +2,11 @@
 
 use netsplit_base::panel::StateTable;
 use netsplit_model::internal::View;
-use netsplit_session::internal::NEAR;
+use netsplit_session::editor::Edit;
+use netsplit_session::internal::WorkspaceEdit;
 use netsplit_session::session::OpenedLink;
 
+use super::Action;
 use super::change::NodeRename;
 use super::runs::Runs;
 use crate::ui::shared::Shared;
@@ -110,11 +112,11 @@ impl Inspector {
         self.selection.as_ref()
     }
 
-    /// The place at which a click in the palette adds a node. The editor chooses it unless the user has selected one.
-    pub(crate) fn insertion_point(&self) -> String {
-        match self.selection().map(Selection::node_or_call) {
-            Some(name) if !self.is_automatic => name.to_owned(),
-            name => format!("{NEAR}{}", name.unwrap_or_default()),
+    /// Adds a node after a click in the palette. The editor chooses its place unless the user has selected one.
+    pub(crate) fn add_node(&self, kind: String) -> Action {
+        match self.selection().map(|part| part.node_or_call().to_owned()) {
+            at @ Some(_) if !self.is_automatic => Action::Edit(Edit::Add { kind, at }),
+            previous => Action::WorkspaceEdit(WorkspaceEdit::AddNear { kind, previous }),
         }
     }
 

@@ -2,8 +2,8 @@
 
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View, ViewStep};
-use netsplit_session::internal::{has_introduction, raised_part_sliders};
-use netsplit_session::session::{Design, LinkRequest, ScenarioRequest};
+use netsplit_session::internal::{LinkedDesigns, Reading, has_introduction, raised_part_sliders};
+use netsplit_session::session::Design;
 
 use super::options::changed_controls;
 use super::race::Variant;
@@ -223,17 +223,17 @@ impl State {
     }
 
     /// The worker request that encodes the linked runs.
-    pub(crate) fn encode_request(&self) -> ScenarioRequest {
-        let original = self.settings.defaults().text().to_owned();
-        let wanted = LinkRequest { original, ..self.link_request() };
-        ScenarioRequest::Link { run: self.runs.newest_id(), wanted }
+    pub(crate) fn encode_request(&self) -> Reading {
+        let original = self.settings.defaults().scenario();
+        let wanted = LinkedDesigns { original, ..self.link_request() };
+        Reading::Link(self.runs.newest_id(), wanted)
     }
 
-    pub(crate) fn link_request(&self) -> LinkRequest {
+    pub(crate) fn link_request(&self) -> LinkedDesigns {
         let LinkedRuns { main, reference, .. } = self.linked_runs();
-        LinkRequest {
-            scenario: main.0.text().to_owned(),
-            baseline: reference.map(|(design, seed)| (design.text().to_owned(), seed)),
+        LinkedDesigns {
+            scenario: main.0.scenario(),
+            baseline: reference.map(|(design, seed)| (design.scenario(), seed)),
             ..self.settings.link_request()
         }
     }

@@ -2,8 +2,9 @@
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
-use netsplit_replay::internal::{Gesture, drawing};
-use netsplit_session::internal::{Check, Move, Target, target_setting};
+use netsplit_base::time::Instant;
+use netsplit_replay::internal::{Gesture, Query, drawing};
+use netsplit_session::internal::{Check, Move, PictureView, Target, target_setting};
 use netsplit_session::session::{Design, EditCommand, Outline};
 use serde_json::{Value, json};
 
@@ -102,10 +103,9 @@ impl State {
         };
         Some(Move {
             edit: self.edits.next_request(&self.settings)?,
-            current: self.design().text().to_owned(),
+            current: self.design().scenario(),
             run: self.runs.newest_id() + 1,
-            at,
-            takes_any_picture: change.setting().is_some(),
+            view: self.picture_at(at),
         })
     }
 
@@ -158,12 +158,24 @@ impl State {
         moved_still.unwrap_or_else(|| self.playback.timeline_time(self.design()))
     }
 
+    /// The stage's picture at a time.
+    pub(crate) fn picture_at(&self, at: f64) -> PictureView {
+        PictureView {
+            at: Instant::from_secs(at),
+            figure: self.query_at(self.stage().wanted_figure(), at),
+        }
+    }
+
     /// The query for a figure at the cursor.
-    pub(crate) fn figure_query(&self, id: &str) -> String {
+    pub(crate) fn figure_query(&self, id: &str) -> Query {
+        self.query_at(id, self.playback.cursor())
+    }
+
+    fn query_at(&self, id: &str, at: f64) -> Query {
         let (clip, is_playing) = (self.playback.clip(), self.playback.is_playing());
         match self.view.follow {
             Some(_) => clip.query_following(id, self.view.follow, is_playing),
-            None => clip.query(id, self.playback.cursor(), is_playing),
+            None => clip.query(id, at, is_playing),
         }
     }
 
@@ -192,7 +204,7 @@ impl State {
     pub(crate) fn content_json(&self) -> Value {
         let draft = self.editor_text().and_then(|(text, is_draft)| is_draft.then_some(text));
         let design = self.race.home_design().unwrap_or_else(|| self.design().clone());
-        json!({ "title": self.outline().title, "scenario": design.text(), "text": self.settings.valid_text(), "draft": draft })
+        json!({ "title": self.outline().title, "scenario": design.json(), "text": self.settings.valid_text(), "draft": draft })
     }
 
     /// True if the design belongs in "My designs". Opening a link or moving its sliders saves nothing.

@@ -139,6 +139,7 @@ impl State {
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
+            Action::WorkspaceEdit(edit) => enqueue(PendingChange::Workspace(edit)),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
@@ -156,7 +157,7 @@ impl State {
             Action::Redo => self.keeping_example(true, enqueue(PendingChange::Redo)),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Ran(result) => self.messages_for_run(result),
-            Action::Updated(update) => effects![update],
+            Action::Updated(update) => messages_for_update(update),
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
             Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
@@ -268,7 +269,7 @@ impl State {
         if !self.view.is_embed {
             return effects![LessonMessage::Approach(self.settings.lesson_position().step)];
         }
-        let restore_edit = EditCommand::Write(self.settings.step_start().text().to_owned());
+        let restore_edit = EditCommand::Write(self.settings.step_start().json());
         with_new_example(enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push)))
     }
 
@@ -326,9 +327,10 @@ impl State {
     }
 
     fn messages_for_run(&self, result: RunResult) -> Effects {
-        match self.is_reference(result.run) {
-            true => effects![ComparisonMessage::Fetched(Some(result))],
-            false => effects![RunsMessage::Completed(result)],
+        if self.is_reference(result.run) {
+            effects![ComparisonMessage::Fetched(Some(result))]
+        } else {
+            effects![RunsMessage::Completed(result)]
         }
     }
 
@@ -403,14 +405,12 @@ fn enqueue_revert(change: PendingChange) -> Effects {
     effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)]
 }
 
-impl From<Update> for Message {
-    fn from(update: Update) -> Self {
-        match update {
-            Update::Point { run, control, text, point } => {
-                let points = vec![(text, point)];
-                SlidersMessage::Points(run, Curve { control, points }).into()
-            }
-            Update::Found(finding) => FindingsMessage::Received(Shared::new(*finding)).into(),
+fn messages_for_update(update: Update) -> Effects {
+    match update {
+        Update::Point { run, control, text, point } => {
+            effects![SlidersMessage::Points(run, Curve { control, points: vec![(text, point)] })]
         }
+        Update::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
+        Update::Checkpoint(_) => Effects::new(),
     }
 }

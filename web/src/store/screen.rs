@@ -144,8 +144,8 @@ impl State {
     pub(crate) fn finding_request(&self, key: FindingKey) -> FindingRequest {
         let before = key.before.and(self.comparison_run());
         FindingRequest {
-            run: (self.design().text().to_owned(), self.seed()),
-            before: before.map(|run| (run.design.text().to_owned(), run.seed)),
+            run: (self.design().scenario(), self.seed()),
+            before: before.map(|run| (run.design.scenario(), run.seed)),
             key,
         }
     }

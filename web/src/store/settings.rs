@@ -2,8 +2,8 @@
 
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::internal::{Lesson, StepScene, Venue};
-use netsplit_session::session::{Design, LabStep, LinkRequest, OpenedLink};
+use netsplit_session::internal::{Lesson, LinkedDesigns, ScenarioText, StepScene, Venue};
+use netsplit_session::session::{Design, LabStep, OpenedLink};
 
 use super::change::TYPING_GESTURE;
 use super::history::{DesignOrigin, Snapshot, UndoHistory};
@@ -62,6 +62,18 @@ pub(super) enum SettingsMessage {
     SetOwnership(Ownership),
     /// The worker has accepted an edit. In the workspace, that makes the design the user's own.
     Touch,
+}
+
+impl Shared<Design> {
+    /// The scenario, as a worker takes it.
+    pub fn scenario(&self) -> ScenarioText {
+        (&**self).into()
+    }
+
+    /// The scenario as compact JSON.
+    pub fn json(&self) -> String {
+        self.scenario().json.to_string()
+    }
 }
 
 impl Settings {
@@ -336,7 +348,7 @@ impl Settings {
     }
 
     /// The texts of the design's earlier versions, newest first: those of this step, then `unseen`, and outside a lesson the original.
-    pub(super) fn earlier_versions(&self, unseen: Option<&Shared<Design>>) -> Vec<String> {
+    pub(super) fn earlier_versions(&self, unseen: Option<&Shared<Design>>) -> Vec<ScenarioText> {
         let mut newer = self.history.current();
         let mut original = self.step_index().is_none().then(|| self.defaults());
         let mut versions = Vec::new();
@@ -350,12 +362,7 @@ impl Settings {
             versions.push(&snapshot.design);
             newer = snapshot;
         }
-        versions
-            .into_iter()
-            .chain(unseen)
-            .chain(original)
-            .map(|design| design.text().to_owned())
-            .collect()
+        versions.into_iter().chain(unseen).chain(original).map(Shared::scenario).collect()
     }
 
     pub(crate) fn origin(&self) -> &DesignOrigin {
@@ -373,7 +380,7 @@ impl Settings {
     }
 
     /// The design with which the current step was entered.
-    pub(super) fn step_start(&self) -> &Design {
+    pub(super) fn step_start(&self) -> &Shared<Design> {
         &self.history.step_start().design
     }
 
@@ -475,11 +482,11 @@ impl Settings {
     }
 
     /// The link request for the design, without a baseline.
-    pub(super) fn link_request(&self) -> LinkRequest {
-        LinkRequest {
+    pub(super) fn link_request(&self) -> LinkedDesigns {
+        LinkedDesigns {
             lab: self.origin().lab.clone(),
-            original: self.original().text().to_owned(),
-            scenario: self.design().text().to_owned(),
+            original: self.original().scenario(),
+            scenario: self.design().scenario(),
             baseline: None,
         }
     }

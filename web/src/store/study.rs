@@ -1,7 +1,8 @@
 //! Studies: analyses that need many runs.
 
 use netsplit_analysis::experiment::RequestGoal;
-use netsplit_session::session::{Design, LinkRequest};
+use netsplit_session::internal::LinkedDesigns;
+use netsplit_session::session::Design;
 
 use super::panel::Panel;
 use super::race::Race;
@@ -62,7 +63,7 @@ pub struct Study {
     /// The names of `baseline` and `design`.
     pub names: [String; 2],
     /// The link to the scenario.
-    pub(crate) link: LinkRequest,
+    pub(crate) link: LinkedDesigns,
     pub(crate) seed: u32,
     /// SLOs and verdicts that the run violates.
     pub violated: Vec<String>,

@@ -204,7 +204,10 @@ mod tests {
     use crate::workers::sampler::Sampler;
 
     fn variant() -> DesignVariant {
-        DesignVariant { scenario: String::new(), set: Vec::new() }
+        DesignVariant {
+            scenario: netsplit_session::internal::ScenarioText::default(),
+            set: Vec::new(),
+        }
     }
 
     fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
@@ -252,7 +255,7 @@ mod tests {
     #[test]
     fn a_sweep_computes_one_metric_and_repeats_runs_for_another() {
         let designs = vec![DesignVariant {
-            scenario: netsplit_model::presets::first().document().text(),
+            scenario: (&netsplit_model::presets::first().document()).into(),
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
         let values = |samples: &Samples, id: &str| -> Vec<_> {

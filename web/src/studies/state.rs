@@ -1,14 +1,14 @@
 //! Lists the designs that a study runs.
 
 use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::session::{Design, LinkRequest};
+use netsplit_session::session::Design;
 
 use crate::store::{Range, Study};
 use crate::ui::shared::Shared;
 use crate::workers::experiment::{ExperimentKind, ExperimentSpec};
 use crate::workers::reader::queries::{Addresses, EqualExcept};
 use crate::workers::sampler::DesignVariant;
-use netsplit_session::internal::Scale;
+use netsplit_session::internal::{LinkedDesigns, Scale, ScenarioText};
 
 const MAX_SWEEP_VALUES: u32 = 11;
 
@@ -19,7 +19,7 @@ impl Study {
     pub(crate) fn designs(&self) -> Vec<DesignVariant> {
         let designs = self.baseline.iter().chain([&self.design]);
         let variant = |design: &Shared<Design>| DesignVariant {
-            scenario: design.text().to_owned(),
+            scenario: design.scenario(),
             set: Vec::new(),
         };
         designs.map(variant).collect()
@@ -27,7 +27,7 @@ impl Study {
 
     /// Builds the worker query for the links to the study's designs.
     pub(crate) fn links_query(&self) -> Addresses {
-        let link = |variant: DesignVariant| LinkRequest {
+        let link = |variant: DesignVariant| LinkedDesigns {
             scenario: variant.scenario,
             ..self.link.clone()
         };
@@ -46,7 +46,8 @@ impl Study {
         except: Vec<(String, String)>,
     ) -> EqualExcept {
         EqualExcept {
-            scenarios: [&*self.design, design].map(|design| design.text().to_owned()),
+            scenarios: [&*self.design, design]
+                .map(|design| ScenarioText::from(design).json.to_string()),
             except,
         }
     }
@@ -125,7 +126,7 @@ impl Sweep {
 
     /// Returns one variant of the design for each swept value.
     pub(crate) fn designs(&self, design: &Design) -> Vec<DesignVariant> {
-        let scenario = design.text().to_owned();
+        let scenario = ScenarioText::from(design);
         let variant = |value: &String| DesignVariant {
             scenario: scenario.clone(),
             set: vec![(self.control.name.clone(), value.clone())],

@@ -125,7 +125,7 @@ impl Task for Trials {
 
 #[cfg(test)]
 mod tests {
-    use netsplit_session::session::LinkRequest;
+    use netsplit_session::internal::{LinkedDesigns, ScenarioText};
 
     use super::*;
     use crate::workers::experiment::ExperimentKind;
@@ -143,10 +143,10 @@ mod tests {
 
     /// Runs an experiment on `samplers` samplers, delivering their responses in reverse order.
     fn run_experiment(scenario: &str, kind: ExperimentKind, samplers: usize) -> Trials {
-        let link = LinkRequest {
+        let link = LinkedDesigns {
             lab: None,
-            original: scenario.to_owned(),
-            scenario: scenario.to_owned(),
+            original: ScenarioText::from_released(scenario),
+            scenario: ScenarioText::from_released(scenario),
             baseline: None,
         };
         let mut trials = Trials::new(ExperimentSpec { link, seed: 1, kind });

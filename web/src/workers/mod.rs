@@ -12,10 +12,11 @@ pub(crate) use netsplit_worker::{experiment, optimization, sampler, server};
 
 use netsplit_model::internal::View;
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_session::session::{Documents, LinkRequest};
+use netsplit_session::internal::LinkedDesigns;
+use netsplit_session::session::Documents;
 
 /// Writes a view as the YAML of a block. Runs on the main thread, because it needs no simulation.
-pub(crate) fn block_text(designs: &LinkRequest, view: &View) -> String {
+pub(crate) fn block_text(designs: &LinkedDesigns, view: &View) -> String {
     let text = designs.link(&Documents::default()).map(|mut link| {
         link.seed = view.seed.unwrap_or(DEFAULT_SEED);
         link.at = view.at;

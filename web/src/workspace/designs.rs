@@ -73,7 +73,7 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
                 && !state.is_user_design()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
-                let is_already_open = state.design().text() == saved.scenario;
+                let is_already_open = state.design().json() == saved.scenario.trim_end();
                 saved.open((!is_already_open).then_some(HistoryMode::Replace), &state.dispatcher());
             }
         });

@@ -57,9 +57,9 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some((design, seed)) = props.design.as_ref().zip(props.fix_seed) {
-                <netsplit-fix scenario={design.text().to_owned()} seed={seed.to_string()} onchange={show_fix} />
+                <netsplit-fix scenario={design.json()} seed={seed.to_string()} onchange={show_fix} />
             } else if let Some(design) = &props.design {
-                <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
+                <netsplit-advice lab={design.scenario().is_lab.then_some("")} scenario={design.json()} onchange={choose} />
             } else {
                 { crate::workspace::import::import_prompt(&props.dispatch) }
                 <p><button type="button" class="do" onclick={open_blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>

@@ -29,7 +29,7 @@ pub(crate) fn System(props: &SystemProps) -> Html {
             if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some(design) = &props.design {
-                <netsplit-stress scenario={design.text().to_owned()} {onchange} />
+                <netsplit-stress scenario={design.json()} {onchange} />
             } else {
                 <netsplit-system {onchange} />
             }

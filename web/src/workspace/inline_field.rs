@@ -1,6 +1,6 @@
 //! An inline editor for a text setting of the design, such as its title.
 
-use netsplit_session::internal::NAMED;
+use netsplit_session::internal::WorkspaceEdit;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -61,14 +61,11 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     };
     let blur_props = props.clone();
     let onblur = move |_: FocusEvent| {
-        if let Some((old_label, _)) =
-            texts.as_ref().filter(|_| blur_props.path.starts_with("nodes."))
+        if let Some((previous_label, _)) = (*texts).clone()
+            && let ["nodes", node, _] = blur_props.path.split('.').collect::<Vec<_>>()[..]
         {
-            blur_props.dispatch.dispatch(Action::Set {
-                name: format!("{}{NAMED}", blur_props.path),
-                text: old_label.clone(),
-                dragging: false,
-            });
+            let edit = WorkspaceEdit::DeriveKey { node: node.to_owned(), previous_label };
+            blur_props.dispatch.dispatch(Action::WorkspaceEdit(edit));
         }
         texts.set(None);
         blur_props.dispatch.dispatch(Action::EndGesture);

@@ -44,7 +44,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
     html! {
         <section class={classes!("workspace", shows_text.then_some("with-text"))} id="editor" aria-label="Edit the design">
             <div class="toolbar">
-                <Palette at={state.inspector.insertion_point()} original={state.settings.original().clone()} dispatch={dispatch.clone()} />
+                <Palette original={state.settings.original().clone()} dispatch={dispatch.clone()} />
                 <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
                 <button type="button" onclick={on_done}>{ "Done" }</button>
             </div>

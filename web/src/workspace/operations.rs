@@ -20,7 +20,7 @@ pub(super) struct OperationsProps {
 pub(super) fn Operations(props: &OperationsProps) -> Html {
     let query = use_query(Some(queries::CallOperations {
         call: props.call.clone(),
-        scenario: props.design.text().to_owned(),
+        scenario: props.design.json(),
     }));
     let button = |choice: &OperationChoice| {
         let setting = choice.setting.clone();

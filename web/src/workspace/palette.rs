@@ -16,8 +16,6 @@ const COMMON_KINDS: usize = 7;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PaletteProps {
-    /// The place at which a click adds a node.
-    pub at: String,
     /// The scenario as it was opened. A challenge limits the nodes that may be added.
     pub original: Shared<Design>,
     pub dispatch: Dispatch,
@@ -33,7 +31,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
         let title = if disabled { lock::LOCKED_TOOLTIP } else { &part.says };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={drag.on_click(&part.kind, &props.at)}
+            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={drag.on_click(&part.kind)}
                 onpointerdown={(!disabled).then(|| drag.on_pointer_down(&part.kind))}>
                 { kind_icon(&part.kind) }{ &part.title }
             </button>

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use netsplit_picture::geometry::Point;
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::NEAR;
+use netsplit_session::internal::WorkspaceEdit;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -84,7 +84,10 @@ impl PaletteDrag {
             closest(".canvas-pane").filter(|_| gesture.has_moved)?;
             let attribute = |name: &str| closest(&format!("[{name}]"))?.get_attribute(name);
             let part = attribute("data-node").or_else(|| attribute("data-call"));
-            Some(Edit::Add { kind, at: Some(part.unwrap_or_else(|| NEAR.to_owned())) })
+            Some(match part {
+                Some(_) => Action::Edit(Edit::Add { kind, at: part }),
+                None => Action::WorkspaceEdit(WorkspaceEdit::AddNear { kind, previous: None }),
+            })
         })
     }
 
@@ -96,17 +99,18 @@ impl PaletteDrag {
     }
 
     /// Ignores the click that ends a drag with a mouse. A click by keyboard has a `detail` of 0.
-    pub(super) fn on_click(&self, kind: &str, at: &str) -> Callback<MouseEvent> {
-        let edit = Edit::Add { kind: kind.to_owned(), at: Some(at.to_owned()) };
+    pub(super) fn on_click(&self, kind: &str) -> Callback<MouseEvent> {
+        let (kind, dispatch) = (kind.to_owned(), self.dispatch.clone());
         self.callback(move |gesture, event: &MouseEvent| {
-            (!gesture.has_moved || event.detail() == 0).then(|| edit.clone())
+            (!gesture.has_moved || event.detail() == 0)
+                .then(|| dispatch.latest().inspector.add_node(kind.clone()))
         })
     }
 
     /// A callback that updates the gesture, and applies the edit that `handle` returns.
     fn callback<E: 'static>(
         &self,
-        handle: impl Fn(&mut Gesture, &E) -> Option<Edit> + 'static,
+        handle: impl Fn(&mut Gesture, &E) -> Option<Action> + 'static,
     ) -> Callback<E> {
         let drag = self.clone();
         Callback::from(move |event| {
@@ -116,7 +120,7 @@ impl PaletteDrag {
                 drag.redraw.force_update();
             }
             if let Some(edit) = edit {
-                drag.dispatch.dispatch(Action::Edit(edit));
+                drag.dispatch.dispatch(edit);
             }
         })
     }

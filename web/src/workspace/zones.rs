@@ -31,7 +31,7 @@ impl ZonePickerProps {
 pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
     let query = use_query(Some(queries::NodeZones {
         node: props.node.clone(),
-        scenario: props.design.text().to_owned(),
+        scenario: props.design.json(),
     }));
     let (zones, locked_zones) = &*query.value;
     let field = use_node_ref();
@@ -84,7 +84,7 @@ pub(super) fn outage_action(target: &str) -> Action {
 /// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.
 #[component]
 pub(super) fn Outages(props: &OutagesProps) -> Html {
-    let query = use_query(Some(queries::FaultDomains { scenario: props.design.text().to_owned() }));
+    let query = use_query(Some(queries::FaultDomains { scenario: props.design.json() }));
     let button = |target: &String| {
         let domain = target.clone();
         let onclick = props.dispatch.callback(move |_| outage_action(&domain));

@@ -9,7 +9,7 @@ use netsplit_core::guidance::{
     self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
 use netsplit_core::internal::analysis::{Answer, Diagnosis};
-use netsplit_core::internal::scenario::parse_marked;
+use netsplit_core::internal::scenario::ScenarioText;
 use netsplit_core::internal::session::apply_fix;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
@@ -25,11 +25,11 @@ const SEARCH_EVENT_BUDGET: f64 = 1e7;
 
 /// Calls `measure` with a simulator that has as many seeds as the event budget allows, possibly zero.
 fn with_simulator(
-    scenario: &str,
+    scenario: &ScenarioText,
     measure: impl FnOnce(&Document, &Simulator<'_>) -> Result<Value, Issues>,
 ) -> Result<String, String> {
     let try_measure = || {
-        let document = parse_marked(scenario)?;
+        let document = scenario.parse()?;
         let seeds = guidance::affordable_seeds(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
@@ -55,9 +55,15 @@ fn answers(
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String, String> {
-    let answers =
-        parse_marked(scenario).and_then(|document| answers(&document, seed, sample, &|| {}));
+pub fn diagnose(
+    scenario: &str,
+    is_lab: bool,
+    seed: u32,
+    sample: Option<u32>,
+) -> Result<String, String> {
+    let answers = ScenarioText { json: scenario.into(), is_lab }
+        .parse()
+        .and_then(|document| answers(&document, seed, sample, &|| {}));
     to_json_result(answers.map(|answers| json!(answers)))
 }
 
@@ -69,7 +75,7 @@ pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String
 #[wasm_bindgen(js_name = findFixes, skip_typescript)]
 pub fn find_fixes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
     let on_run = || drop(on_run.call0(&JsValue::NULL));
-    to_json_result(parse_marked(scenario).and_then(|document| {
+    to_json_result(Document::parse(scenario).and_then(|document| {
 let mut remaining = answers(&document, seed, None, &on_run)?;
 if let Some(fix) = remaining.iter().find_map(|answer| answer.fix.as_ref()) {
 let fixed = apply_fix(&document, &fix.set)?.text();
@@ -90,8 +96,8 @@ Ok(json!({ "fix": null, "unfixed": groups }))
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn advise(scenario: &str) -> Result<String, String> {
-    with_simulator(scenario, |document, simulator| {
+pub fn advise(scenario: &str, is_lab: bool) -> Result<String, String> {
+    with_simulator(&ScenarioText { json: scenario.into(), is_lab }, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
         let failures: Value = failures.map(|diagnosis| failure_json(document, diagnosis)).collect();
         let advice =
@@ -114,8 +120,8 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(skip_typescript)]
-pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
-    with_simulator(scenario, |document, simulator| {
+pub fn worth(scenario: &str, is_lab: bool, index: usize) -> Result<String, String> {
+    with_simulator(&ScenarioText { json: scenario.into(), is_lab }, |document, simulator| {
         let advice = advisor::group_by_rule(document)?;
         let result =
             advice.get(index).map(|(advice, _)| guidance::assess(document, advice, simulator));

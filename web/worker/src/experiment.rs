@@ -8,7 +8,8 @@ use netsplit_analysis::experiment::{Experiment, Trial, TrialId};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_model::link::Link;
-use netsplit_session::session::{Documents, LinkRequest, Source};
+use netsplit_session::internal::LinkedDesigns;
+use netsplit_session::session::{Documents, Source};
 use serde::{Deserialize, Serialize};
 
 use super::optimization::{Optimization, Optimum, Request};
@@ -27,7 +28,7 @@ const ANALYSIS_EXTENT: CausalityOptions = CausalityOptions { moments: 12, lucks:
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ExperimentSpec {
     /// The scenario.
-    pub link: LinkRequest,
+    pub link: LinkedDesigns,
     /// The seed of the run that the experiment starts from.
     pub seed: u32,
     /// The kind of experiment.

@@ -3,7 +3,7 @@
 
 use netsplit_analysis::experiment::TrialId;
 use netsplit_analysis::experiment::seeds::{Design, RunResults};
-use netsplit_scenario::internal::parse_marked;
+use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::experiment::{Coordinator, ExperimentSpec, Job, Report, TRIAL_BACKLOG};
@@ -13,8 +13,8 @@ use super::server;
 /// A scenario with settings that override some of its values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DesignVariant {
-    /// The scenario, as JSON.
-    pub scenario: String,
+    /// The scenario.
+    pub scenario: ScenarioText,
     /// The overrides, as (name, value text) pairs.
     pub set: Vec<(String, String)>,
 }
@@ -106,7 +106,7 @@ impl Sampler {
 }
 
 fn plan_design(variant: &DesignVariant) -> Result<Design, String> {
-    let design = parse_marked(&variant.scenario);
+    let design = variant.scenario.parse();
     let design = design.and_then(|document| Design::with(&document, &variant.set));
     design.map_err(|issues| issues.to_string())
 }
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn a_run_returns_results_or_an_error() {
         let variant = |value: &str| DesignVariant {
-            scenario: netsplit_model::presets::first().document().text(),
+            scenario: (&netsplit_model::presets::first().document()).into(),
             set: vec![("rate".to_owned(), value.to_owned())],
         };
         let designs: Vec<_> = [variant("200/s"), variant("fast")].iter().map(plan_design).collect();

@@ -18,9 +18,13 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_replay::figures::Figure;
+use netsplit_replay::internal::{Query, figure_for};
 use netsplit_replay::replay::{Replay, narration};
-use netsplit_scenario::internal::{evaluate, is_incident_metric, skip_fault_free_run, with_mark};
+use netsplit_scenario::internal::{
+    ScenarioText, evaluate, is_incident_metric, is_lab, skip_fault_free_run,
+};
 use netsplit_scenario::scenario::{Document, POSITIONS};
+use serde::{Deserialize, Serialize};
 
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
@@ -40,7 +44,7 @@ pub struct RunKey {
     /// The seed of the run.
     pub seed: u32,
     /// The scenario's JSON without node positions, which do not affect the run.
-    pub scenario: Arc<str>,
+    pub scenario: ScenarioText,
     /// The number of events after which the run was cut short by its caller.
     pub stopped_after: Option<u64>,
 }
@@ -48,8 +52,12 @@ pub struct RunKey {
 impl RunKey {
     /// The key of the complete run of a design.
     pub fn of(document: &Document, seed: u32) -> Self {
-        let scenario = without_positions(document).unwrap_or_else(|| document.text());
-        Self { seed, scenario: with_mark(document, scenario).into(), stopped_after: None }
+        let json = without_positions(document).unwrap_or_else(|| document.text()).into();
+        Self {
+            seed,
+            scenario: ScenarioText { json, is_lab: is_lab(document) },
+            stopped_after: None,
+        }
     }
 }
 
@@ -92,12 +100,12 @@ pub enum Detail {
 }
 
 /// The cursor and the figure that a picture is drawn for.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct View {
     /// The playback cursor.
     pub at: Instant,
-    /// The id or family of the figure.
-    pub figure: String,
+    /// The figure.
+    pub figure: Query,
 }
 
 /// The first picture of a run. It outlives the recording.
@@ -174,7 +182,7 @@ impl StoredRun {
             narration::add(summary, &recorded.plan, &recorded.recording);
         }
         let frame = recorded.replay().frame(view.at);
-        let figure = recorded.replay().figure(&view.figure, view.at);
+        let figure = figure_for(recorded.replay(), &view.figure, view.at);
         self.picture = Some(Picture { view, frame, figure });
     }
 
@@ -451,7 +459,7 @@ impl RunStore {
         );
         self.evict(
             Self::MAX_RESULT_BYTES,
-            |key, run| (key.scenario.len() + run.result_bytes()) as u64,
+            |key, run| (key.scenario.json.len() + run.result_bytes()) as u64,
             |run| *run = StoredRun::default(),
         );
         self.runs.retain(|(_, run)| {

@@ -27,9 +27,10 @@ pub struct Trial {
     pub wants: Vec<String>,
 }
 
-/// Serialises a document as a JSON string, which works with every serde format.
+/// Serialises a document as its text: the released string in JSON, and a typed value between workers.
 pub(super) mod text {
-    use netsplit_scenario::internal::{marked_text, parse_marked};
+
+    use netsplit_scenario::internal::ScenarioText;
     use netsplit_scenario::scenario::Document;
     use serde::de::Error;
     use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -38,14 +39,23 @@ pub(super) mod text {
         document: &Document,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        marked_text(document).serialize(serializer)
+        let text = ScenarioText::from(document);
+        if serializer.is_human_readable() {
+            text.to_released().serialize(serializer)
+        } else {
+            text.serialize(serializer)
+        }
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Document, D::Error> {
-        let text = String::deserialize(deserializer)?;
-        parse_marked(&text).map_err(D::Error::custom)
+        let text = if deserializer.is_human_readable() {
+            ScenarioText::from_released(&String::deserialize(deserializer)?)
+        } else {
+            ScenarioText::deserialize(deserializer)?
+        };
+        text.parse().map_err(D::Error::custom)
     }
 }
 

@@ -22,7 +22,7 @@ const PLANNING_EVENTS: u64 = 1000;
 
 /// The price of planning a run, in events.
 pub(crate) fn planning_events(key: &RunKey) -> u64 {
-    PLANNING_EVENTS + key.scenario.len() as u64
+    PLANNING_EVENTS + key.scenario.json.len() as u64
 }
 
 /// The keys that teach with a design, and do not affect its runs.

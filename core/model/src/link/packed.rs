@@ -8,7 +8,7 @@ use miniz_oxide::deflate::core::{
 use miniz_oxide::inflate::TINFLStatus;
 use miniz_oxide::inflate::core::{DecompressorOxide, decompress, inflate_flags};
 use netsplit_base::params::{Issue, Issues};
-use netsplit_scenario::internal::{marked_text, parse_marked};
+use netsplit_scenario::internal::ScenarioText;
 use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::Value;
 
@@ -58,7 +58,7 @@ pub fn pack(value: &Value) -> String {
 
 /// Like [`pack`], but a lab stays a lab.
 pub(super) fn pack_scenario(document: &Document) -> String {
-    pack_text(&marked_text(document))
+    pack_text(&ScenarioText::from(document).to_released())
 }
 
 fn pack_text(text: &str) -> String {
@@ -76,7 +76,7 @@ pub fn unpack(packed: &str) -> Result<Value, Issues> {
 /// Decodes the output of [`pack_scenario`].
 pub(super) fn unpack_scenario(packed: &str) -> Result<Document, Issues> {
     let text = String::from_utf8(unpack_bytes(packed)?).map_err(|_| Issue::whole(DAMAGED_LINK))?;
-    parse_marked(&text)
+    ScenarioText::from_released(&text).parse()
 }
 
 fn unpack_bytes(packed: &str) -> Result<Vec<u8>, Issue> {

@@ -3,7 +3,6 @@
 //! A *playback second* is the simulated time that plays in one second at the default speed. During playback, a value that
 //! changes many times per playback second is sampled, so that it stays readable.
 
-use std::fmt;
 use std::ops::Deref;
 
 use netsplit_base::time::{Instant, Span};
@@ -16,9 +15,6 @@ use super::example::{Example, Occurrence, Partner};
 
 /// The precision of the time in a shared link, in nanoseconds.
 pub const LINK_PRECISION: u64 = 1000;
-
-/// Separates the parts of a [`Query`]. No name of a node contains it.
-const SEPARATOR: char = '|';
 
 pub(super) fn playback_second(plan: &Plan) -> Span {
     Span((plan.duration.0 / 20).max(1))
@@ -63,11 +59,11 @@ impl Focus {
     }
 }
 
-/// A figure's id and its drawing options. The text form is accepted wherever a figure id is, and a plain id means a paused figure.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-pub struct Query<'a> {
+/// A figure's id and its drawing options.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct Query {
     /// The figure's id or family.
-    pub id: &'a str,
+    pub id: String,
     /// True for a frame of an animation.
     pub is_playing: bool,
     /// The request or event to follow. With `None`, the figure follows an operation in flight at the cursor.
@@ -77,44 +73,16 @@ pub struct Query<'a> {
     pub example: Option<(Example, Instant)>,
 }
 
-impl<'a> Query<'a> {
-    /// Parses the text that `Display` writes.
-    pub fn parse(text: &'a str) -> Self {
-        let mut parts = text.split(SEPARATOR);
-        let id = parts.next().unwrap_or_default();
-        let example = parts.clone().next_back().and_then(|last| {
-            let (example, still) = last.split_once('@')?;
-            Example::parse(example).zip(still.parse().ok().map(Instant))
-        });
-        let mut number = || parts.next()?.parse::<u64>().ok();
-        Self {
-            id,
-            example,
-            is_playing: number() == Some(1),
-            focus: number().map(|at| Focus {
-                at: Instant(at),
-                request: number().map(|request| request as u32),
-            }),
-        }
+impl Query {
+    /// The paused figure with this id or family, which follows `focus`.
+    pub fn following(id: &str, focus: Option<Focus>) -> Self {
+        Self { id: id.to_owned(), focus, ..Self::default() }
     }
 }
 
-impl fmt::Display for Query<'_> {
-    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        out.write_str(self.id)?;
-        if self.id == super::DIAGRAM
-            || !self.is_playing && self.focus.is_none() && self.example.is_none()
-        {
-            return Ok(());
-        }
-        let numbers = [
-            Some(u64::from(self.is_playing)),
-            self.focus.map(|focus| focus.at.0),
-            self.focus.and_then(|focus| focus.request).map(u64::from),
-        ];
-        numbers.into_iter().flatten().try_for_each(|number| write!(out, "{SEPARATOR}{number}"))?;
-        self.example
-            .map_or(Ok(()), |(example, still)| write!(out, "{SEPARATOR}{example}@{}", still.0))
+impl From<&str> for Query {
+    fn from(id: &str) -> Self {
+        Self::following(id, None)
     }
 }
 
@@ -182,23 +150,5 @@ impl<'a> Cursor<'a> {
     /// The instant whose operation is drawn if there is no focus. It advances once per playback second.
     pub(super) fn example_time(&self) -> Instant {
         self.sample_time(playback_second(self.plan))
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_query_round_trips_through_text() {
-        let at = Instant(3_400_000_001);
-        for focus in [None, Some(Focus::instant(at)), Some(Focus { at, request: Some(7) })] {
-            for (is_playing, example) in
-                [(false, None), (true, None), (false, Some((Example::at(at), at)))]
-            {
-                let query = Query { id: "queue:users->app", is_playing, focus, example };
-                assert_eq!(Query::parse(&query.to_string()), query);
-            }
-        }
     }
 }

@@ -250,22 +250,27 @@ impl Figures {
     }
 
     /// The instant to draw when a query asks for `at`.
-    pub(crate) fn drawn_time(&self, query: &str, run: (&Plan, &Recording), at: Instant) -> Instant {
-        let Query { id, example, .. } = Query::parse(query);
+    pub(crate) fn drawn_time(
+        &self,
+        query: &Query,
+        run: (&Plan, &Recording),
+        at: Instant,
+    ) -> Instant {
+        let Query { ref id, example, .. } = *query;
         let at_still =
             example.filter(|(_, still)| still.0.abs_diff(at.0) <= cursor::LINK_PRECISION);
         let found = at_still.and_then(|(example, _)| self.occurrence(id, run, example));
         found.map_or(at, |found| found.still)
     }
 
-    /// The figure for the text of a [`Query`].
+    /// The figure that a query asks for.
     pub(crate) fn at(
         &self,
-        query: &str,
+        query: &Query,
         moment: &RunSnapshot<'_>,
         causes: Option<&causes::CauseIndex>,
     ) -> Option<Figure> {
-        let Query { id, is_playing, focus, example } = Query::parse(query);
+        let Query { ref id, is_playing, focus, example } = *query;
         let run = (moment.plan, moment.recording);
         let (LazyFigure { name, .. }, source) = self.source(id, run)?;
         let found = example.and_then(|(example, _)| self.occurrence(id, run, example));
@@ -329,7 +334,6 @@ impl Figure {
 impl FigureName {
     /// True if `id` is this figure's full id, such as `consensus:db`, or its family prefix, such as `consensus`.
     pub fn matches(&self, id: &str) -> bool {
-        let id = Query::parse(id).id;
         self.id == id || self.id.split(':').next() == Some(id)
     }
 }

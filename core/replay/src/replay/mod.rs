@@ -94,18 +94,27 @@ impl Replay {
         at: Instant,
         id: &str,
     ) -> (Frame, Option<Figure>) {
+        Self::first_picture(plan, recording, at, &id.into())
+    }
+
+    pub(crate) fn first_picture(
+        plan: &Arc<Plan>,
+        recording: &Arc<Recording>,
+        at: Instant,
+        query: &Query,
+    ) -> (Frame, Option<Figure>) {
         let replay = Self::without_keyframes(plan.clone(), recording.clone());
-        if let Query { example: Some((example, _)), .. } = Query::parse(id)
-            && let Some(found) = replay.occurrence(id, example)
+        if let Some((example, _)) = query.example
+            && let Some(found) = replay.occurrence(&query.id, example)
             && (example.moment != Some(found.still) || found.episode.is_excerpt)
         {
             // In an unfinished run, an operation may be incomplete, or seem to be missing.
             let is_over = recording.entries.last().is_some_and(|last| found.still < last.at);
             let is_final = is_over && !found.is_substitute;
-            return (replay.frame(at), is_final.then(|| replay.figure(id, at)).flatten());
+            return (replay.frame(at), is_final.then(|| replay.figure_for(query, at)).flatten());
         }
         replay.with_moment(at, |moment| {
-            (replay.frame_of(moment), replay.figures.at(id, moment, None))
+            (replay.frame_of(moment), replay.figures.at(query, moment, None))
         })
     }
 
@@ -136,9 +145,13 @@ impl Replay {
     /// The data of a figure at `at`. `id` is a full id such as `consensus:db`, or a family such as `consensus`, which
     /// selects that family's first figure.
     pub fn figure(&self, id: &str, at: Instant) -> Option<Figure> {
+        self.figure_for(&id.into(), at)
+    }
+
+    pub(crate) fn figure_for(&self, query: &Query, at: Instant) -> Option<Figure> {
         let causes = self.request_causes.get().map(Arc::as_ref);
-        let drawn = self.figures.drawn_time(id, (&self.plan, &self.recording), at);
-        let figure = self.with_moment(drawn, |moment| self.figures.at(id, moment, causes))?;
+        let drawn = self.figures.drawn_time(query, (&self.plan, &self.recording), at);
+        let figure = self.with_moment(drawn, |moment| self.figures.at(query, moment, causes))?;
         Some(if drawn == at { figure } else { figure.standing_for(at) })
     }
 

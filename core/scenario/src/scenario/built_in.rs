@@ -3,7 +3,7 @@
 //! No key of a scenario decides this, because a copy has the same keys. The loader that finds a lab by its id calls [`as_lab`], and each entry point
 //! for the user's changes calls [`inherit_lab`]. Everything else only asks [`is_lab`].
 
-use netsplit_base::params::{Field, Issues, place};
+use netsplit_base::params::{Field, place};
 use serde_json::Value;
 
 use super::document::{Origin, value_at};
@@ -12,10 +12,6 @@ use super::lesson::Lesson;
 use super::parameter::find_param;
 use super::question::{SLIDERS, slider_names};
 use super::{Document, POSITIONS, Scenario};
-
-/// Ends the text of a lab on its way to a worker or into a link, whose released formats have no field for it. It is JSON whitespace, so every other
-/// reader gets a plain copy.
-const LAB_MARK: char = '\t';
 
 /// True if the document is a built-in lab or a revision of one.
 pub fn is_lab(document: &Document) -> bool {
@@ -32,26 +28,6 @@ pub fn as_lab(mut document: Document) -> Document {
 pub fn inherit_lab(original: &Document, changed: &mut Document) {
     Origin::of_mut(changed).is_lab =
         is_lab(original) && (original == changed || has_only_offered_changes(original, changed));
-}
-
-/// The document as compact JSON, from which [`parse_marked`] restores [`is_lab`].
-pub fn marked_text(document: &Document) -> String {
-    with_mark(document, document.text())
-}
-
-/// Like [`marked_text`], for JSON that the caller has printed.
-pub fn with_mark(document: &Document, mut json: String) -> String {
-    json.extend(is_lab(document).then_some(LAB_MARK));
-    json
-}
-
-/// Reads the output of [`marked_text`]. Text that the user supplies goes to [`Document::parse`] instead.
-///
-/// # Errors
-/// Those of [`Document::parse`].
-pub fn parse_marked(text: &str) -> Result<Document, Issues> {
-    let document = Document::parse(text)?;
-    Ok(if text.ends_with(LAB_MARK) { as_lab(document) } else { document })
 }
 
 fn has_only_offered_changes(lab: &Document, changed: &Document) -> bool {

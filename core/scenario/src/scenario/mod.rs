@@ -39,6 +39,7 @@ pub(crate) mod question;
 mod queueing;
 pub(crate) mod recorded;
 pub(crate) mod reserved;
+pub(crate) mod scenario_text;
 pub(crate) mod standard;
 mod step;
 mod step_order;

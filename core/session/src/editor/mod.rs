@@ -15,6 +15,7 @@ mod references;
 #[cfg(test)]
 mod tests;
 mod wiring;
+pub(crate) mod workspace_edit;
 pub(crate) mod zones;
 
 pub use palette::{Palette, Part, Wire, palette};
@@ -33,6 +34,8 @@ use netsplit_scenario::node_kinds::contract::NodeContext;
 use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
+
+use workspace_edit::WorkspaceEdit;
 
 /// An edit of the diagram. Nodes are identified by name, and calls as `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -97,12 +100,7 @@ pub(crate) fn edit_and_plan(
 ) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
     let design = DraftDesign::of(document)?;
     let (design, new) = match edit {
-        Edit::Add { kind, at } => {
-            match at.as_deref().and_then(|at| at.strip_prefix(placement::NEAR)) {
-                Some(previous) => design.add_node_near(kind, previous)?,
-                None => design.add_node(kind, at.as_deref())?,
-            }
-        }
+        Edit::Add { kind, at } => design.add_node(kind, at.as_deref())?,
         Edit::Connect { from, to } => (design.connect(from, to)?.add_implied_settings()?, None),
         Edit::Control(path) => (design.toggle_control(path)?, None),
         Edit::Duplicate(name) => design.duplicate_node(name)?,
@@ -110,6 +108,34 @@ pub(crate) fn edit_and_plan(
         Edit::Tidy => (design.reset_layout(), None),
         Edit::Zone { node, zone } => (design.toggle_zone(node, zone)?, None),
     };
+    finish(document, design, new)
+}
+
+/// Like [`edit_and_plan`], for an edit of the workspace.
+pub(crate) fn edit_in_workspace(
+    document: &Document,
+    edit: &WorkspaceEdit,
+) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
+    let (design, new) = match edit {
+        WorkspaceEdit::AddNear { kind, previous } => {
+            DraftDesign::of(document)?.add_node_near(kind, previous.as_deref())?
+        }
+        WorkspaceEdit::DeriveKey { node, previous_label } => {
+            let (renamed, new) =
+                naming::rename_to_match_label(document, node, previous_label).unzip();
+            let document = renamed.unwrap_or_else(|| document.clone());
+            return Ok((Edited { document, new, dropped: Vec::new() }, None));
+        }
+    };
+    finish(document, design, new)
+}
+
+/// Validates a draft of `document`, and drops the sections that the edit has emptied.
+fn finish(
+    document: &Document,
+    design: DraftDesign,
+    new: Option<String>,
+) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
     let validated = design.document()?;
     let mut edited = Document::clone(&validated);
     for key in ["calls", "controls", POSITIONS] {

@@ -6,10 +6,6 @@ use serde_json::Value;
 
 use super::{DraftDesign, references};
 
-/// A setting whose path is a label's path plus this suffix signals that the user has finished editing the label. The setting's value is the previous
-/// label.
-pub const NAMED: &str = ".done";
-
 /// Renames a node after its label, and returns the new document and key; `None` if the node keeps its key.
 pub(crate) fn rename_to_match_label(
     document: &Document,

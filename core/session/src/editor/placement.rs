@@ -4,22 +4,18 @@ use netsplit_base::params::Issues;
 
 use super::DraftDesign;
 
-/// A prefix for the `at` of [`Edit::Add`](super::Edit::Add) that lets the editor choose the place. The name of the node that was added last may
-/// follow. The whole has the form of a call, so that it follows a rename of that node.
-pub const NEAR: &str = "*->";
-
 impl DraftDesign {
     /// Adds a node at `previous` if it fits there, or else where requests enter the system. It stays unconnected only if it fits neither.
     pub(super) fn add_node_near(
         &self,
         kind: &str,
-        previous: &str,
+        previous: Option<&str>,
     ) -> Result<(Self, Option<String>), Issues> {
         // A new client copies the workload of an existing client, including its target.
         if kind == "client" {
             return self.add_node(kind, None);
         }
-        let previous = self.can_follow(kind, previous).then(|| previous.to_owned());
+        let previous = previous.filter(|node| self.can_follow(kind, node)).map(str::to_owned);
         let mut places = previous.into_iter().chain(self.default_place(kind)?);
         let added = places.find_map(|place| self.add_node(kind, Some(&place)).ok());
         added.map_or_else(|| self.add_node(kind, None), Ok)

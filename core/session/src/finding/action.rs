@@ -5,7 +5,7 @@ use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::Instant;
 use netsplit_model::internal::ReadersFault;
 use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_replay::internal::{Episode, Focus, Query};
+use netsplit_replay::internal::{Episode, Focus, Query, figure_for};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
@@ -119,9 +119,8 @@ impl<'a> Action<'a> {
 
     fn scene_of(&self, picker: &WitnessPicker<'_>, focus: Focus) -> Option<ActionScene> {
         let episode = picker.episode(focus)?;
-        let query =
-            Query { id: picker.figure, is_playing: false, focus: Some(focus), example: None };
-        let figure = self.replay.figure(&query.to_string(), Instant(self.at.0 - 1))?;
+        let query = Query::following(picker.figure, Some(focus));
+        let figure = figure_for(self.replay, &query, Instant(self.at.0 - 1))?;
         let drawing = drawing::of(&figure).clone();
         let lost_message = drawing.all_messages().find(|message| self.loses(message)).cloned();
         Some(ActionScene { episode, drawing, lost_message })

@@ -4,7 +4,7 @@ mod rest;
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_replay::internal::{Episode, Example, Focus, LINK_PRECISION, Occurrence, Query};
-use netsplit_scenario::internal::ResolvedPage;
+use netsplit_scenario::internal::{DIAGRAM, ResolvedPage};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -131,16 +131,17 @@ impl Clip {
     }
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
-    pub fn query(&self, id: &str, at: f64, is_playing: bool) -> String {
+    pub fn query(&self, id: &str, at: f64, is_playing: bool) -> Query {
         let is_playing = is_playing && !self.is_near_rest(at);
         let focus = self.focus.filter(|_| self.covers(at, is_playing));
         self.query_following(id, focus, is_playing && !self.is_exact)
     }
 
     /// The figure query for a request or event, which may be that of the loop.
-    pub fn query_following(&self, id: &str, focus: Option<Focus>, is_playing: bool) -> String {
+    pub fn query_following(&self, id: &str, focus: Option<Focus>, is_playing: bool) -> Query {
+        let focus = focus.filter(|_| id != DIAGRAM);
         let example = self.example.filter(|_| focus.is_some() && focus == self.focus);
-        Query { id, is_playing, focus: focus.filter(|_| example.is_none()), example }.to_string()
+        Query { id: id.to_owned(), is_playing, focus: focus.filter(|_| example.is_none()), example }
     }
 
     /// True for an instant of the loop, at the precision of a link.

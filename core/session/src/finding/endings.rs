@@ -59,8 +59,12 @@ impl<'a> Endings<'a> {
 
     /// How a request ended, or else the transaction that a figure draws for it.
     pub(super) fn in_figure(&self, figure: &str, focus: Focus) -> Option<Ending> {
-        let own = self.of_request(focus)?;
-        Some(episode(self.replay, figure, focus).and_then(|drawn| drawn.transaction).unwrap_or(own))
+        let current = self.of_request(focus)?;
+        Some(
+            episode(self.replay, figure, focus)
+                .and_then(|drawn| drawn.transaction)
+                .unwrap_or(current),
+        )
     }
 }
 
@@ -103,9 +107,9 @@ impl WitnessPicker<'_> {
             let (from, to) = episode_time_range(episode);
             to - from
         };
-        endings_of(drawn.focus).filter(|own| {
-            !outcomes_differ(own)
-                && !durations_differ(VISIBLE_FACTOR, own)
+        endings_of(drawn.focus).filter(|current| {
+            !outcomes_differ(current)
+                && !durations_differ(VISIBLE_FACTOR, current)
                 && !differ_by(VISIBLE_FACTOR, [&drawn, &drawn_before].map(length))
         })?;
         let recording = self.replay.recording();

@@ -2,7 +2,7 @@
 
 use netsplit_analysis::internal::{Attribution, Profile};
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Example, drawing, occurrence};
+use netsplit_replay::internal::{Example, drawing, figure_for, occurrence};
 use netsplit_scenario::internal::cause::{Harm, Part, Witness};
 
 use super::clip::Clip;
@@ -20,7 +20,7 @@ impl WitnessPicker<'_> {
             return clip;
         }
         let still = Instant::from_secs(clip.still);
-        let figure = self.replay.figure(&clip.query(self.figure, clip.still, false), still);
+        let figure = figure_for(self.replay, &clip.query(self.figure, clip.still, false), still);
         let drawn = figure.and_then(|figure| drawing::of(&figure).example);
         let mut example = drawn.unwrap_or(Example::at(still));
         let episode = occurrence(self.replay, self.figure, example).map(|found| found.episode);

@@ -251,7 +251,7 @@ impl FindingJob {
     ) -> Result<Self, Issues> {
         let (first, first_seed) = before.unwrap_or(run);
         let (document, seed) = run;
-        let design = Design::of(document, String::new(), document)?;
+        let design = Design::of(document, document)?;
         let mut study =
             ChangeStudy::new([first, document], Scope::Runs([first_seed, seed]), store)?;
         study.topics = subjects::highlighted_ids(&design.outline, brief.step);

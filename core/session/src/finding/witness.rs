@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::drawing::{self, Style};
-use netsplit_replay::internal::{Episode, Focus, Query, episode};
+use netsplit_replay::internal::{Episode, Focus, Query, episode, figure_for};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::internal::cause::Witness;
@@ -117,8 +117,8 @@ impl WitnessPicker<'_> {
     }
 
     fn callout_style(&self, focus: Focus, at: Instant) -> Option<Style> {
-        let query = Query { id: self.figure, is_playing: false, focus: Some(focus), example: None };
-        let figure = self.replay.figure(&query.to_string(), at)?;
+        let query = Query::following(self.figure, Some(focus));
+        let figure = figure_for(self.replay, &query, at)?;
         Some(drawing::of(&figure).callout.style)
     }
 

@@ -7,6 +7,7 @@ use netsplit_base::unit::Unit;
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_replay::internal::drawing::{self, Delivery, Stop};
+use netsplit_replay::internal::figure_for;
 use netsplit_replay::replay::Replay;
 
 use super::*;
@@ -47,7 +48,7 @@ impl Screen {
 
     fn drawing(&self, clip: &Clip, at: f64) -> Drawing {
         let query = clip.query(&self.finding.figure, at, false);
-        drawing::of(&self.replay.figure(&query, Instant::from_secs(at)).unwrap()).clone()
+        drawing::of(&figure_for(&self.replay, &query, Instant::from_secs(at)).unwrap()).clone()
     }
 
     fn still(&self) -> Drawing {

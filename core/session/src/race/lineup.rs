@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::{Merged, merge};
-use netsplit_scenario::internal::{inherit_lab, marked_text};
+use netsplit_scenario::internal::{ScenarioText, inherit_lab};
 use netsplit_scenario::scenario::{Document, canonical_path};
 use serde::{Deserialize, Serialize};
 
@@ -28,19 +28,19 @@ pub struct SideDefinition {
 /// A scenario that follows the shared changes to the edited design.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Fork {
-    /// The edited design when the two were paired, as JSON.
-    pub base: String,
-    /// The side's design at that time, as JSON.
-    pub own: String,
+    /// The edited design when the two were paired.
+    pub base: ScenarioText,
+    /// The side's design at that time.
+    pub own: ScenarioText,
 }
 
 /// Requests the designs of all sides.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LineupRequest {
-    /// The edited design, as JSON.
-    pub scenario: String,
-    /// The design before the reader's edits, as JSON.
-    pub original: String,
+    /// The edited design.
+    pub scenario: ScenarioText,
+    /// The design before the reader's edits.
+    pub original: ScenarioText,
     /// The edited design's seed.
     pub seed: u32,
     /// The sides, from left to right.
@@ -76,7 +76,7 @@ pub struct Lineup {
 pub fn design_of(mut document: Document, original: &Document) -> Result<Arc<Design>, Issues> {
     inherit_lab(original, &mut document);
     document.scenario()?;
-    Design::of(&document, marked_text(&document), original)
+    Design::of(&document, original)
 }
 
 impl LineupRequest {
@@ -92,7 +92,7 @@ impl LineupRequest {
                 message_fault::update(&merged.document, &mut retimed, seed, &RunStore::default())?;
                 skipped = merged.skipped;
                 valid.push(merged.document);
-                design_of(retimed, &*documents.read(&self.original)?)
+                design_of(retimed, &*documents.parse(&self.original)?)
             });
             let design = design.map_err(|issues| issues.to_string());
             entrants.push(Entrant { design, seed, skipped });
@@ -101,10 +101,10 @@ impl LineupRequest {
     }
 
     fn derive(&self, side: &SideDefinition, documents: &Documents) -> Result<Merged, Issues> {
-        let current = documents.read(&self.scenario)?;
+        let current = documents.parse(&self.scenario)?;
         let mut merged = Merged { document: Document::clone(&current), skipped: Vec::new() };
         if let Some(fork) = &side.fork {
-            let base = documents.read(&fork.base)?;
+            let base = documents.parse(&fork.base)?;
             let scenario = current.scenario()?;
             let is_shared = |path: &str| {
                 let is_set_by = |name: &String| match scenario
@@ -118,7 +118,7 @@ impl LineupRequest {
                 is_condition(&scenario, path)
                     || self.shared.as_ref().is_none_or(|names| names.iter().any(is_set_by))
             };
-            merged = merge(&base, &*documents.read(&fork.own)?, &current, &is_shared);
+            merged = merge(&base, &*documents.parse(&fork.own)?, &current, &is_shared);
         }
         if !side.settings.is_empty() {
             merged.document =

@@ -6,7 +6,7 @@ use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::merge;
-use netsplit_scenario::internal::input_text;
+use netsplit_scenario::internal::{ScenarioText, input_text};
 use netsplit_scenario::scenario::{Document, Widget, controls};
 use serde::{Deserialize, Serialize};
 
@@ -23,7 +23,7 @@ const MAX_CHOICES: usize = 5;
 pub enum Split {
     /// The design before and after its last change, given its earlier versions as JSON, newest first. Without such a change, the design faces the
     /// first of its lab's choices, or else a copy of itself.
-    LastChange(Vec<String>),
+    LastChange(Vec<ScenarioText>),
     /// The current design with each of two sets of overrides.
     Overrides([Vec<(String, String)>; 2]),
     /// Two whole scenarios, as JSON.
@@ -36,9 +36,9 @@ pub struct SplitRequest {
     /// The way to split.
     pub split: Split,
     /// The current design, as JSON.
-    pub scenario: String,
+    pub scenario: ScenarioText,
     /// The design before the reader's edits, as JSON.
-    pub original: String,
+    pub original: ScenarioText,
 }
 
 /// Another design that a lab offers.
@@ -65,14 +65,14 @@ impl SplitRequest {
     /// # Errors
     /// If either is invalid, or changes a setting that a challenge locks.
     pub fn pair(&self, documents: &Documents) -> Result<Pair, Issues> {
-        let current = Arc::unwrap_or_clone(documents.read(&self.scenario)?);
-        let original = documents.read(&self.original)?;
+        let current = Arc::unwrap_or_clone(documents.parse(&self.scenario)?);
+        let original = documents.parse(&self.original)?;
         let mut choices = Vec::new();
         let sides = match &self.split {
             Split::Scenarios([a, b]) => [Document::parse(a)?, Document::parse(b)?],
             Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
             Split::LastChange(versions) => {
-                let mut versions = versions.iter().filter_map(|text| documents.read(text).ok());
+                let mut versions = versions.iter().filter_map(|text| documents.parse(text).ok());
                 if let Some(before) = versions.find_map(|old| earlier_design(&old, &current)) {
                     [before, current]
                 } else {

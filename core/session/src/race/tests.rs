@@ -32,8 +32,8 @@ fn small_store(changes: &[(&str, Value)]) -> Document {
 }
 
 fn split(current: &Document, earlier: &[Document]) -> Pair {
-    let split = Split::LastChange(earlier.iter().map(Document::text).collect());
-    let request = SplitRequest { split, scenario: current.text(), original: current.text() };
+    let split = Split::LastChange(earlier.iter().map(Into::into).collect());
+    let request = SplitRequest { split, scenario: current.into(), original: current.into() };
     request.pair(&Documents::default()).unwrap()
 }
 
@@ -47,10 +47,10 @@ fn names(documents: &[Document; 2]) -> Vec<String> {
 
 /// The lineup of `forked` and the edited design, which has gone from `base` to `current`.
 fn follow([base, forked, current]: [&Document; 3], shared: &[&str]) -> (Document, Lineup) {
-    let fork = Some(Fork { base: base.text(), own: forked.text() });
+    let fork = Some(Fork { base: base.into(), own: forked.into() });
     let request = LineupRequest {
-        scenario: current.text(),
-        original: base.text(),
+        scenario: current.into(),
+        original: base.into(),
         seed: 1,
         sides: vec![
             SideDefinition { fork, ..SideDefinition::default() },
@@ -65,7 +65,7 @@ fn follow([base, forked, current]: [&Document; 3], shared: &[&str]) -> (Document
 fn statement(documents: &[Document; 2]) -> (Vec<String>, String) {
     let summaries = documents.each_ref().map(|side| experiment::summarise(side, 1).unwrap());
     let shown = race_metrics(&summaries.each_ref(), &documents[0].scenario().unwrap().story.tiles);
-    let sides = documents.iter().map(|side| (side.text(), 1)).collect();
+    let sides = documents.iter().map(|side| (side.into(), 1)).collect();
     let request = TradeOffRequest { sides, shown, events: 300_000 };
     let text = request.trade_off(&Documents::default()).unwrap().text(&names(documents));
     (request.shown, text)

@@ -11,7 +11,7 @@ use netsplit_base::summary::{CheckOutcome, Polarity};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::cause::{Family, Harm};
-use netsplit_scenario::internal::{Declaration, is_accounting, value_text};
+use netsplit_scenario::internal::{Declaration, ScenarioText, is_accounting, value_text};
 use serde::{Deserialize, Serialize};
 
 use super::numbers::{GENERAL_METRICS, PROTOCOL_PRICES, is_noticeable};
@@ -55,7 +55,7 @@ impl TradeOff {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct TradeOffRequest {
     /// The scenario and seed of each side.
-    pub sides: Vec<(String, u32)>,
+    pub sides: Vec<(ScenarioText, u32)>,
     /// The ids of the metrics on screen.
     pub shown: Vec<String>,
     /// The events of all runs on screen.
@@ -76,7 +76,7 @@ impl TradeOffRequest {
         let seed_count = (EVENT_BUDGET / self.events.max(1)).clamp(MIN_SEEDS, MAX_SEEDS as u64);
         let mut runs = Vec::new();
         for (scenario, seed) in &self.sides {
-            let design = seeds::Design::new(&*documents.read(scenario)?)?;
+            let design = seeds::Design::new(&*documents.parse(scenario)?)?;
             let run = |offset| design.run(seed.wrapping_add(offset));
             runs.push((0..seed_count as u32).map(run).collect());
         }

@@ -195,9 +195,10 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
     let is_check = view.subject.check().is_some();
     let is_changed = results.earlier.is_some() && !is_check;
     let fails = results.summary.is_some_and(|summary| misses_own_slo(lesson.design, summary));
-    let remark = match is_changed {
-        true => results.incomparable_reason().map(Statement::Notice),
-        false => task(lesson).filter(|_| !is_check),
+    let remark = if is_changed {
+        results.incomparable_reason().map(Statement::Notice)
+    } else {
+        task(lesson).filter(|_| !is_check)
     };
     let Some(finding) = current_finding(results) else {
         return remark.filter(|_| !fails).unwrap_or_default();

@@ -159,7 +159,7 @@ impl DefaultCurves {
     }
 
     fn of_screen(document: &Document, names: &[String], tiles: &[String]) -> Result<Self, Issues> {
-        let design = Design::of(document, document.text(), document)?;
+        let design = Design::of(document, document)?;
         let summary = experiment::run(document, DEFAULT_SEED)?.summary;
         let shown_metrics = default_metrics(&summary, &[tiles, &design.outline.tiles].concat());
         let simulate_point = |name: &String, text: String| {

@@ -1,6 +1,6 @@
 //! The page's view of a scenario: its text, which the page never parses, and the data that the worker extracted from it.
 
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
@@ -10,8 +10,8 @@ use netsplit_model::internal::View;
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{latencies, opening_figure};
 use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, fault_starts, fault_values, is_lab,
-    marked_text, opening_text, part_controls, question, slider_names,
+    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, ScenarioText, fault_starts, fault_values,
+    opening_text, part_controls, question, slider_names,
 };
 use netsplit_scenario::scenario::{
     ControlState, Document, Scenario, controls, global_controls, located, standard_among,
@@ -21,6 +21,7 @@ use serde_json::Value;
 
 use super::edit_command::matching_step_document;
 use super::introduction::{Page, can_show_pages, is_respelling, page_document, pages_of};
+use super::message::LinkedDesigns;
 use super::steps::{self, StepScene, TrySetting};
 use super::{Documents, Outline};
 use crate::message_fault::opening::retimed_link;
@@ -28,8 +29,10 @@ use crate::message_fault::opening::retimed_link;
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Design {
-    text: String,
+    text: Arc<str>,
     is_lab: bool,
+    #[serde(skip)]
+    released_text: OnceLock<String>,
     /// The scenario's title, duration and tutorial text.
     pub outline: Arc<Outline>,
     /// The scenario's UI controls, such as sliders, with their current and original values.
@@ -74,15 +77,20 @@ pub struct Design {
 
 impl PartialEq for Design {
     fn eq(&self, other: &Self) -> bool {
-        self.text == other.text
+        self.is_lab == other.is_lab && self.text == other.text
     }
 }
 
 impl Design {
     /// Extracts the design of a document. If a link's values conflict, the outline comes from the original and the run is refused later.
-    pub(crate) fn of(
+    pub(crate) fn of(document: &Document, original: &Document) -> Result<Arc<Self>, Issues> {
+        Self::with_text(document, document.into(), original)
+    }
+
+    /// Like [`Self::of`], for a document that is printed already.
+    pub(super) fn with_text(
         document: &Document,
-        text: String,
+        text: ScenarioText,
         original: &Document,
     ) -> Result<Arc<Self>, Issues> {
         let scenario = document.scenario().or_else(|_| original.scenario())?;
@@ -107,8 +115,9 @@ impl Design {
             nodes().any(|(_, node)| !node["zone"].is_null() || !node["zones"].is_null());
         let plan = has_zones.then(|| experiment::plan(document).ok()).flatten();
         Ok(Arc::new(Self {
-            text,
-            is_lab: is_lab(document),
+            text: text.json,
+            is_lab: text.is_lab,
+            released_text: OnceLock::new(),
             outline: Arc::new(Outline::of(&scenario)),
             standard: standard_among(&controls, &global),
             controls,
@@ -169,7 +178,13 @@ impl Design {
 
     /// The scenario as compact JSON.
     pub fn text(&self) -> &str {
-        &self.text
+        self.released_text.get_or_init(|| ScenarioText::from(self).to_released())
+    }
+}
+
+impl From<&Design> for ScenarioText {
+    fn from(design: &Design) -> Self {
+        Self { json: Arc::clone(&design.text), is_lab: design.is_lab }
     }
 }
 
@@ -326,7 +341,7 @@ impl OpenedLink {
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let view = View::read(&link.view);
         let lab = link.lab.clone().filter(|_| link.revision().is_none());
-        let mut original = Design::of(&link.original, marked_text(&link.original), &link.original)?;
+        let mut original = Design::of(&link.original, &link.original)?;
         if lab.is_some() && can_show_pages(&view) {
             let pages = pages_of(&link.original, &original)?;
             Arc::make_mut(&mut original).introduction = pages;
@@ -338,7 +353,7 @@ impl OpenedLink {
         let design_of = |document: &Document| {
             let document =
                 page.as_ref().filter(|page| is_respelling(document, page)).unwrap_or(document);
-            Design::of(document, marked_text(document), page.as_ref().unwrap_or(&link.original))
+            Design::of(document, page.as_ref().unwrap_or(&link.original))
         };
         let current_run = (
             design_of(matching_step_document(link).as_ref().unwrap_or(&link.document))?,
@@ -386,19 +401,6 @@ impl LinkRequest {
     /// # Errors
     /// If a scenario text cannot be parsed.
     pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
-        let read_document = |text| documents.read(text).map(Arc::unwrap_or_clone);
-        let mut link = Link {
-            lab: self.lab.clone(),
-            original: read_document(&self.original)?,
-            ..Link::to(read_document(&self.scenario)?)
-        };
-        if let Some((baseline, seed)) = &self.baseline {
-            link = netsplit_model::internal::with_short_baseline(
-                link,
-                &read_document(baseline)?,
-                *seed,
-            );
-        }
-        Ok(link)
+        LinkedDesigns::from(self).link(documents)
     }
 }

@@ -6,7 +6,8 @@ use std::sync::Arc;
 use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::parse_marked;
+use netsplit_scenario::internal::ScenarioText;
+
 use netsplit_scenario::scenario::Document;
 
 /// The cache size: the original, baseline A, and the scenario before and after a change.
@@ -18,7 +19,7 @@ pub struct Documents(RefCell<Vec<Entry>>);
 
 #[derive(Debug)]
 struct Entry {
-    text: String,
+    text: ScenarioText,
     document: Arc<Document>,
     /// The plan that validation produced. It is kept until a run consumes it.
     plan: Option<Arc<Plan>>,
@@ -30,12 +31,14 @@ impl Documents {
     /// # Errors
     /// Those of [`Document::parse`].
     pub fn read(&self, text: &str) -> Result<Arc<Document>, Issues> {
+        self.parse(&ScenarioText::from_released(text))
+    }
+
+    pub(crate) fn parse(&self, text: &ScenarioText) -> Result<Arc<Document>, Issues> {
         let mut entries = self.0.borrow_mut();
-        let newest_entry = match entries.iter().position(|entry| entry.text == text) {
+        let newest_entry = match entries.iter().position(|entry| entry.text == *text) {
             Some(index) => entries.remove(index),
-            None => {
-                Entry { text: text.to_owned(), document: Arc::new(parse_marked(text)?), plan: None }
-            }
+            None => Entry { text: text.clone(), document: Arc::new(text.parse()?), plan: None },
         };
         entries.insert(0, newest_entry);
         entries.truncate(CAPACITY);
@@ -45,12 +48,12 @@ impl Documents {
     /// Caches an edited document and its plan under `text`, so that a later read does not repeat validation and planning.
     pub(super) fn cache_edited(
         &self,
-        text: &str,
+        text: &ScenarioText,
         document: Document,
         plan: Option<Arc<Plan>>,
     ) -> Result<Arc<Document>, Issues> {
         // The page will send the text back, and a float may not round-trip through it. In that case, the parsed text takes precedence.
-        let reparsed = self.read(text)?;
+        let reparsed = self.parse(text)?;
         if *reparsed != document {
             return Ok(reparsed);
         }
@@ -60,8 +63,8 @@ impl Documents {
     }
 
     /// Plans a scenario text, or takes its cached plan.
-    pub(super) fn plan(&self, text: &str) -> Result<Arc<Plan>, Issues> {
-        let document = self.read(text)?;
+    pub(super) fn plan(&self, text: &ScenarioText) -> Result<Arc<Plan>, Issues> {
+        let document = self.parse(text)?;
         let cached_plan = self.0.borrow_mut()[0].plan.take();
         cached_plan.map_or_else(|| experiment::plan(&document).map(Arc::new), Ok)
     }

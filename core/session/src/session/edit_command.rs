@@ -6,10 +6,11 @@ use netsplit_analysis::experiment;
 use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
+use netsplit_engine::plan::Plan;
 use netsplit_model::internal::linked_step;
 use netsplit_model::link::Link;
 use netsplit_scenario::editing::{change, changed};
-use netsplit_scenario::internal::{inherit_lab, is_lab, marked_text};
+use netsplit_scenario::internal::{ScenarioText, inherit_lab, is_lab};
 use netsplit_scenario::scenario::{Document, POSITIONS, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -17,7 +18,7 @@ use serde_json::Value;
 use super::design::parse_runnable;
 use super::introduction::{implied_page, is_respelling};
 use super::{Design, Documents, OpenedLink, Source, settings};
-use crate::editor::naming::{NAMED, rename_to_match_label};
+use crate::editor::workspace_edit::WorkspaceEdit;
 use crate::editor::{self, Edit};
 use crate::message_fault;
 
@@ -68,77 +69,98 @@ pub enum EditResult {
     Refused(Issues),
 }
 
-impl EditCommand {
-    /// Applies the command, given the texts of the current and the original scenario. `Open` reads neither.
+/// A change to the scenario.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum Command {
+    /// One that the released API offers too.
+    Scenario(EditCommand),
+    /// One that only the workspace makes.
+    Workspace(WorkspaceEdit),
+}
+
+/// A command with the scenarios that it reads. `Open` reads neither.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct EditRequest {
+    /// The change.
+    pub command: Command,
+    /// The scenario to edit.
+    pub scenario: ScenarioText,
+    /// The scenario before any of the user's edits.
+    pub original: ScenarioText,
+    /// The seed with which the result will be run.
+    pub seed: u32,
+}
+
+impl EditRequest {
+    /// True if the command sets one value, as a slider does.
+    pub(super) fn is_setting(&self) -> bool {
+        matches!(self.command, Command::Scenario(EditCommand::Set(..)))
+    }
+
+    /// Applies the command. A fault that is aimed at a message looks for that message in the runs of `store`.
     pub(super) fn execute(
         &self,
-        scenario: &str,
-        original: &str,
-        seed: u32,
         documents: &Documents,
         store: &RunStore,
     ) -> Result<EditResult, Issues> {
-        let read_current = || documents.read(scenario);
-        let read_original = || documents.read(original);
-        let design_with_plan = |mut document: Document, plan: Option<_>| {
-            let original = read_original()?;
-            if matches!(self, Self::Set(..)) && is_respelling(&document, &original) {
-                document = Document::clone(&original);
-            }
-            let was_lab = is_lab(&document);
-            inherit_lab(&original, &mut document);
-            let plan = plan.filter(|_| is_lab(&document) == was_lab);
-            let text = marked_text(&document);
-            let document = documents.cache_edited(&text, document, plan)?;
-            // A value can be valid alone and still conflict with other settings.
-            document.scenario()?;
-            original.check_solution(&document)?;
-            Design::of(&document, text, &original)
+        let current = || documents.parse(&self.scenario);
+        let design_of = |document, plan| self.design_of(document, plan, documents);
+        let edited = |(mut edited, plan): (editor::Edited, Option<_>)| {
+            let is_retimed =
+                message_fault::update(&*current()?, &mut edited.document, self.seed, store)?;
+            let design = design_of(edited.document, plan.filter(|_| !is_retimed))?;
+            Ok(EditResult::Edited { design, new: edited.new, dropped: edited.dropped })
         };
-        let design_of = |document| design_with_plan(document, None);
-        match self {
-            Self::Set(name, previous_label) if name.ends_with(NAMED) => {
-                let current = read_current()?;
-                let node = name.split('.').nth(1).unwrap_or_default();
-                let (document, new) = rename_to_match_label(&current, node, previous_label).unzip();
-                Ok(EditResult::Edited {
-                    design: design_of(document.unwrap_or_else(|| Document::clone(&current)))?,
-                    new,
-                    dropped: Vec::new(),
-                })
+        let command = match &self.command {
+            Command::Scenario(command) => command,
+            Command::Workspace(edit) => {
+                return edited(editor::edit_in_workspace(&*current()?, edit)?);
             }
-            Self::Open(source) => Ok(EditResult::Opened(Box::new(source.open()?))),
-            Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
-                design_of(self.apply_for_seed(&*read_current()?, seed, store)?)
-                    .map(EditResult::Changed)
+        };
+        let (document, plan) = match command {
+            EditCommand::Open(source) => return Ok(EditResult::Opened(Box::new(source.open()?))),
+            EditCommand::Edit(edit) => return edited(editor::edit_and_plan(&*current()?, edit)?),
+            EditCommand::Compare(a, b) => {
+                let [a, b] = [a, b].map(|text| design_of(parse_runnable(text)?, None));
+                return Ok(EditResult::Compared(a?, b?));
             }
-            Self::Try(index) => {
-                design_of(step_document(&*read_current()?, &*read_original()?, *index)?)
-                    .map(EditResult::Changed)
+            EditCommand::Try(index) => {
+                (step_document(&*current()?, &*documents.parse(&self.original)?, *index)?, None)
             }
-            Self::Write(text) => {
+            EditCommand::Write(text) => {
                 let document = Document::parse(text)?;
                 let plan = experiment::plan(&document)?;
-                design_with_plan(document, Some(plan.into())).map(EditResult::Changed)
+                (document, Some(plan.into()))
             }
-            Self::Edit(edit) => {
-                let current = read_current()?;
-                let (mut edited, plan) = editor::edit_and_plan(&current, edit)?;
-                let is_retimed =
-                    message_fault::update(&current, &mut edited.document, seed, store)?;
-                Ok(EditResult::Edited {
-                    design: design_with_plan(edited.document, plan.filter(|_| !is_retimed))?,
-                    new: edited.new,
-                    dropped: edited.dropped,
-                })
-            }
-            Self::Compare(a, b) => Ok(EditResult::Compared(
-                design_of(parse_runnable(a)?)?,
-                design_of(parse_runnable(b)?)?,
-            )),
-        }
+            setting => (setting.apply_for_seed(&*current()?, self.seed, store)?, None),
+        };
+        design_of(document, plan).map(EditResult::Changed)
     }
 
+    /// Validates and caches the edited document.
+    fn design_of(
+        &self,
+        mut document: Document,
+        plan: Option<Arc<Plan>>,
+        documents: &Documents,
+    ) -> Result<Arc<Design>, Issues> {
+        let original = documents.parse(&self.original)?;
+        if self.is_setting() && is_respelling(&document, &original) {
+            document = Document::clone(&original);
+        }
+        let was_lab = is_lab(&document);
+        inherit_lab(&original, &mut document);
+        let text = ScenarioText::from(&document);
+        let document =
+            documents.cache_edited(&text, document, plan.filter(|_| text.is_lab == was_lab))?;
+        // A value can be valid alone and still conflict with other settings.
+        document.scenario()?;
+        original.check_solution(&document)?;
+        Design::with_text(&document, text, &original)
+    }
+}
+
+impl EditCommand {
     /// Like [`Self::apply_to`], and moves each fault that is aimed at a message to that message in the run with this seed.
     pub(crate) fn apply_for_seed(
         &self,

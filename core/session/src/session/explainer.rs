@@ -2,6 +2,7 @@
 //! uses the session's store of runs.
 
 use netsplit_analysis::internal::RunStore;
+use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::Documents;
@@ -27,9 +28,9 @@ pub struct FindingRequest {
     /// Identifies the request, and is returned with the response.
     pub key: FindingKey,
     /// The scenario text and seed of the run on screen.
-    pub run: (String, u32),
+    pub run: (ScenarioText, u32),
     /// The scenario text and seed of the run to compare with.
-    pub before: Option<(String, u32)>,
+    pub before: Option<(ScenarioText, u32)>,
 }
 
 #[derive(Default)]
@@ -67,7 +68,7 @@ impl Explainer {
 
 impl FindingRequest {
     fn start(&self, store: &mut RunStore, documents: &Documents) -> Option<FindingJob> {
-        let read = |(text, seed): &(String, u32)| Some((documents.read(text).ok()?, *seed));
+        let read = |(text, seed): &(ScenarioText, u32)| Some((documents.parse(text).ok()?, *seed));
         let before = self.before.as_ref().and_then(read);
         let before = before.as_ref().map(|(document, seed)| (&**document, *seed));
         let (document, seed) = read(&self.run)?;

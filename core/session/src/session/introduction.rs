@@ -5,7 +5,7 @@ use std::sync::Arc;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::{FOLLOW, View};
 use netsplit_model::link::DEFAULT_SEED;
-use netsplit_scenario::internal::{ResolvedPage, input_text, is_lab, marked_text};
+use netsplit_scenario::internal::{ResolvedPage, input_text, is_lab};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
@@ -52,7 +52,7 @@ pub(super) fn pages_of(lab: &Document, original: &Arc<Design>) -> Result<Vec<Pag
             None if page.set.is_empty() => Arc::clone(original),
             None => {
                 let document = page_document(lab, page)?;
-                Design::of(&document, marked_text(&document), &document)?
+                Design::of(&document, &document)?
             }
         };
         let ResolvedPage { figure, controls, tiles, .. } = page.clone();

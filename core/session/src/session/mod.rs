@@ -14,6 +14,7 @@ mod documents;
 pub(crate) mod edit_command;
 pub(crate) mod explainer;
 pub(crate) mod introduction;
+pub(crate) mod message;
 pub(crate) mod metric_groups;
 pub(crate) mod moves;
 mod outline;
@@ -48,12 +49,16 @@ use netsplit_analysis::views::{Explanation, RequestQuery};
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Progress;
+use netsplit_replay::internal::{Query, figure_for};
+use netsplit_scenario::internal::ScenarioText;
 use netsplit_scenario::runner::Run;
 use serde::Serialize;
 
+use edit_command::EditRequest;
 use explainer::Explainer;
-use moves::Update;
-use prefetch::Prefetcher;
+use message::{Message, RunQuery, RunRequest};
+use moves::{PageSession, Update};
+use prefetch::{Prefetch, Prefetcher};
 
 #[doc(hidden)]
 pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
@@ -72,8 +77,7 @@ pub struct Reply {
 
 impl From<Response> for Reply {
     fn from(answer: Response) -> Self {
-        let chart_values = Vec::new();
-        Self { answer, bulk: chart_values }
+        Self { answer, bulk: Vec::new() }
     }
 }
 
@@ -93,8 +97,7 @@ pub struct Counters {
 type ResponseBuilder = fn(u32, Explanation) -> Response;
 
 fn latency_response(run: u32, explanation: Explanation) -> Response {
-    let latency_explanation = explanation.latency;
-    Response::Why { run, why: latency_explanation }
+    Response::Why { run, why: explanation.latency }
 }
 
 fn full_response(run: u32, explanation: Explanation) -> Response {
@@ -124,15 +127,15 @@ pub struct Session {
     /// The most recent results by run number. The last is on screen, and is pinned in the store.
     finished_runs: VecDeque<(u32, PlannedRun)>,
     /// Requests that wait until the recording of the run on screen is rebuilt.
-    waiting_requests: Vec<Request>,
+    waiting_requests: Vec<(u32, RunQuery)>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     tracing_rerun: Option<(u32, Box<TracedRerun>, ResponseBuilder)>,
     explainer: Explainer,
     prefetcher: Prefetcher,
     ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
-    /// The page's last known playback cursor and figure. The figure is sent before each result, which saves one round trip per slider move.
-    view: View,
+    /// The figure of the last [`Request::Figure`]. The released run request and hint name none, so their pictures have this one.
+    last_figure: Query,
     wants_early_frame: bool,
     expects_move: bool,
     counters: Counters,
@@ -141,7 +144,7 @@ pub struct Session {
 
 struct ActiveRun {
     run_number: u32,
-    cursor: Instant,
+    view: View,
     run: PlannedRun,
     owes_early_frame: bool,
     /// The response to the edit that started this run, if that response is held back until the result is ready.
@@ -168,125 +171,105 @@ impl Session {
     /// Once a run finishes with [`Response::Ran`], pending queries about older runs are dropped, and new queries about them may get no
     /// response.
     pub fn ask(&mut self, request: Request) {
-        if let Request::Figure { id, .. } = &request {
-            self.view.figure.clone_from(id);
+        let mut message = Message::from(request);
+        match &mut message {
+            Message::Query(_, RunQuery::Figure(view)) => self.last_figure.clone_from(&view.figure),
+            Message::Run(run) => run.view.figure.clone_from(&self.last_figure),
+            _ => {}
         }
-        if self.missing_recording().is_some_and(|(run, _)| request.recording() == Some(*run)) {
-            self.waiting_requests.push(request);
-        } else {
-            self.handle(request);
-        }
+        self.receive(message);
     }
 
     /// Submits a prefetch hint about the UI's likely next requests.
     pub fn hint(&mut self, hint: Hint) {
-        self.wants_early_frame = hint.wants_early_frame;
-        self.expects_move = hint.expects_move;
-        self.view.at = Instant::from_secs(hint.at);
-        self.prefetcher = Prefetcher::new(hint);
+        self.receive(Message::Prefetch(Prefetch {
+            wants_early_frame: hint.wants_early_frame,
+            expects_move: hint.expects_move,
+            view: View { at: Instant::from_secs(hint.at), figure: self.last_figure.clone() },
+            run: Some((ScenarioText::from_released(&hint.scenario), hint.seed)),
+            changes: hint.changes.into(),
+            points: None,
+        }));
     }
 
-    fn handle(&mut self, request: Request) {
-        match request {
-            Request::Run { run, scenario, seed, at } => {
-                self.start_run(run, (&scenario, seed), at, MatchMode::SameView);
-            }
-            Request::Frames { run, at } => self.query_run(run, |entry| {
-                let replay = entry.replay();
-                let frame_at = |at: &f64| replay.frame(Instant::from_secs(*at));
-                let frames = at.iter().map(frame_at).collect();
-                Response::Frames { run, frames }
-            }),
-            Request::Step { run, at, forward } => self.step_to_event(run, at, forward),
-            Request::Log { run, at, lines, sought } => self.query_run(run, |entry| {
-                let replay = entry.replay();
-                let lines = replay.log_of(Instant::from_secs(at), lines as usize, &sought);
-                Response::Log { run, lines }
-            }),
-            Request::Inspect { run, at, node } => {
-                self.query_run(run, |entry| Response::Inspected {
-                    run,
-                    node,
-                    at,
-                    state_tables: entry.replay().state_tables(Instant::from_secs(at), node),
-                });
-            }
-            Request::Operations { run, wanted } => {
-                self.query_run(run, |RecordedRun { viewer, .. }| Response::Operations {
-                    run,
-                    operations: viewer.operations(&wanted),
-                });
-            }
-            Request::SpaceTime { run, wanted } => {
-                self.query_run(run, |RecordedRun { viewer, .. }| Response::SpaceTime {
-                    run,
-                    diagram: viewer.space_time(&wanted),
-                });
-            }
-            Request::Figure { run, at, id } => {
-                self.query_run(run, |entry| replies::figure(run, entry, &id, at));
-            }
-            Request::Read(reading) => {
-                self.prepare_next_run(&reading, reading.answer_with(&self.documents, &self.store));
-            }
-            Request::Why { run, wanted } => self.start_tracing_rerun(run, wanted, latency_response),
-            Request::Explain { run, wanted } => {
-                self.start_tracing_rerun(run, wanted, full_response);
-            }
-            Request::Write { run, format } => self.query_run(run, |entry| {
-                let complete_run = Run {
-                    plan: Arc::clone(&entry.plan),
-                    recording: Arc::clone(&entry.recording),
-                    summary: experiment::evaluate_recording(&entry.plan, &entry.recording),
-                };
-                let text = format.write(&complete_run).map_err(|issue| issue.problem);
-                Response::Written { run, format, text }
-            }),
+    /// Answers a query about a run, unless that run is no longer kept.
+    fn query(&mut self, run: u32, query: RunQuery) {
+        if self.missing_recording().is_some_and(|(missing, _)| *missing == run) {
+            return self.waiting_requests.push((run, query));
         }
-    }
-
-    /// Responds with the frame of the next or previous event.
-    fn step_to_event(&mut self, run: u32, at: f64, forward: bool) {
-        self.query_run(run, |entry| {
-            let replay = entry.replay();
-            let event_time = replay.step(Instant::from_secs(at), forward);
-            Response::Stepped {
-                run,
-                frame: replay.frame(event_time),
-                says: replay.told(event_time),
+        let Some((_, entry)) = self.recorded(run) else { return };
+        let time = Instant::from_secs;
+        let response = match query {
+            RunQuery::Frames(times) => {
+                let frames = times.iter().map(|at| entry.replay().frame(time(*at))).collect();
+                Response::Frames { run, frames }
             }
-        });
+            RunQuery::Figure(View { at, figure }) => {
+                let names = entry.replay().figures();
+                let offered = names.iter().find(|name| name.matches(&figure.id));
+                let figure = offered.and_then(|_| figure_for(entry.replay(), &figure, at));
+                Response::Figure { run, names, figure: figure.map(Box::new) }
+            }
+            RunQuery::Step { at, forward } => {
+                let replay = entry.replay();
+                let at = replay.step(time(at), forward);
+                Response::Stepped { run, frame: replay.frame(at), says: replay.told(at) }
+            }
+            RunQuery::Log { at, lines, filter } => {
+                let lines = entry.replay().log_of(time(at), lines as usize, &filter);
+                Response::Log { run, lines }
+            }
+            RunQuery::Inspect { at, node } => {
+                let state_tables = entry.replay().state_tables(time(at), node);
+                Response::Inspected { run, node, at, state_tables }
+            }
+            RunQuery::Operations(wanted) => {
+                Response::Operations { run, operations: entry.viewer.operations(&wanted) }
+            }
+            RunQuery::SpaceTime(wanted) => {
+                Response::SpaceTime { run, diagram: entry.viewer.space_time(&wanted) }
+            }
+            RunQuery::Why(wanted) => {
+                return self.start_tracing_rerun(run, wanted, latency_response);
+            }
+            RunQuery::Explain(wanted) => {
+                return self.start_tracing_rerun(run, wanted, full_response);
+            }
+            RunQuery::Write(format) => {
+                let (plan, recording) = (Arc::clone(&entry.plan), Arc::clone(&entry.recording));
+                let summary = experiment::evaluate_recording(&plan, &recording);
+                let text = format.write(&Run { plan, recording, summary });
+                Response::Written { run, format, text: text.map_err(|issue| issue.problem) }
+            }
+        };
+        self.ready_replies.push_back(response.into());
     }
 
-    /// Queues the response to a request that needs no run. After an edit, also starts the new scenario's run speculatively, unless a run is in
-    /// progress.
-    fn prepare_next_run(&mut self, reading: &ScenarioRequest, answer: Response) {
-        if let (ScenarioRequest::Amend { scenario, seed, .. }, Response::Amended(amended)) =
-            (reading, &answer)
-            && let Some((design, other_seed)) = amended.next_run()
-            && design.text() != scenario
+    /// Starts the run of an edited scenario speculatively, unless a run is in progress.
+    fn prepare_next_run(&mut self, edit: &EditRequest, result: &EditResult) {
+        if let Some((design, other_seed)) = result.next_run()
+            && edit.scenario != design.into()
             && self.active_run.is_none()
         {
-            let run = self.plan_run(design.text(), other_seed.unwrap_or(*seed)).ok();
-            self.speculative_run =
-                run.filter(|run| !self.has_picture(&run.key, MatchMode::SameView));
+            let run = self.plan_run(&design.into(), other_seed.unwrap_or(edit.seed)).ok();
+            self.speculative_run = run.filter(|run| self.pictured_view(&run.key).is_none());
         }
-        self.ready_replies.push_back(answer.into());
     }
 
-    fn plan_run(&self, scenario: &str, seed: u32) -> Result<PlannedRun, Issues> {
-        let key = RunKey::of(&*self.documents.read(scenario)?, seed);
+    fn plan_run(&self, scenario: &ScenarioText, seed: u32) -> Result<PlannedRun, Issues> {
+        let key = RunKey::of(&*self.documents.parse(scenario)?, seed);
         self.store.plan_with(key, &|| self.documents.plan(scenario))
     }
 
-    fn has_picture(&self, key: &RunKey, match_mode: MatchMode) -> bool {
-        let picture = self.store.peek(key, Detail::Summary).and_then(|run| run.picture.as_ref());
-        picture.is_some_and(|picture| match_mode == MatchMode::AnyView || picture.view == self.view)
+    /// The view of a run's stored picture.
+    fn pictured_view(&self, key: &RunKey) -> Option<&View> {
+        Some(&self.store.peek(key, Detail::Summary)?.picture.as_ref()?.view)
     }
 
     /// Answers a run request from the store, starts the run, or refuses it.
-    fn start_run(&mut self, number: u32, (scenario, seed): (&str, u32), at: f64, mode: MatchMode) {
-        let planned = self.plan_run(scenario, seed);
+    fn start_run(&mut self, request: RunRequest, mode: MatchMode) {
+        let RunRequest { run: number, scenario, seed, view } = request;
+        let planned = self.plan_run(&scenario, seed);
         if let Some(running) = self.active_run.take() {
             self.ready_replies.extend(running.deferred_response.map(Reply::from));
             // Moving a node in the diagram does not change the key, so the run in progress continues.
@@ -296,7 +279,6 @@ impl Session {
         }
         self.speculative_run = None;
         self.explainer = Explainer::default();
-        self.view.at = Instant::from_secs(at);
         let run = match planned {
             Ok(run) => run,
             Err(issues) => {
@@ -307,20 +289,20 @@ impl Session {
         };
         self.tracing_rerun = None;
         self.prefetcher.hand_over(&run.key);
-        if self.has_picture(&run.key, mode) {
+        let pictured = self.pictured_view(&run.key);
+        let has_view = pictured == Some(&view);
+        if has_view || pictured.is_some() && mode == MatchMode::AnyView {
             self.counters.hits += 1;
             // A kept recording gives the right picture at once, which saves the page a request and a render.
-            if !self.has_picture(&run.key, MatchMode::SameView)
-                && let Some(stored) = self.store.get(&run.key, Detail::Recording)
-            {
-                stored.draw(self.view.clone());
+            if !has_view && let Some(stored) = self.store.get(&run.key, Detail::Recording) {
+                stored.draw(view.clone());
             }
-            self.send_result(number, run);
+            self.send_result(number, run, &view);
         } else {
             self.counters.misses += 1;
             self.active_run = Some(ActiveRun {
                 run_number: number,
-                cursor: self.view.at,
+                view,
                 run,
                 owes_early_frame: self.wants_early_frame,
                 deferred_response: None,
@@ -329,9 +311,9 @@ impl Session {
     }
 
     /// Replies with a run that has a picture.
-    fn send_result(&mut self, number: u32, run: PlannedRun) {
+    fn send_result(&mut self, number: u32, run: PlannedRun, view: &View) {
         if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
-            let replies = replies::result(number, &run.plan, stored, &self.view);
+            let replies = replies::result(number, &run.plan, stored, view);
             self.ready_replies.extend(replies.into_iter().flatten());
         }
         self.show(number, run);
@@ -359,12 +341,6 @@ impl Session {
     fn recorded(&mut self, number: u32) -> Option<(u32, &mut RecordedRun)> {
         let (_, run) = self.finished_runs.iter().find(|(other, _)| *other == number)?;
         Some((run.key.seed, self.store.get(&run.key, Detail::Recording)?.recorded.as_mut()?))
-    }
-
-    /// Answers a request about a run, unless that run is no longer kept.
-    fn query_run(&mut self, run: u32, respond: impl FnOnce(&mut RecordedRun) -> Response) {
-        let response = self.recorded(run).map(|(_, entry)| respond(entry));
-        self.ready_replies.extend(response.map(Reply::from));
     }
 
     /// Starts simulating a finished run again, to trace the selected requests.
@@ -406,8 +382,8 @@ impl Session {
         } else if !self.explainer.is_idle() {
             self.updates.extend(self.explainer.advance(events, &mut self.store, &self.documents));
         } else if !self.prefetcher.is_idle() {
-            let Self { prefetcher, view, documents, store, updates, .. } = self;
-            let is_stored = prefetcher.advance(events, view, documents, store, updates);
+            let Self { prefetcher, documents, store, updates, .. } = self;
+            let is_stored = prefetcher.advance(events, documents, store, updates);
             self.counters.prefetched += u32::from(is_stored);
         } else if !self.expects_move {
             self.advance_restore(events);
@@ -421,16 +397,16 @@ impl Session {
     }
 
     fn advance_run(&mut self, mut running: ActiveRun, events: u32) {
-        let view = View { at: running.cursor, figure: self.view.figure.clone() };
+        let view = &running.view;
         if let Some(stored) = self.store.advance(&running.run, Detail::Recording, events) {
-            stored.draw(view);
+            stored.draw(view.clone());
             self.ready_replies.extend(running.deferred_response.map(Reply::from));
-            return self.send_result(running.run_number, running.run);
+            return self.send_result(running.run_number, running.run, view);
         }
         if running.owes_early_frame
             && let Some(progress) = self.store.simulation(&running.run.key)
             && let Some(response) =
-                replies::early_frame(running.run_number, &running.run.plan, progress, &view)
+                replies::early_frame(running.run_number, &running.run.plan, progress, view)
         {
             running.owes_early_frame = false;
             self.ready_replies.push_back(response.into());
@@ -443,8 +419,8 @@ impl Session {
         if let Some((_, run)) = self.finished_runs.back()
             && self.store.advance(run, Detail::Recording, events).is_some()
         {
-            for request in std::mem::take(&mut self.waiting_requests) {
-                self.handle(request);
+            for (run, query) in std::mem::take(&mut self.waiting_requests) {
+                self.query(run, query);
             }
         }
     }
@@ -455,8 +431,9 @@ impl Session {
         };
         if inquiry.advance(events) == Progress::Running {
             self.tracing_rerun = Some((run, inquiry, build_response));
-        } else {
-            self.query_run(run, |entry| build_response(run, inquiry.explain(&entry.viewer)));
+        } else if let Some((_, entry)) = self.recorded(run) {
+            let response = build_response(run, inquiry.explain(&entry.viewer));
+            self.ready_replies.push_back(response.into());
         }
     }
 

@@ -1,13 +1,16 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
-use netsplit_analysis::internal::Detail;
+use netsplit_analysis::internal::{Detail, View};
 use netsplit_base::internal::Caveat;
+use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::curves::Point;
-use super::explainer::{Explainer, FindingKey, FindingRequest};
-use super::prefetch::CurveQuery;
-use super::{Design, EditCommand, EditResult, Hint, MatchMode, Response, ScenarioRequest, Session};
+use super::edit_command::EditRequest;
+use super::explainer::{Explainer, FindingKey};
+use super::message::{Message, Reading, RunRequest};
+use super::prefetch::Prefetcher;
+use super::{EditResult, MatchMode, Response, Session};
 use crate::finding::Finding;
 
 /// How long a slider's run may block the next move, in milliseconds. The second value applies while an early frame is still pending, and the first
@@ -20,29 +23,29 @@ const MOVE_TIMEOUTS_MS: (f64, f64) = (500.0, 1000.0);
 /// the result, so a fast drag skips positions instead of cancelling every run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Move {
-    /// The edit, a [`ScenarioRequest::Amend`].
-    pub edit: ScenarioRequest,
+    /// The edit.
+    pub edit: EditRequest,
     /// The text of the page's current scenario. No run starts if the edit produces the same text.
-    pub current: String,
+    pub current: ScenarioText,
     /// The number of the new run.
     pub run: u32,
-    /// The playback time of the frame that is sent with the result, in seconds.
-    pub at: f64,
-    /// True if a cached result is acceptable even though it was drawn for another time or figure.
-    pub takes_any_picture: bool,
+    /// The picture that comes with the result. A slider also takes a cached result that was drawn for another time or figure.
+    pub view: View,
 }
 
 impl Move {
-    /// The scenario that this move runs, given the result of its edit.
-    pub fn design_to_run<'a>(&self, amended: &'a EditResult) -> Option<&'a Design> {
-        match amended {
-            EditResult::Changed(design) | EditResult::Edited { design, .. }
-                if design.text() != self.current =>
-            {
-                Some(design)
-            }
-            _ => None,
-        }
+    /// The run that this move starts, given the result of its edit.
+    pub fn run_after(&self, result: &EditResult) -> Option<RunRequest> {
+        let (EditResult::Changed(design) | EditResult::Edited { design, .. }) = result else {
+            return None;
+        };
+        let (scenario, view) = (ScenarioText::from(&**design), self.view.clone());
+        (scenario != self.current).then_some(RunRequest {
+            run: self.run,
+            scenario,
+            seed: self.edit.seed,
+            view,
+        })
     }
 }
 
@@ -60,70 +63,88 @@ pub enum Update {
         /// The metrics and check outcomes at this value.
         point: Point,
     },
-    /// The answer to a [`FindingRequest`].
+    /// The answer to a [`Message::Find`].
     Found(Box<(FindingKey, Finding)>),
-}
-
-/// The state that a new session needs to answer requests about another session's last run.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Checkpoint {
-    run: u32,
-    seed: u32,
-    scenario: String,
-    figure: String,
+    /// The answer to a [`Message::Checkpoint`].
+    Checkpoint(RunRequest),
 }
 
 /// The session methods that are not part of the public API.
 pub trait PageSession {
-    /// Applies an edit and starts its run.
-    fn make_move(&mut self, request: &Move);
+    /// Handles a message of the page.
+    fn receive(&mut self, message: Message);
     /// Sends the held edit response if the slider's run has exceeded its timeout, so that the page can make its next move. `elapsed` is the run's
     /// duration so far, in milliseconds.
     fn pace(&mut self, elapsed: f64);
     /// The simulated fraction of the run that the page waits for, if there is one.
     fn progress(&self) -> Option<f64>;
-    /// Like [`Session::hint`]. Each change and each wanted point yields an [`Update::Point`]. Afterwards, the hint's scenario runs on the seeds
-    /// that the next finding will compare.
-    fn hint_curves(&mut self, hint: Hint, points: CurveQuery);
     /// The number of simulations that the session has started.
     fn simulation_count(&self) -> u32;
-    /// Starts to compute a finding.
-    fn find(&mut self, request: FindingRequest);
     /// True while a finding is being computed.
     fn is_finding(&self) -> bool;
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
     /// The caveats that belong to a response: those of its run if it is a [`Response::Ran`].
     fn caveats(&self, response: &Response) -> &[Caveat];
-    /// Captures the state for resuming in a new session; `None` while work remains, or if the last run is not reproducible.
-    fn checkpoint(&self) -> Option<Checkpoint>;
-    /// Continues from a checkpoint. The checkpoint's run is simulated again, but the result is not sent.
-    fn resume(&mut self, checkpoint: Checkpoint);
+}
+
+impl Session {
+    fn make_move(&mut self, request: &Move) {
+        let result =
+            request.edit.execute(&self.documents, &self.store).unwrap_or_else(EditResult::Refused);
+        let (reply_index, is_setting) = (self.ready_replies.len(), request.edit.is_setting());
+        match request.run_after(&result) {
+            Some(run) if is_setting => self.start_run(run, MatchMode::AnyView),
+            Some(run) => self.start_run(run, MatchMode::SameView),
+            None => self.prepare_next_run(&request.edit, &result),
+        }
+        let response = Response::Amended(result);
+        match self.active_run.as_mut().filter(|run| is_setting && run.run_number == request.run) {
+            Some(running) => running.deferred_response = Some(response),
+            None => self.ready_replies.insert(reply_index, response.into()),
+        }
+    }
+
+    fn checkpoint(&self) -> Option<RunRequest> {
+        let (number, run) = self.finished_runs.back()?;
+        (self.is_idle() && run.key.stopped_after.is_none()).then(|| RunRequest {
+            run: *number,
+            seed: run.key.seed,
+            scenario: run.key.scenario.clone(),
+            view: View::default(),
+        })
+    }
 }
 
 impl PageSession for Session {
-    fn make_move(&mut self, request: &Move) {
-        let response = request.edit.answer_with(&self.documents, &self.store);
-        let (ScenarioRequest::Amend { intention, seed, .. }, Response::Amended(amended)) =
-            (&request.edit, &response)
-        else {
-            return self.ready_replies.push_back(response.into());
-        };
-        let Some(design) = request.design_to_run(amended) else {
-            return self.prepare_next_run(&request.edit, response);
-        };
-        let reply_index = self.ready_replies.len();
-        self.start_run(
-            request.run,
-            (design.text(), *seed),
-            request.at,
-            if request.takes_any_picture { MatchMode::AnyView } else { MatchMode::SameView },
-        );
-        match self.active_run.as_mut().filter(|running| {
-            running.run_number == request.run && matches!(intention, EditCommand::Set(..))
-        }) {
-            Some(running) => running.deferred_response = Some(response),
-            None => self.ready_replies.insert(reply_index, response.into()),
+    fn receive(&mut self, message: Message) {
+        match message {
+            Message::Run(request) => self.start_run(request, MatchMode::SameView),
+            Message::Move(request) => self.make_move(&request),
+            Message::Read(reading) => {
+                let response = reading.answer_with(&self.documents, &self.store);
+                if let (Reading::Edit(edit), Response::Amended(result)) = (&reading, &response) {
+                    self.prepare_next_run(edit, result);
+                }
+                self.ready_replies.push_back(response.into());
+            }
+            Message::Query(run, query) => self.query(run, query),
+            Message::Prefetch(prefetch) => {
+                self.wants_early_frame = prefetch.wants_early_frame;
+                self.expects_move = prefetch.expects_move;
+                self.prefetcher = Prefetcher::new(prefetch);
+            }
+            Message::Find(request) => {
+                if self.finished_runs.back().is_some_and(|(run, _)| *run == request.key.run) {
+                    self.explainer = Explainer::new(request);
+                }
+            }
+            Message::Checkpoint => self.updates.extend(self.checkpoint().map(Update::Checkpoint)),
+            Message::Resume(request) => {
+                if let Ok(run) = self.plan_run(&request.scenario, request.seed) {
+                    self.show(request.run, run);
+                }
+            }
         }
     }
 
@@ -143,19 +164,8 @@ impl PageSession for Session {
         Some(self.store.simulation(&run.key).map_or(1.0, |(simulation, _)| simulation.progress()))
     }
 
-    fn hint_curves(&mut self, hint: Hint, points: CurveQuery) {
-        self.hint(hint);
-        self.prefetcher.add_points(points);
-    }
-
     fn simulation_count(&self) -> u32 {
         self.store.simulation_count()
-    }
-
-    fn find(&mut self, request: FindingRequest) {
-        if self.finished_runs.back().is_some_and(|(run, _)| *run == request.key.run) {
-            self.explainer = Explainer::new(request);
-        }
     }
 
     fn is_finding(&self) -> bool {
@@ -171,22 +181,5 @@ impl PageSession for Session {
         let planned = self.finished_runs.iter().find(|(number, _)| number == run);
         let stored = planned.and_then(|(_, run)| self.store.peek(&run.key, Detail::Summary));
         stored.and_then(|run| run.summary.as_ref()).map_or(&[], |(_, caveats)| caveats)
-    }
-
-    fn checkpoint(&self) -> Option<Checkpoint> {
-        let (number, run) = self.finished_runs.back()?;
-        (self.is_idle() && run.key.stopped_after.is_none()).then(|| Checkpoint {
-            run: *number,
-            seed: run.key.seed,
-            scenario: run.key.scenario.to_string(),
-            figure: self.view.figure.clone(),
-        })
-    }
-
-    fn resume(&mut self, checkpoint: Checkpoint) {
-        self.view.figure = checkpoint.figure;
-        if let Ok(run) = self.plan_run(&checkpoint.scenario, checkpoint.seed) {
-            self.show(checkpoint.run, run);
-        }
     }
 }

@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use netsplit_analysis::internal::{
     Detail, MAX_SEEDS, PlannedRun, RunKey, RunStore, StoredRun, View,
 };
+use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::curves::Point;
@@ -40,6 +41,23 @@ pub struct Hint {
     pub seed: u32,
     /// Edits that the user may make next, most likely first. Each is applied to `scenario` separately.
     pub changes: VecDeque<EditCommand>,
+}
+
+/// The speculative work that the page asks for. A [`Hint`] converts into it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Prefetch {
+    /// See [`Hint::wants_early_frame`].
+    pub wants_early_frame: bool,
+    /// See [`Hint::expects_move`].
+    pub expects_move: bool,
+    /// The time and the figure of each picture.
+    pub view: View,
+    /// The current scenario and seed. Without them, nothing runs.
+    pub run: Option<(ScenarioText, u32)>,
+    /// See [`Hint::changes`].
+    pub changes: Vec<EditCommand>,
+    /// With this, each change and each point yields an [`Update::Point`]. The seeds that the next finding will compare run last.
+    pub points: Option<CurveQuery>,
 }
 
 /// The curve points that the simple view lacks.
@@ -88,7 +106,8 @@ impl Goal {
 
 #[derive(Default)]
 pub(super) struct Prefetcher {
-    scenario: String,
+    view: View,
+    scenario: ScenarioText,
     seed: u32,
     goals: VecDeque<Goal>,
     current: Option<(Goal, PlannedRun)>,
@@ -99,21 +118,17 @@ pub(super) struct Prefetcher {
 }
 
 impl Prefetcher {
-    pub(super) fn new(hint: Hint) -> Self {
+    pub(super) fn new(Prefetch { view, run, changes, points, .. }: Prefetch) -> Self {
+        let Some((scenario, seed)) = run else { return Self::default() };
         let picture =
             |(rank, change)| Goal::Picture { change, keeps_recording: rank < KEPT_RECORDINGS };
-        let goals = hint.changes.into_iter().enumerate().map(picture).collect();
-        Self { scenario: hint.scenario, seed: hint.seed, goals, ..Self::default() }
-    }
-
-    /// Adds the points of a curve, and then the seeds that will explain the next move. A hint without a scenario allows neither.
-    pub(super) fn add_points(&mut self, wanted: CurveQuery) {
-        self.curves_of = Some(wanted.run);
-        if !self.scenario.is_empty() {
-            self.goals.extend(wanted.changes.into_iter().map(Goal::Point));
-            let seeds = (1..MAX_SEEDS as u32).map(|offset| self.seed.wrapping_add(offset));
-            self.goals.extend(seeds.map(Goal::Seed));
-        }
+        let mut goals: VecDeque<_> = changes.into_iter().enumerate().map(picture).collect();
+        let curves_of = points.map(|wanted| {
+            goals.extend(wanted.changes.into_iter().map(Goal::Point));
+            goals.extend((1..MAX_SEEDS as u32).map(|offset| Goal::Seed(seed.wrapping_add(offset))));
+            wanted.run
+        });
+        Self { view, scenario, seed, goals, curves_of, ..Self::default() }
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -129,13 +144,12 @@ impl Prefetcher {
     pub(super) fn advance(
         &mut self,
         events: u32,
-        view: &View,
         documents: &Documents,
         store: &mut RunStore,
         updates: &mut VecDeque<Update>,
     ) -> bool {
         let Some((goal, run)) = self.current.take() else {
-            self.current = self.plan_next(view, documents, store, updates);
+            self.current = self.plan_next(documents, store, updates);
             return false;
         };
         self.simulated_events += u64::from(events);
@@ -154,7 +168,7 @@ impl Prefetcher {
             return false;
         };
         if let Goal::Picture { keeps_recording, .. } = goal {
-            stored.draw(view.clone());
+            stored.draw(self.view.clone());
             stored.recorded.take_if(|_| !keeps_recording && !had_recording);
         }
         updates.extend(self.point_update(&goal, stored));
@@ -164,13 +178,12 @@ impl Prefetcher {
     /// Takes the next goal, and plans its run unless that is stored or invalid.
     fn plan_next(
         &mut self,
-        view: &View,
         documents: &Documents,
         store: &mut RunStore,
         updates: &mut VecDeque<Update>,
     ) -> Option<(Goal, PlannedRun)> {
         let goal = self.goals.pop_front()?;
-        let unchanged = documents.read(&self.scenario).ok()?;
+        let unchanged = documents.parse(&self.scenario).ok()?;
         let changed = goal
             .change()
             .map(|change| change.apply_for_seed(&unchanged, self.seed, store))
@@ -179,7 +192,7 @@ impl Prefetcher {
         let document = changed.as_ref().unwrap_or(&unchanged);
         let seed = if let Goal::Seed(seed) = goal { seed } else { self.seed };
         if let Some(stored) = store.get(&RunKey::of(document, seed), Detail::Answers)
-            && goal.is_reached(stored, view)
+            && goal.is_reached(stored, &self.view)
         {
             updates.extend(self.point_update(&goal, stored));
             return None;

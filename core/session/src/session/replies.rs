@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{RecordedRun, StoredRun, View};
+use netsplit_analysis::internal::{StoredRun, View};
 use netsplit_base::summary::{Summary, Verdict};
-use netsplit_base::time::Instant;
+
 use netsplit_engine::plan::Plan;
 use netsplit_engine::simulation::Simulation;
 use netsplit_replay::figures;
-use netsplit_replay::replay::Replay;
+use netsplit_replay::internal::first_picture;
 use netsplit_scenario::evaluation;
 
 use super::{EarlyFrame, Reply, Response};
@@ -52,13 +52,6 @@ fn add_inapplicable_verdicts(summary: &mut Summary) {
     }
 }
 
-pub(super) fn figure(run: u32, recorded: &RecordedRun, id: &str, at: f64) -> Response {
-    let names = recorded.replay().figures();
-    let exists = names.iter().any(|name| name.matches(id));
-    let figure = exists.then(|| recorded.replay().figure(id, Instant::from_secs(at)));
-    Response::Figure { run, names, figure: figure.flatten().map(Box::new) }
-}
-
 /// The picture of an unfinished run, if its simulation has passed the cursor after `events` events and enough work remains.
 pub(super) fn early_frame(
     run: u32,
@@ -71,7 +64,7 @@ pub(super) fn early_frame(
         && progress <= EARLY_FRAME_MAX_PROGRESS
         && events as f64 * (1.0 - progress) >= MIN_REMAINING_EVENTS * progress;
     let prefix = is_useful.then(|| Arc::new(simulation.snapshot()))?;
-    let (frame, figure) = Replay::first_frame_and_figure(plan, &prefix, view.at, &view.figure);
+    let (frame, figure) = first_picture(plan, &prefix, view.at, &view.figure);
     let topology = plan.shape.topology.clone();
     Some(Response::EarlyFrame(Box::new(EarlyFrame { run, topology, frame, figure })))
 }

@@ -1,6 +1,5 @@
-//! Messages between the page and its worker.
+//! The released requests to a session, and its responses.
 
-use netsplit_analysis::internal::RunStore;
 use netsplit_analysis::views::{
     Explanation, LatencyBreakdown, Operations, OperationsQuery, RequestQuery, SpaceTime,
     SpaceTimeQuery,
@@ -15,6 +14,7 @@ use netsplit_model::link::LinkPrefix;
 use netsplit_replay::figures::{Figure, FigureName};
 use serde::{Deserialize, Serialize};
 
+use super::message::Reading;
 use super::{Documents, EditCommand, EditResult, LinkRequest};
 
 /// A request from the browser UI to the Web Worker that runs simulations.
@@ -161,21 +161,7 @@ pub enum ScenarioRequest {
 impl ScenarioRequest {
     /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
-        self.answer_with(documents, &RunStore::default())
-    }
-
-    /// Like [`Self::answer`]. A fault that is aimed at a message looks for that message in the runs of `store`.
-    pub(super) fn answer_with(&self, documents: &Documents, store: &RunStore) -> Response {
-        match self {
-            Self::Amend { intention, scenario, original, seed } => {
-                let amended = intention.execute(scenario, original, *seed, documents, store);
-                Response::Amended(amended.unwrap_or_else(EditResult::Refused))
-            }
-            Self::Link { run, wanted } => Response::Linked {
-                run: *run,
-                stem: wanted.link(documents).ok().map(|link| link.stem()),
-            },
-        }
+        Reading::from(self.clone()).answer(documents)
     }
 }
 

@@ -3,6 +3,7 @@
 use netsplit_analysis::experiment;
 use netsplit_model::replay::Replay;
 use netsplit_replay::internal::drawing::{self, Drawing};
+use netsplit_replay::internal::figure_for;
 use netsplit_session::internal::MessageTiming;
 
 use super::*;
@@ -13,7 +14,7 @@ fn drawing_of(state: &State) -> Drawing {
     let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
     let query = state.figure_query("transaction:transfer");
     let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
-    let figure = Replay::new(run.plan, run.recording).figure(&query, at).unwrap();
+    let figure = figure_for(&Replay::new(run.plan, run.recording), &query, at).unwrap();
     drawing::of(&figure).clone()
 }
 

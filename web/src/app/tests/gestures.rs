@@ -28,7 +28,7 @@ fn blank_design() -> Rc<State> {
 }
 
 fn palette_click(state: &State, kind: &str) -> Action {
-    Action::Edit(Edit::Add { kind: kind.to_owned(), at: Some(state.inspector.insertion_point()) })
+    state.inspector.add_node(kind.to_owned())
 }
 
 fn click_all(state: Rc<State>, kinds: &[&str]) -> Rc<State> {

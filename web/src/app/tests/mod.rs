@@ -21,8 +21,8 @@ use netsplit_base::params::Issue;
 use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
 use netsplit_model::link::{Link, pack};
 use netsplit_model::scenario::{Document, Widget};
-use netsplit_scenario::internal::parse_marked;
 use netsplit_session::editor::Edit;
+use netsplit_session::internal::{Reading, ScenarioText};
 use netsplit_session::session::{Design, Documents, OpenedLink, Response, Source};
 use serde_json::json;
 
@@ -49,9 +49,9 @@ impl SyncWorker for Rc<State> {
 
     fn process_requests(self) -> Self {
         match self.edits.next_request(&self.settings) {
-            Some(request) => {
-                self.after(Action::Received(Box::new(request.answer(&Documents::default()))))
-            }
+            Some(request) => self.after(Action::Received(Box::new(
+                Reading::Edit(request).answer(&Documents::default()),
+            ))),
             None => match race_report(&self) {
                 Some(report) => self.after(Action::Raced(report)),
                 None => self,
@@ -75,7 +75,7 @@ fn compare() -> Action {
 }
 
 fn document_of(design: &Design) -> Document {
-    parse_marked(design.text()).unwrap()
+    ScenarioText::from(design).parse().unwrap()
 }
 
 fn open(link: &Link) -> State {

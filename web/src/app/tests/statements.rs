@@ -12,7 +12,7 @@ use super::worker::open_screen;
 use super::*;
 
 /// A lab whose runs are short enough for many sequences. It has an introduction, an opening, a step with a slider and a step with a race.
-fn short_lab(store: serde_json::Value) -> Document {
+fn short_lab(store: &serde_json::Value) -> Document {
     let lab = json!({
         "v": 1, "title": "Short", "duration": "4s",
         "nodes": {
@@ -106,6 +106,7 @@ fn act(state: Rc<State>, choose: &mut dyn FnMut(usize) -> usize) -> Rc<State> {
 fn check_sequences(seeds: std::ops::Range<u64>) {
     let lagging = json!({ "mode": "leader-follower", "replicas": 3, "reads": "any" });
     let mut labs = [json!({ "kind": "store" }), json!({ "kind": "store", "replication": lagging })]
+        .each_ref()
         .map(short_lab);
     labs[1].set("network.links.db->db", json!({ "latency": "150ms" })).unwrap();
     let open = |address: &str, lab: &Document| {

@@ -34,8 +34,8 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set_control("rate", rate, true));
     let state = moves.into_iter().fold(start_lab(), State::reduce);
-    let first_response =
-        state.edits.next_request(&state.settings).unwrap().answer(&Documents::default());
+    let first_response = Reading::Edit(state.edits.next_request(&state.settings).unwrap())
+        .answer(&Documents::default());
     let state = state.reduce(Action::Received(Box::new(first_response)));
     assert_eq!(control_text(&state, "rate"), "200/s");
     assert_eq!(FieldInput::find(state.edits.field_inputs(), "rate").unwrap().text, "500/s");

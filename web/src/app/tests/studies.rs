@@ -11,7 +11,9 @@ fn a_check_is_current_until_either_design_changes() {
         |state: &State| study.was_started_with(state.design(), state.race.rival_design().as_ref());
     let designs = study.designs();
     assert_eq!(designs.len(), 2);
-    assert!(designs[1].scenario.contains("300/s") && !designs[0].scenario.contains("300/s"));
+    assert!(
+        designs[1].scenario.json.contains("300/s") && !designs[0].scenario.json.contains("300/s")
+    );
     let links = study.links_query().answer(&Documents::default()).unwrap();
     assert!(links[1].contains("rate=300/s"), "{links:?}");
     let has_baseline = links.iter().any(|link| link.contains("baseline"));

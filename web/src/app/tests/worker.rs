@@ -6,7 +6,7 @@ use netsplit_analysis::experiment;
 use netsplit_analysis::internal::measure_causes;
 use netsplit_base::time::Instant;
 use netsplit_model::replay::{Replay, narration};
-use netsplit_replay::internal::{Query as FigureQuery, set_highlight};
+use netsplit_replay::internal::{figure_for, set_highlight};
 use netsplit_scenario::runner::Run;
 use netsplit_session::internal::{Finder, Statement, Update};
 
@@ -122,10 +122,9 @@ fn with_figure(mut state: Rc<State>) -> Rc<State> {
     }
     for is_listed in [false, true] {
         let query = state.figure_query(state.stage().wanted_figure());
-        let is_drawn =
-            is_listed && FigureQuery::parse(&query).id != netsplit_model::figures::DIAGRAM;
-        let figure =
-            is_drawn.then(|| replay.figure(&query, Instant::from_secs(state.playback.cursor())));
+        let is_drawn = is_listed && query.id != netsplit_model::figures::DIAGRAM;
+        let figure = is_drawn
+            .then(|| figure_for(&replay, &query, Instant::from_secs(state.playback.cursor())));
         let (names, figure) = (replay.figures(), figure.flatten().map(Box::new));
         let response = Response::Figure { run: state.runs.shown_id(), names, figure };
         state = state.after(Action::Received(Box::new(response)));

@@ -9,7 +9,7 @@ use netsplit_base::summary::{Line, Summary};
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_model::scenario::{self, Document};
-use netsplit_scenario::internal::{inherit_lab, marked_text, with_units};
+use netsplit_scenario::internal::{inherit_lab, is_lab, with_units};
 use netsplit_session::internal::retimed_link;
 use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
@@ -37,7 +37,7 @@ pub fn run(
     Ok(summary_to_js(&summary.map_err(|issues| scenario_error(&issues))?))
 }
 
-/// Turns the arguments of [`run`] into those of the tools' `diagnose`: a scenario as JSON, a seed and a sampling interval.
+/// Turns the arguments of [`run`] into those of the tools' `diagnose`: a scenario as JSON, whether it is a lab, a seed and a sampling interval.
 ///
 /// # Errors
 /// As for [`run`].
@@ -52,7 +52,12 @@ pub fn resolve_run(
         .and_then(|resolved| experiment::plan(&resolved.0.document).map(|_| resolved));
     let (link, sample) =
         resolved.map_err(|issues| scenario_error(&with_positions(scenario, issues)))?;
-    Ok(Array::of3(&marked_text(&link.document).into(), &link.seed.into(), &sample.into()))
+    Ok(Array::of4(
+        &link.document.text().into(),
+        &is_lab(&link.document).into(),
+        &link.seed.into(),
+        &sample.into(),
+    ))
 }
 
 /// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.

@@ -90,13 +90,13 @@ impl Race {
             }
             (RaceCommand::Open(split), _) => return self.open(split, None, settings),
             (RaceCommand::Fix(fix), _) => {
-                let split = Split::Scenarios([run.0.text().to_owned(), fix.scenario.clone()]);
+                let split = Split::Scenarios([run.0.json(), fix.scenario.clone()]);
                 return self.open(split, Some(fix), settings);
             }
             (RaceCommand::Choose(choice), _) => {
                 let split = Split::Overrides([Vec::new(), vec![choice.setting]]);
                 let mut request = split_request(split, settings);
-                self.home_design().unwrap_or(run.0).text().clone_into(&mut request.scenario);
+                request.scenario = self.home_design().unwrap_or(run.0).scenario();
                 let opening = Opening { request, fix: None, choices: setup.choices };
                 self.opening = Some(Shared::new(opening));
                 return Effects::new();
@@ -185,6 +185,6 @@ impl Race {
 }
 
 fn split_request(split: Split, settings: &Settings) -> SplitRequest {
-    let scenario = settings.design().text().to_owned();
-    SplitRequest { split, scenario, original: settings.defaults().text().to_owned() }
+    let scenario = settings.design().scenario();
+    SplitRequest { split, scenario, original: settings.defaults().scenario() }
 }

@@ -79,7 +79,7 @@ pub struct TradeOffKey {
 impl TradeOffKey {
     pub(crate) fn request(&self) -> TradeOffRequest {
         TradeOffRequest {
-            sides: self.runs.iter().map(|run| (run.design.text().to_owned(), run.seed)).collect(),
+            sides: self.runs.iter().map(|run| (run.design.scenario(), run.seed)).collect(),
             shown: self.shown.clone(),
             events: self.runs.iter().map(|run| run.summary.events).sum(),
         }
@@ -233,8 +233,8 @@ impl Race {
 
     pub(crate) fn lineup_request(&self, settings: &Settings) -> LineupRequest {
         LineupRequest {
-            scenario: settings.design().text().to_owned(),
-            original: settings.defaults().text().to_owned(),
+            scenario: settings.design().scenario(),
+            original: settings.defaults().scenario(),
             seed: settings.seed(),
             sides: self.setup.sides.iter().map(|side| side.definition.clone()).collect(),
             shared: self.setup.is_readers().then(|| self.setup.shared.clone()),

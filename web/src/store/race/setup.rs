@@ -2,7 +2,7 @@
 
 use netsplit_model::internal::View;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Fork, SideDefinition, StepScene};
+use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene};
 use netsplit_session::session::{Design, OpenedLink};
 use serde_json::Value;
 
@@ -91,7 +91,13 @@ impl RaceSetup {
                     .map(|set| (text(&set[0]), text(&set[1])))
                     .collect(),
                 seed: seed.as_u64().map(|seed| seed as u32),
-                fork: fork.is_array().then(|| Fork { base: text(&fork[0]), own: text(&fork[1]) }),
+                fork: fork.is_array().then(|| {
+                    let [base, side] = [0, 1].map(|index| ScenarioText {
+                        json: text(&fork[index]).into(),
+                        is_lab: false,
+                    });
+                    Fork { base, own: side }
+                }),
             };
             setup.fixed.extend(items(fixed).iter().map(text));
             setup.sides.push(SideSetup { id: SideId(id), name: text(name), definition });
@@ -121,7 +127,7 @@ impl RaceSetup {
             return;
         };
         for (side, (design, seed)) in self.sides.iter_mut().zip(runs) {
-            let fork = Fork { base: base.0.text().to_owned(), own: design.text().to_owned() };
+            let fork = Fork { base: base.0.scenario(), own: design.scenario() };
             side.definition = SideDefinition {
                 fork: (side.id != edited).then_some(fork),
                 settings: Vec::new(),
@@ -136,7 +142,7 @@ impl RaceSetup {
     pub(crate) fn open_with(&mut self, design: &Design) {
         let sides = self.sides.iter_mut().filter(|_| self.edited.is_some());
         for fork in sides.filter_map(|side| side.definition.fork.as_mut()) {
-            design.text().clone_into(&mut fork.base);
+            fork.base = design.into();
         }
     }
 

@@ -50,7 +50,7 @@ impl Form {
 /// Renders the search form, followed by the results of the last search.
 #[component]
 pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
-    let scenario = props.design.text().to_owned();
+    let scenario = props.design.json();
     let suggestions = use_query(Some(Variables { scenario })).value;
     let node_ref = use_scroll_into_view(props.study.number, !suggestions.all.is_empty());
     let edited = use_state(|| None::<Request>);

@@ -10,10 +10,10 @@ use netsplit_scenario::internal::{
 };
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
-    Lineup, LineupRequest, OperationChoice, Pair, SplitRequest, TradeOff, TradeOffRequest,
-    fault_domains, operation_choices,
+    Lineup, LineupRequest, LinkedDesigns, OperationChoice, Pair, SplitRequest, TradeOff,
+    TradeOffRequest, fault_domains, operation_choices,
 };
-use netsplit_session::session::{Documents, LinkRequest};
+use netsplit_session::session::Documents;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -391,7 +391,7 @@ impl Query for EqualExcept {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Addresses {
     /// The scenarios.
-    pub links: Vec<LinkRequest>,
+    pub links: Vec<LinkedDesigns>,
     /// The seed for every link.
     pub seed: u32,
 }
@@ -400,7 +400,7 @@ impl Query for Addresses {
     type Answer = Vec<String>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let address = |link_request: &LinkRequest| {
+        let address = |link_request: &LinkedDesigns| {
             Ok(link_request.link(documents)?.stem().address(self.seed, None, &[]))
         };
         self.links.iter().map(address).collect()

@@ -1,7 +1,8 @@
 //! Requests to the simulation worker are grouped by kind into lanes. A lane has at most one request in flight, and queues only the newest request
 //! behind it.
 
-use netsplit_session::session::{Request, Response, ScenarioRequest};
+use netsplit_session::internal::{Message, Reading, RunQuery};
+use netsplit_session::session::Response;
 
 use super::Report;
 
@@ -25,21 +26,28 @@ pub(super) enum Lane {
 impl Lane {
     pub(super) const COUNT: usize = Self::Figure as usize + 1;
 
-    /// Returns a request's lane and run number.
-    pub(super) fn of_request(request: &Request) -> (Self, u32) {
-        match request {
-            Request::Run { run, .. } => (Self::Run, *run),
-            Request::Read(ScenarioRequest::Amend { .. }) => (Self::Edit, 0),
-            Request::Read(ScenarioRequest::Link { run, .. }) => (Self::Link, *run),
-            Request::Frames { run, .. } => (Self::Frames, *run),
-            Request::Step { run, .. } => (Self::Step, *run),
-            Request::Log { run, .. } => (Self::Log, *run),
-            Request::Inspect { run, .. } => (Self::Inspect, *run),
-            Request::Operations { run, .. } => (Self::Operations, *run),
-            Request::SpaceTime { run, .. } => (Self::SpaceTime, *run),
-            Request::Why { run, .. } | Request::Explain { run, .. } => (Self::Breakdown, *run),
-            Request::Write { run, .. } => (Self::Export, *run),
-            Request::Figure { run, .. } => (Self::Figure, *run),
+    /// Returns a request's lane and run number; `None` for a message that needs no response.
+    pub(super) fn of_request(request: &Message) -> Option<(Self, u32)> {
+        Some(match request {
+            Message::Run(request) => (Self::Run, request.run),
+            Message::Move(_) | Message::Read(Reading::Edit(_)) => (Self::Edit, 0),
+            Message::Read(Reading::Link(run, _)) => (Self::Link, *run),
+            Message::Query(run, query) => (Self::of_query(query), *run),
+            _ => return None,
+        })
+    }
+
+    fn of_query(query: &RunQuery) -> Self {
+        match query {
+            RunQuery::Frames(_) => Self::Frames,
+            RunQuery::Step { .. } => Self::Step,
+            RunQuery::Log { .. } => Self::Log,
+            RunQuery::Inspect { .. } => Self::Inspect,
+            RunQuery::Operations(_) => Self::Operations,
+            RunQuery::SpaceTime(_) => Self::SpaceTime,
+            RunQuery::Why(_) | RunQuery::Explain(_) => Self::Breakdown,
+            RunQuery::Write(_) => Self::Export,
+            RunQuery::Figure(_) => Self::Figure,
         }
     }
 
@@ -71,6 +79,6 @@ impl Lane {
 /// The in-flight request and the queued request of one lane.
 #[derive(Default)]
 pub(super) struct LaneState {
-    pub(super) in_flight: Option<Request>,
-    pub(super) queued: Option<Request>,
+    pub(super) in_flight: Option<Message>,
+    pub(super) queued: Option<Message>,
 }

@@ -15,16 +15,15 @@ use js_sys::futures::spawn_local;
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::{CurveQuery, FindingRequest, Move, Update};
-use netsplit_session::session::{Documents, Hint, Request, Response};
-use wasm_bindgen::JsValue;
+use netsplit_session::internal::{Message, Reading, RunRequest, Update};
+use netsplit_session::session::{Documents, Response};
 use web_sys::Worker;
 use yew::Callback;
 
 use super::client::{Client, Event, Failure};
 use crate::browser::download;
 use crate::ui::shared::Shared;
-use codec::{Input, Output, Simulator};
+use codec::{Output, Simulator};
 use lane::{Lane, LaneState};
 
 /// An event that the client reports to the page.
@@ -71,8 +70,6 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 struct SessionState {
     client: Option<Client<Simulator>>,
     lanes: [LaneState; Lane::COUNT],
-    /// The pending move (an edit and its run), until the worker has applied the edit.
-    pending_move: Option<Move>,
     /// The number of the last run that a move started in this worker.
     last_started_run: Option<u32>,
     /// The number of the last completed run. The worker may have discarded the recordings of earlier runs.
@@ -80,7 +77,7 @@ struct SessionState {
     /// Whether the last message sent was a checkpoint request. Any later message makes the checkpoint stale.
     awaits_checkpoint: Cell<bool>,
     /// The checkpoint of the worker that was released.
-    checkpoint: Option<JsValue>,
+    checkpoint: Option<RunRequest>,
     /// The simulated fraction of the worker's run, if that is a long run.
     progress: Option<f64>,
     on_report: Callback<Report>,
@@ -98,7 +95,7 @@ impl SessionClient {
         let client = Self(Rc::new(RefCell::new(SessionState {
             client: None,
             lanes: Default::default(),
-            pending_move: None,
+
             last_started_run: None,
             last_completed_run: None,
             awaits_checkpoint: Cell::default(),
@@ -121,35 +118,21 @@ impl SessionClient {
         let mut state = self.0.borrow_mut();
         state.client = Some(client);
         if let Some(checkpoint) = state.checkpoint.take() {
-            state.send(&Input::Resume(&checkpoint));
+            state.send(&Message::Resume(checkpoint));
         } else {
-            (state.pending_move, state.last_started_run, state.last_completed_run) =
-                (None, None, None);
-        }
-    }
-
-    /// Starts a new worker from the checkpoint, if the previous worker was released.
-    fn resume(&self) {
-        if self.0.borrow().checkpoint.is_some() {
-            self.connect(None);
+            (state.last_started_run, state.last_completed_run) = (None, None);
         }
     }
 
     fn receive(&self, event: Event<Output>) {
         match event {
-            Event::Ready | Event::Progress(Output::Checkpoint(_)) => {}
+            Event::Ready => {}
             Event::Progress(Output::Progress(fraction))
             | Event::Response(Output::Progress(fraction)) => {
                 self.0.borrow().client.as_ref().inspect(|client| client.extend_timeout());
                 long_runs::set_progress(self, fraction);
             }
-            Event::Unneeded => self.0.borrow().send(&Input::Checkpoint),
-            Event::Response(Output::Checkpoint(checkpoint)) => {
-                let mut state = self.0.borrow_mut();
-                if state.awaits_checkpoint.get() {
-                    (state.client, state.checkpoint) = (None, Some(checkpoint));
-                }
-            }
+            Event::Unneeded => self.0.borrow().send(&Message::Checkpoint),
             Event::Progress(Output::Reports(reports))
             | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
@@ -190,49 +173,24 @@ impl SessionClient {
             )));
         }
         for request in pending_lanes.into_iter().filter_map(|lane| lane.queued.or(lane.in_flight)) {
-            self.handle_locally(&request);
+            self.handle_locally(request);
         }
     }
 
     /// Sends or queues a request, replacing any waiting request of the same kind.
-    pub fn request(&self, request: Request) {
-        self.resume();
+    pub fn request(&self, request: impl Into<Message>) {
+        let request = request.into();
         let has_no_worker = || self.0.borrow().client.is_none();
-        if has_no_worker() && !matches!(request, Request::Read(_)) {
+        let is_released = self.0.borrow().checkpoint.is_some();
+        if is_released || has_no_worker() && matches!(request, Message::Run(_) | Message::Query(..))
+        {
             self.connect(None);
         }
         if has_no_worker() {
-            self.handle_locally(&request);
+            self.handle_locally(request);
         } else {
             self.0.borrow_mut().request(request);
         }
-    }
-
-    /// Sends an edit together with the run that follows it. A later request for the same run is ignored.
-    pub fn make_move(&self, request: Move) {
-        self.resume();
-        let mut state = self.0.borrow_mut();
-        let edit = Request::Read(request.edit.clone());
-        if state.client.is_none() {
-            drop(state);
-            return self.handle_locally(&edit);
-        }
-        state.send(&Input::Move(&request));
-        state.lanes[Lane::Edit as usize].in_flight = Some(edit);
-        state.pending_move = Some(request);
-        state.update_watchdog();
-    }
-
-    /// Sends the worker a prefetch hint. With `points`, each prefetched change also yields a point on a slider's curve.
-    pub fn hint(&self, hint: &Hint, points: Option<&CurveQuery>) {
-        self.resume();
-        self.0.borrow().send(&Input::Hint(hint, points));
-    }
-
-    /// Requests the finding of a run: the analysis that explains its result.
-    pub fn find(&self, request: &FindingRequest) {
-        self.resume();
-        self.0.borrow().send(&Input::Find(request));
     }
 
     /// Replaces the callback that receives reports.
@@ -241,20 +199,21 @@ impl SessionClient {
     }
 
     /// Handles a request on the main thread, if it needs no simulation.
-    fn handle_locally(&self, request: &Request) {
-        if let Request::Read(reading) = request {
-            let on_report = self.0.borrow().on_report.clone();
-            on_report.emit(Report::Response(Box::new(reading.answer(&Documents::default()))));
-        }
+    fn handle_locally(&self, request: Message) {
+        let reading = match request {
+            Message::Read(reading) => reading,
+            Message::Move(request) => Reading::Edit(request.edit),
+            _ => return,
+        };
+        let on_report = self.0.borrow().on_report.clone();
+        on_report.emit(Report::Response(Box::new(reading.answer(&Documents::default()))));
     }
 }
 
 impl SessionState {
-    fn send(&self, input: &Input<'_>) {
-        self.awaits_checkpoint.set(matches!(input, Input::Checkpoint));
-        if let Some(client) = &self.client {
-            client.request(&input.encode());
-        }
+    fn send(&self, message: &Message) {
+        self.awaits_checkpoint.set(matches!(message, Message::Checkpoint));
+        self.client.as_ref().inspect(|client| client.request(message));
     }
 
     /// Enables the watchdog while any request is in flight.
@@ -264,15 +223,16 @@ impl SessionState {
         }
     }
 
-    fn request(&mut self, request: Request) {
-        let (lane, run) = Lane::of_request(&request);
+    fn request(&mut self, request: Message) {
+        let Some((lane, run)) = Lane::of_request(&request) else { return self.send(&request) };
         // Drop requests from views that still show an earlier run. The worker might never respond, which would block the lane.
-        let is_outdated = request.recording().is_some() && Some(run) != self.last_completed_run;
+        let is_outdated =
+            matches!(request, Message::Query(..)) && Some(run) != self.last_completed_run;
         if is_outdated || lane == Lane::Run && Some(run) == self.last_started_run {
             return;
         }
         if lane == Lane::Run || self.lanes[lane as usize].in_flight.is_none() {
-            self.send(&Input::Request(&request));
+            self.send(&request);
             self.lanes[lane as usize].in_flight = Some(request);
             self.update_watchdog();
         } else {
@@ -282,33 +242,38 @@ impl SessionState {
 
     /// Frees the report's lane and sends its waiting request.
     fn record(&mut self, report: &Report) {
+        if let Report::Update(Update::Checkpoint(run)) = report
+            && self.awaits_checkpoint.get()
+        {
+            (self.client, self.checkpoint) = (None, Some(run.clone()));
+        }
         let Some((lane, run)) = Lane::of_report(report) else { return };
         match report {
             Report::Ran(_) => {
                 self.last_completed_run = Some(run);
                 // The worker will not respond to requests about the previous run.
-                let reads_recording = |traffic: &&mut LaneState| {
-                    traffic.in_flight.as_ref().and_then(Request::recording).is_some()
-                };
-                self.lanes
-                    .iter_mut()
-                    .filter(reads_recording)
-                    .for_each(|traffic| *traffic = LaneState::default());
+                for lane in &mut self.lanes {
+                    if let Some(Message::Query(..)) = lane.in_flight {
+                        *lane = LaneState::default();
+                    }
+                }
             }
             Report::Response(response) => {
                 if let Response::Amended(amended) = &**response
-                    && let Some(pending @ Move { run, at, .. }) = self.pending_move.take()
-                    && pending.design_to_run(amended).is_some()
+                    && let Some(Message::Move(pending)) = &self.lanes[Lane::Edit as usize].in_flight
+                    && let Some(started) = pending.run_after(amended)
                 {
-                    self.last_started_run = Some(run);
-                    self.lanes[Lane::Run as usize].in_flight =
-                        Some(Request::Run { run, scenario: String::new(), seed: 0, at });
+                    self.last_started_run = Some(started.run);
+                    self.lanes[Lane::Run as usize].in_flight = Some(Message::Run(started));
                 }
             }
             _ => {}
         }
         let lane_state = &mut self.lanes[lane as usize];
-        if lane_state.in_flight.take_if(|request| Lane::of_request(request).1 == run).is_some()
+        if lane_state
+            .in_flight
+            .take_if(|request| Lane::of_request(request) == Some((lane, run)))
+            .is_some()
             && let Some(next) = lane_state.queued.take()
         {
             self.request(next);

@@ -82,22 +82,7 @@ pub fn start_worker() {
 impl Server {
     fn receive(&mut self, message: &JsValue) {
         if let Some(request) = protocol::read(message, "request") {
-            self.session.ask(request);
-        } else if let Some(request) = protocol::read(message, "move") {
-            self.session.make_move(&request);
-        } else if let Some(request) = protocol::read(message, "find") {
-            self.session.find(request);
-        } else if let Some((hint, points)) = protocol::read(message, "hint") {
-            match points {
-                Some(points) => self.session.hint_curves(hint, points),
-                None => self.session.hint(hint),
-            }
-        } else if let Some(checkpoint) = protocol::read(message, "resume") {
-            self.session.resume(checkpoint);
-        } else if protocol::field(message, "checkpoint").is_some()
-            && let Some(checkpoint) = self.session.checkpoint()
-        {
-            server::post("response", &protocol::pack(&checkpoint), &Array::new());
+            self.session.receive(request);
         }
         self.record_work(0.0);
         // Send a cached result immediately.

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::drawing::{self, Drawing, Style};
-use netsplit_replay::internal::{CauseKey, Episode, Focus};
+use netsplit_replay::internal::{CauseKey, Episode, Focus, figure_for};
 use serde::{Deserialize, Serialize};
 
 use super::{Clip, ClipTiming, episode_time_range};
@@ -172,7 +172,7 @@ impl WitnessPicker<'_> {
         let query = clip.query(self.figure, clip.still, false);
         if !has_callouts {
             rest.callouts = Callouts::Hidden;
-        } else if let Some(figure) = self.replay.figure(&query, still) {
+        } else if let Some(figure) = figure_for(self.replay, &query, still) {
             rest.callouts = Callouts::OnTopic(Topic::of(drawing::of(&figure)), narrated);
         }
         Clip { rest: Some(rest), ..clip }

@@ -33,9 +33,10 @@ fn scenario_with(path: &str, value: Value) -> Value {
 }
 
 fn edited_design(before: &Value, intention: &EditCommand) -> Result<Design, Issues> {
-    let text = before.to_string();
-    let amended =
-        intention.execute(&text, &text, 1, &Documents::default(), &RunStore::default())?;
+    let text = ScenarioText::from_released(&before.to_string());
+    let command = edit_command::Command::Scenario(intention.clone());
+    let amended = EditRequest { command, scenario: text.clone(), original: text, seed: 1 }
+        .execute(&Documents::default(), &RunStore::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 

@@ -2,13 +2,13 @@
 
 use netsplit_analysis::experiment;
 use netsplit_model::presets;
-use netsplit_scenario::internal::marked_text;
+
 use netsplit_scenario::scenario::Document;
 
 use super::*;
 use crate::internal::{
-    CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move, PageSession,
-    Point, Update,
+    Command, CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move,
+    PageSession, Point, Update,
 };
 use crate::session::curves::evaluate_document;
 
@@ -21,18 +21,26 @@ fn lab_with_rate(rate: &str) -> Document {
 }
 
 fn move_slider(session: &mut Session, from: &str, to: &str) {
-    session.make_move(&Move {
-        edit: ScenarioRequest::Amend {
-            intention: set_rate(to),
-            scenario: marked_text(&lab_with_rate(from)),
-            original: marked_text(&lab_with_rate(from)),
+    let scenario = ScenarioText::from(&lab_with_rate(from));
+    session.receive(Message::Move(Move {
+        edit: EditRequest {
+            command: Command::Scenario(set_rate(to)),
+            scenario: scenario.clone(),
+            original: scenario.clone(),
             seed: 1,
         },
-        current: marked_text(&lab_with_rate(from)),
+        current: scenario,
         run: 2,
-        at: 10.0,
-        takes_any_picture: false,
-    });
+        view: View { at: Instant::from_secs(10.0), ..View::default() },
+    }));
+}
+
+fn checkpoint(session: &mut Session) -> Option<RunRequest> {
+    session.receive(Message::Checkpoint);
+    let Update::Checkpoint(request) = session.next_update()? else {
+        panic!("expected a checkpoint")
+    };
+    Some(request)
 }
 
 fn drain_updates(session: &mut Session) -> Vec<Update> {
@@ -60,9 +68,9 @@ fn a_resumed_session_has_the_frames_of_the_last_move() {
     let mut resumed = Session::new();
     request_run(&mut session, 1, "10/s");
     move_slider(&mut session, "20/s", "30/s");
-    assert_eq!(session.checkpoint(), None);
+    assert_eq!(checkpoint(&mut session), None);
     while !matches!(next_response(&mut session), Response::Ran { .. }) {}
-    resumed.resume(session.checkpoint().unwrap());
+    resumed.receive(Message::Resume(checkpoint(&mut session).unwrap()));
     let [expected, actual] = [session, resumed].map(|mut session| {
         session.ask(Request::Frames { run: 2, at: vec![1.0, 12.5] });
         next_response(&mut session)
@@ -85,13 +93,12 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
     let mut session = Session::new();
     // The second round comes from the cache.
     for run in [1, 2] {
-        let hint = Hint {
-            scenario: marked_text(&lab_with_rate("20/s")),
-            seed: 7,
-            changes: [set_rate(rates[0])].into(),
-            ..Hint::default()
-        };
-        session.hint_curves(hint, CurveQuery { run, changes: vec![set_rate(rates[1])] });
+        session.receive(Message::Prefetch(Prefetch {
+            run: Some(((&lab_with_rate("20/s")).into(), 7)),
+            changes: vec![set_rate(rates[0])],
+            points: Some(CurveQuery { run, changes: vec![set_rate(rates[1])] }),
+            ..Prefetch::default()
+        }));
         let expected = rates.map(|rate| Update::Point {
             run,
             control: "rate".to_owned(),
@@ -118,10 +125,16 @@ fn show_rate(
     rate: u32,
 ) -> (Finding, [u32; 2]) {
     let first_count = session.simulation_count();
-    let text = |rate: u32| lab_with_rate(&format!("{rate}/s")).text();
-    session.ask(Request::Run { run, scenario: text(rate), seed: 1, at: 0.0 });
+    let text =
+        |rate: u32| ScenarioText { is_lab: false, ..(&lab_with_rate(&format!("{rate}/s"))).into() };
+    session.receive(Message::Run(RunRequest {
+        run,
+        scenario: text(rate),
+        seed: 1,
+        view: View::default(),
+    }));
     next_response(session);
-    session.find(FindingRequest {
+    session.receive(Message::Find(FindingRequest {
         key: FindingKey {
             run,
             before: before.map(|_| run - 1),
@@ -130,15 +143,18 @@ fn show_rate(
         },
         run: (text(rate), 1),
         before: before.map(|rate| (text(rate), 1)),
-    });
+    }));
     let Some(Update::Found(found)) = drain_updates(session).pop() else {
         panic!("expected a finding");
     };
     let until_finding = session.simulation_count() - first_count;
     let neighbours = [rate + 1, rate + 2, rate + 3].map(|rate| set_rate(&format!("{rate}/s")));
-    let hint =
-        Hint { scenario: text(rate), seed: 1, changes: neighbours.into(), ..Hint::default() };
-    session.hint_curves(hint, CurveQuery { run, changes: Vec::new() });
+    session.receive(Message::Prefetch(Prefetch {
+        run: Some((text(rate), 1)),
+        changes: neighbours.into(),
+        points: Some(CurveQuery { run, changes: Vec::new() }),
+        ..Prefetch::default()
+    }));
     drain_updates(session);
     (found.1, [until_finding, session.simulation_count() - first_count])
 }
@@ -165,15 +181,50 @@ fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
 #[test]
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
-    let run = (marked_text(&lab_with_rate("20/s")), 1);
-    session.ask(crate::session::Request::Run { run: 2, scenario: run.0.clone(), seed: 1, at: 0.0 });
+    let run = (ScenarioText::from(&lab_with_rate("20/s")), 1);
+    session.ask(crate::session::Request::Run {
+        run: 2,
+        scenario: run.0.to_released(),
+        seed: 1,
+        at: 0.0,
+    });
     let key =
         FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };
     while session.work(u32::MAX).is_none() {}
-    session.find(FindingRequest { key: key.clone(), before: Some(run.clone()), run });
+    session.receive(Message::Find(FindingRequest {
+        key: key.clone(),
+        before: Some(run.clone()),
+        run,
+    }));
     let [Update::Found(finding)] = &drain_updates(&mut session)[..] else {
         panic!("expected one finding");
     };
     assert_eq!(finding.0, key);
     assert!(finding.1.says.starts_with("Nothing changes:"), "{finding:?}");
+}
+
+#[test]
+fn a_run_has_its_own_figure_whatever_was_requested_before() {
+    let mut session = Session::new();
+    session.ask(Request::Figure { run: 0, at: 0.0, id: "system".to_owned() });
+    let view = View { at: Instant::from_secs(1.0), figure: "queue".into() };
+    session.receive(Message::Run(RunRequest {
+        run: 1,
+        scenario: (&lab_with_rate("5/s")).into(),
+        seed: 1,
+        view,
+    }));
+    let Response::Figure { figure: Some(figure), .. } = next_response(&mut session) else {
+        panic!("expected a figure")
+    };
+    assert!(figure.name.matches("queue"));
+}
+
+#[test]
+fn a_lab_stays_one_in_a_released_request() {
+    let lab = presets::first().document();
+    let design = Design::of(&lab, &lab).unwrap();
+    let request = Request::Run { run: 1, scenario: design.text().to_owned(), seed: 1, at: 0.0 };
+    let Message::Run(run) = request.into() else { panic!("expected a run") };
+    assert_eq!(run.scenario, ScenarioText { json: lab.text().into(), is_lab: true });
 }

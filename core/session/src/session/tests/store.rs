@@ -78,7 +78,7 @@ fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
     let mut session = Session::new();
     let mut is_hit = |rate, seed, at, figure: &str| {
         let hits = session.counters().hits;
-        figure.clone_into(&mut session.view.figure);
+        session.last_figure = figure.into();
         session.ask(Request::Run { run: 1, scenario: scenario_with_rate(rate), seed, at });
         while !matches!(next_response(&mut session), Response::Ran { .. }) {}
         session.counters().hits > hits

@@ -1,0 +1,50 @@
+//! A scenario as it travels between the page and its workers.
+
+use std::sync::Arc;
+
+use netsplit_base::params::Issues;
+use serde::{Deserialize, Serialize};
+
+use super::Document;
+use super::built_in::{as_lab, is_lab};
+
+/// Ends the text of a lab in a packed link or a released request, which have no field for its origin. It is JSON whitespace, so every other
+/// reader gets a plain copy.
+const RELEASED_LAB_MARK: &str = "\t";
+
+/// An unparsed scenario with its origin.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct ScenarioText {
+    /// The scenario as JSON.
+    pub json: Arc<str>,
+    /// True for a built-in lab, with no changes but those that it offers.
+    pub is_lab: bool,
+}
+
+impl ScenarioText {
+    /// Reads the scenario of a packed link or a released request.
+    pub fn from_released(text: &str) -> Self {
+        let of_lab = text.strip_suffix(RELEASED_LAB_MARK);
+        Self { json: of_lab.unwrap_or(text).into(), is_lab: of_lab.is_some() }
+    }
+
+    /// The text that a packed link or a released request takes.
+    pub fn to_released(&self) -> String {
+        [&*self.json, if self.is_lab { RELEASED_LAB_MARK } else { "" }].concat()
+    }
+
+    /// Parses the scenario.
+    ///
+    /// # Errors
+    /// Those of [`Document::parse`].
+    pub fn parse(&self) -> Result<Document, Issues> {
+        let document = Document::parse(&self.json)?;
+        Ok(if self.is_lab { as_lab(document) } else { document })
+    }
+}
+
+impl From<&Document> for ScenarioText {
+    fn from(document: &Document) -> Self {
+        Self { json: document.text().into(), is_lab: is_lab(document) }
+    }
+}

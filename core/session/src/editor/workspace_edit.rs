@@ -1,0 +1,22 @@
+//! The edits of the diagram that only the workspace makes.
+
+use serde::{Deserialize, Serialize};
+
+/// An edit of the diagram beyond the released [`Edit`](super::Edit).
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum WorkspaceEdit {
+    /// Adds a node at a place that the editor chooses.
+    AddNear {
+        /// The node kind.
+        kind: String,
+        /// The node that was added last.
+        previous: Option<String>,
+    },
+    /// Derives a node's key from the label that the user has finished typing.
+    DeriveKey {
+        /// The node.
+        node: String,
+        /// Its label before that.
+        previous_label: String,
+    },
+}
