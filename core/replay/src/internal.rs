@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::frame::Frame;
+use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -50,9 +51,13 @@ pub fn occurrence(
     replay.occurrence(id, example)
 }
 
-/// Gives a replay the causes that its figures may name, unless it has them already.
-pub fn set_causes(replay: &crate::replay::Replay, measure: &dyn Fn() -> Vec<RequestCause>) {
-    replay.set_causes(measure);
+/// Gives a replay the failed checks and the causes that its figures may name, unless it has them already.
+pub fn set_causes(
+    replay: &crate::replay::Replay,
+    summary: &Summary,
+    measure: &dyn Fn() -> Vec<RequestCause>,
+) {
+    replay.set_causes(summary, measure);
 }
 
 /// Gives a replay the diagnosis that its figures show, unless it has one already. This must follow [`set_causes`].

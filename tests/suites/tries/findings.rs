@@ -4,7 +4,7 @@ use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
-use netsplit_core::internal::replay::figure_for;
+use netsplit_core::internal::replay::{Focus, Query, figure_for};
 use netsplit_core::internal::scenario::Lesson;
 use netsplit_core::internal::session::{
     Finder, Finding, FindingOptions, opening_metrics, step_comparison, step_rival, worst_run,
@@ -455,5 +455,37 @@ fn three_phase_commit_blames_the_isolated_participant() {
             finding.says.contains(&format!("{isolated} decides without the coordinator")),
             "{finding:?}"
         );
+    }
+}
+
+#[test]
+fn no_figure_reports_the_success_of_a_request_that_violates_a_check() {
+    let document = Document::from_value(json!({
+        "v": 1, "duration": "6s",
+        "nodes": {
+            "writer": { "kind": "client" },
+            "readers": { "kind": "client" },
+            "db": { "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "read": 2, "write": 2 } },
+        },
+        "network": { "latency": "uniform(1ms, 10ms)", "links": { "db->db": { "transport": "datagram", "kinds": { "write": "uniform(200ms, 400ms)" } } } },
+        "workload": {
+            "writer": { "loop": "closed", "to": "db", "users": 1, "think_time": "1s", "mix": { "reads": "0%", "keys": 1 } },
+            "readers": { "loop": "closed", "to": "db", "users": 1, "think_time": "20ms", "mix": { "reads": "100%", "keys": 1 } },
+        },
+        "slos": ["linearizable"],
+    })).unwrap();
+    let run = labs::run(&document, 1);
+    let opening = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
+    assert_eq!(opening.figure, "replicas:db");
+    let evidence = run.summary.verdict("linearizable").unwrap().evidence.as_ref().unwrap();
+    let request = *evidence.requests.last().unwrap();
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    measure_causes(&replay, &run);
+    for id in ["replicas", "request", "system"] {
+        let query = Query::following(id, Focus::request(&run.recording, request));
+        let end = run.recording.operations[request as usize].completed;
+        let figure = figure_for(&replay, &query, end).unwrap();
+        let callout = &drawing::of(&figure).callout;
+        assert_eq!(callout.style, Style::Bad, "{id}: {}", callout.text);
     }
 }

@@ -74,8 +74,7 @@ fn watch(replay: &Replay, finding: &Finding) -> Watched {
     let mut texts = Vec::new();
     for at in times.chain([clip.still]) {
         let query = clip.query(&finding.figure, at, true);
-        let figure =
-            figure_for(&replay, &query, Instant::from_secs(at)).expect("the page's figure");
+        let figure = figure_for(replay, &query, Instant::from_secs(at)).expect("the page's figure");
         let drawn = drawing::of(&figure);
         watched.is_moving |= first.get_or_insert_with(|| drawn.clone()) != drawn;
         watched.has_activity |= !drawn.tokens.is_empty() || 0.0 < drawn.now && drawn.now < 1.0;

@@ -4,11 +4,13 @@
 
 mod key;
 mod state;
+pub(super) mod violation;
 
 use std::sync::OnceLock;
 
 use netsplit_base::params::capitalize;
 use netsplit_base::sort;
+use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -21,6 +23,7 @@ use super::architecture::highlight::Highlight;
 use super::cursor::{Cursor, playback_second};
 use super::request::call_tree::Outage;
 pub use key::CauseKey;
+use violation::Violation;
 
 /// The cause of a harm to one request.
 #[derive(Clone, Copy, Debug)]
@@ -44,6 +47,7 @@ impl RequestCause {
             Harm::LostEvents => "Event lost",
             Harm::LostWrites => "Acknowledged write lost",
             Harm::StaleReads | Harm::StaleResponses => "Stale read",
+            Harm::ReadInversions => "Read inversion",
             _ => return None,
         };
         Some(effect_with_cause(plan, effect, Some(self.cause)))
@@ -56,6 +60,7 @@ pub(crate) struct CauseIndex {
     /// Sorted by harm, then by time.
     by_time: Vec<RequestCause>,
     by_request: Vec<RequestCause>,
+    violations: Vec<Violation>,
     /// The leaderless periods of each store, if a cause depends on them.
     vacancies: Vec<(u32, Vec<VacantPeriod>)>,
     /// The diagnosis of a custom design.
@@ -63,7 +68,12 @@ pub(crate) struct CauseIndex {
 }
 
 impl CauseIndex {
-    pub(crate) fn new(plan: &Plan, recording: &Recording, mut causes: Vec<RequestCause>) -> Self {
+    pub(crate) fn new(
+        plan: &Plan,
+        recording: &Recording,
+        summary: &Summary,
+        mut causes: Vec<RequestCause>,
+    ) -> Self {
         let mut has_vacancy = false;
         for known in &mut causes {
             has_vacancy |= matches!(known.cause.mechanism.delay(), Some(Delay::Leaderless(_)));
@@ -80,6 +90,7 @@ impl CauseIndex {
         Self {
             by_time: causes,
             by_request,
+            violations: Violation::all(summary),
             highlight: OnceLock::new(),
             vacancies: if has_vacancy {
                 vacancies(&EvaluationContext::new(plan, recording))

@@ -293,6 +293,7 @@ impl Figures {
                 lane.name.style = system::cards::fault_status(moment, process as u32).0.style;
             }
         }
+        causes::violation::overrule_success(&cursor, &mut drawing);
         harmless::mute(&cursor, &mut drawing);
         // Lanes follow one operation, which need not be the one that the body describes.
         if description.is_empty() || !(drawing.lanes.is_empty() || matches!(body, Body::Request(_)))

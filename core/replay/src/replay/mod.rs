@@ -15,6 +15,7 @@ use std::sync::{Arc, OnceLock};
 
 use netsplit_base::frame::{Frame, InFlightMessage, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, StateTable, Tone};
+use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
 use netsplit_engine::kernel::Conditions;
@@ -155,9 +156,10 @@ impl Replay {
         Some(if drawn == at { figure } else { figure.standing_for(at) })
     }
 
-    pub(crate) fn set_causes(&self, measure: &dyn Fn() -> Vec<RequestCause>) {
-        self.request_causes
-            .get_or_init(|| Arc::new(CauseIndex::new(&self.plan, &self.recording, measure())));
+    pub(crate) fn set_causes(&self, summary: &Summary, measure: &dyn Fn() -> Vec<RequestCause>) {
+        self.request_causes.get_or_init(|| {
+            Arc::new(CauseIndex::new(&self.plan, &self.recording, summary, measure()))
+        });
     }
 
     pub(crate) fn set_highlight(&self, highlight: &Highlight) {

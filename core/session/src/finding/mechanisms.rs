@@ -96,13 +96,9 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
     Some(match mechanism {
         M::LaggingProjection => &["log"],
         M::Vetoed | M::PresumedAbort | M::UnilateralDecision => &["transaction"],
-        M::StaleHolder
-        | M::Fenced
-        | M::Deadlock
-        | M::LostUpdate
-        | M::WriteSkew
-        | M::PartialWrite => &["request"],
+        M::StaleHolder | M::Fenced | M::Deadlock | M::LostUpdate | M::WriteSkew => &["request"],
         M::Minority
+        | M::PartialWrite
         | M::ReplicaDown
         | M::DisjointQuorums
         | M::LaggingReplica

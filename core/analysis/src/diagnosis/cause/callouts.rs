@@ -9,7 +9,7 @@ use netsplit_scenario::runner::Run;
 use super::change::{Profile, Profiler};
 
 /// The harms that figures show.
-const HARMS: [Harm; 10] = [
+const HARMS: [Harm; 11] = [
     Harm::LostEvents,
     Harm::Failures,
     Harm::Fallbacks,
@@ -20,12 +20,13 @@ const HARMS: [Harm; 10] = [
     Harm::UnpublishedRows,
     Harm::PhantomEvents,
     Harm::Backlog,
+    Harm::ReadInversions,
 ];
 
 impl Profile {
     /// Adds this run's causes to the figures of its replay.
     pub fn annotate(&self, replay: &Replay) {
-        set_causes(replay, &|| self.request_causes());
+        set_causes(replay, self.summary(), &|| self.request_causes());
     }
 
     fn request_causes(&self) -> Vec<RequestCause> {
@@ -50,11 +51,11 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
     if run.recording.truncated.is_some() || run.recording.sampled > 0 {
         return;
     }
-    set_causes(replay, &|| {
+    set_causes(replay, &run.summary, &|| {
         let recording = &run.recording;
         let facts = EvaluationContext::new(&run.plan, &run.recording);
         let is_needed = HARMS.iter().any(|harm| {
-            harm.metric().is_some_and(|id| run.summary.metric(id).is_some())
+            harm.metric().is_none_or(|id| run.summary.metric(id).is_some())
                 && !harm.parts(&facts).is_empty()
         });
         recording.seed().filter(|_| is_needed).map_or_else(Vec::new, |seed| {
