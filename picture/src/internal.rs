@@ -1,7 +1,8 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 use netsplit_base::frame::Frame;
-use netsplit_replay::internal::{Highlight, Query};
+use netsplit_base::topology::Topology;
+use netsplit_replay::internal::{Blueprint, Highlight, Query};
 use netsplit_session::internal::Finding;
 
 use netsplit_replay::figures::Figure;
@@ -19,8 +20,9 @@ pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Draw
     Drawn { scene, nodes: Vec::new(), subject }
 }
 
-/// Makes a diagram show the values of its parts' sliders.
-pub fn with_tags(mut diagram: Diagram, tags: Vec<Tag>) -> Diagram {
+/// The diagram of a design, with its labels and the values of its parts' sliders.
+pub fn design_diagram(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Diagram {
+    let mut diagram = Diagram::new(topology, { blueprint }.latency_texts());
     diagram.tags = tags;
     diagram
 }

@@ -10,6 +10,9 @@ use netsplit_engine::recording::Recording;
 
 use crate::figures::Figure;
 
+pub use crate::figures::architecture::blueprint::{
+    Blueprint, DesignPart, LabelChange, PHRASE_SEPARATOR, StepId, label_text,
+};
 pub use crate::figures::architecture::highlight::{DiagnosedFault, Highlight};
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
@@ -67,6 +70,7 @@ pub fn set_highlight(replay: &crate::replay::Replay, highlight: &Highlight) {
 
 /// What a figure draws.
 pub mod drawing {
+    pub use crate::figures::design::*;
     pub use crate::figures::drawing::*;
     pub use crate::figures::traffic::Transit;
 }

@@ -21,6 +21,7 @@ pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
 pub use crate::scenario::built_in::{as_lab, inherit_lab, is_lab};
+pub use crate::scenario::call::policy_phrases;
 pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
@@ -33,6 +34,7 @@ pub use crate::scenario::needs::{inactive_parameters, inactive_parameters_in};
 pub use crate::scenario::part_slider::{
     PartSetting, PartSlider, differing_sliders, fault_values, remove_sliders,
 };
+pub use crate::scenario::phrase::{Phrase, Role, StepRole, Wording};
 pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, opening_text, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 pub use crate::scenario::scenario_text::ScenarioText;
@@ -90,4 +92,9 @@ pub fn raised_sliders(plan: &netsplit_engine::plan::Plan) -> Vec<(PartSlider, f6
 /// True if the plan was built from a user's scenario, not from a lab or in code.
 pub fn is_custom_design(plan: &netsplit_engine::plan::Plan) -> bool {
     crate::assumptions::document_of(plan).is_some()
+}
+
+/// The user's scenario that a plan was built from; `None` unless [`is_custom_design`].
+pub fn custom_document(plan: &netsplit_engine::plan::Plan) -> Option<&crate::scenario::Document> {
+    crate::assumptions::document_of(plan)
 }

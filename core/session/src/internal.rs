@@ -44,9 +44,9 @@ pub use crate::session::moves::{Move, PageSession, Update};
 pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, is_immune,
-    is_slider, named_controls, opening_controls, opening_statement, question, raised_part_sliders,
-    region_latencies, simple_figure, slider_paths,
+    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, blueprint, default_controls, default_metrics,
+    is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
+    raised_part_sliders, simple_figure, slider_paths,
 };
 pub use crate::session::slow_motion::REST_SECONDS;
 pub use crate::session::steps::{StepScene, step_rival};

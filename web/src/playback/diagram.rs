@@ -7,11 +7,11 @@ use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_base::topology::Topology;
 use netsplit_picture::diagram::{Marks, Selected};
-use netsplit_picture::internal::{Diagram as Arranged, Sheet, draw_adjusted, with_tags};
+use netsplit_picture::internal::{Diagram as Arranged, Sheet, design_diagram, draw_adjusted};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::Drawing;
 use netsplit_replay::internal::{Continuity, Gesture, Highlight};
-use netsplit_session::internal::region_latencies;
+use netsplit_session::internal::blueprint;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -84,12 +84,9 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
 #[hook]
 pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged> {
     let tags = FaultList::of(design).tags(topology);
-    use_memo(
-        (topology.clone(), region_latencies(design).to_vec(), tags),
-        |(topology, latencies, tags)| {
-            with_tags(Arranged::new(topology.clone(), latencies.clone()), tags.clone())
-        },
-    )
+    use_memo((topology.clone(), blueprint(design).clone(), tags), |(topology, blueprint, tags)| {
+        design_diagram(topology.clone(), blueprint.clone(), tags.clone())
+    })
 }
 
 /// The processes involved in any verdict's evidence at time `at`.

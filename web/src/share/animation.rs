@@ -10,12 +10,12 @@ use netsplit_base::time::Instant;
 use netsplit_model::figures::Figure;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::{FOOTER_HEIGHT, with_timestamp};
-use netsplit_picture::internal::{Collage, Diagram, Sheet, draw_diagnosed, draw_figure, with_tags};
+use netsplit_picture::internal::{Collage, Sheet, design_diagram, draw_diagnosed, draw_figure};
 use netsplit_picture::scene::Scene;
 use netsplit_replay::internal::{Highlight, Query, drawing, on_shared_axis};
 use netsplit_session::internal::{
     Clip, FindingKey, FindingOptions, FindingRequest, Message, PictureView, RunQuery, RunRequest,
-    Update, region_latencies,
+    Update, blueprint,
 };
 use netsplit_session::session::{Design, Request, Response, SpeedProfile};
 use web_sys::Blob;
@@ -204,9 +204,11 @@ impl ExportJob {
             _ if !self.awaits_picture.take() => return,
             Response::Frames { frames, .. } => {
                 let topology = &side.summary.topology;
-                let diagram =
-                    Diagram::new(topology.clone(), region_latencies(&side.design).to_vec());
-                let diagram = with_tags(diagram, FaultList::of(&side.design).tags(topology));
+                let diagram = design_diagram(
+                    topology.clone(),
+                    blueprint(&side.design).clone(),
+                    FaultList::of(&side.design).tags(topology),
+                );
                 let sheet = self.sheet(side);
                 let highlight = self.highlight.borrow();
                 for frame in &frames {

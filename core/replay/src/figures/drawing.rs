@@ -13,6 +13,7 @@ use super::axis::Axis;
 use super::causes::CauseKey;
 use super::consensus::outage_label;
 use super::cursor::Focus;
+use super::design::{CallDesign, DesignView, NodeDesign};
 use super::example::{Example, Partner};
 use super::history::ProcessState;
 pub use super::message::{Delivery, Message};
@@ -101,6 +102,9 @@ pub struct Drawing {
     ///
     /// A server has one row, its log, and three notes: its term, a note on its role and a note on its log.
     pub is_cluster: bool,
+    /// Set if the cards and wires state a design, with one card per node. Otherwise they show the inside of a mechanism.
+    #[serde(default)]
+    pub design: Option<DesignView>,
     pub logs: LogTable,
     pub wires: Vec<Wire>,
     #[serde(default)]
@@ -174,6 +178,9 @@ pub struct Cell {
     pub column: u32,
     /// Bands run along the flow, side by side. The band after that of the last zone spans them all.
     pub band: u32,
+    /// The number of further bands that the card of a design spans.
+    #[serde(default)]
+    pub extra_bands: u32,
     /// The index of the node's zone in [`Drawing::zones`].
     pub zone: u32,
     /// The number of cards to leave room for; 0 for a passage.
@@ -221,6 +228,8 @@ pub struct Card {
     pub notes: Vec<Label>,
     /// The remaining part of a timer, such as a TTL or an election timeout.
     pub timer: Option<f64>,
+    #[serde(default)]
+    pub design: NodeDesign,
 }
 
 /// One line of a card's content.
@@ -292,6 +301,8 @@ pub struct Wire {
     /// The room that the call's policies need, even while they have nothing to show.
     pub gate_room: GateRoom,
     pub gate: Option<Gate>,
+    #[serde(default)]
+    pub design: CallDesign,
 }
 
 /// How prominently a wire is drawn.
@@ -364,6 +375,9 @@ pub struct Token {
     pub callee: Option<u32>,
     /// The first distinguishing letter of the callee's name, if requests are marked by callee.
     pub initial: String,
+    /// On a wire of a design: the band of the replica that is called.
+    #[serde(default)]
+    pub band: Option<u32>,
     /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
     pub message: Option<Message>,

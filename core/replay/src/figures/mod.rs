@@ -10,6 +10,7 @@ pub(crate) mod causes;
 pub mod consensus;
 pub(crate) mod continuity;
 pub(crate) mod cursor;
+pub(crate) mod design;
 pub(crate) mod drawing;
 pub(crate) mod episode;
 pub(crate) mod example;

@@ -13,6 +13,7 @@ use netsplit_machines::traffic::{self, CoDelSettings, PoolSettings};
 use serde_json::Value;
 
 pub use super::shared::SharedFields;
+use crate::scenario::phrase::{Phrase, Role};
 use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
 
 #[doc(hidden)]
@@ -389,6 +390,12 @@ pub trait NodeKind: SharedFields {
 
     /// The node's subtitle in the diagram. `processes` is the text to start it with, such as `3 replicas, `, and may be empty.
     fn detail(&self, processes: &str) -> String;
+
+    /// The words on the node's card in the architecture diagram.
+    #[doc(hidden)]
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        Role::of(Phrase::list(&self.detail("")))
+    }
 
     /// The nodes that this node calls.
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {

@@ -1,8 +1,9 @@
 //! Calls between nodes, and their policies.
 
-use netsplit_base::params::{Bytes, Ratio, choices, declare};
+use netsplit_base::params::{Bytes, Ratio, choices, counted, declare};
 use netsplit_base::time::Span;
 
+use super::phrase::Phrase;
 use super::{HealthCheck, Limit};
 use crate::policies::breaker::params::Breaker;
 use crate::policies::bulkhead::params::Bulkhead;
@@ -323,6 +324,48 @@ impl Default for Call {
     fn default() -> Self {
         super::defaults()
     }
+}
+
+/// The label of a call in the architecture diagram: its timeout, attempts and breaker, and then its other policies. Defaults say nothing.
+pub fn policy_phrases(call: &Call) -> Vec<Phrase> {
+    let word = |is_set: bool, text: &str| is_set.then(|| Phrase::new(text));
+    let size = |name: &str, count: u32| Phrase::number(name, count.into(), 2, "");
+    let retry = &call.retry;
+    let retries = retry.attempts > 1;
+    let attempts = |noun| Phrase::number("", retry.attempts.into(), 1, noun);
+    let has_budget = retry.budget.is_some() || retry.tokens.is_some() || retry.active.is_some();
+    let policies = [
+        retries.then(|| attempts(" attempts").or_short(attempts(" tries"))),
+        word(call.breaker.is_some(), "breaker"),
+        word(retries && retry.backoff != Growth::None, "backoff"),
+        word(retries && retry.jitter != Jitter::None, "jitter"),
+        word(retries && has_budget, "retry budget"),
+        call.deadline.map(|deadline| Phrase::duration("", deadline, " deadline")),
+        word(call.propagate, "deadline propagation"),
+        word(call.cancel, "cancellation"),
+        word(call.hedge.is_some(), "hedging"),
+        call.limit.as_ref().map(Limit::phrase),
+        call.bulkhead.as_ref().map(|bulkhead| size("bulkhead ", bulkhead.permits)),
+        call.connections.as_ref().map(|pool| {
+            if pool.reuse { size("pool ", pool.size) } else { Phrase::new("no keep-alive") }
+        }),
+        word(call.reconnect.is_some(), "reconnect"),
+        word(call.dns.is_some(), "DNS cache"),
+        word(call.eject.is_some(), "outlier detection"),
+        word(call.health_check.is_some(), "health checks"),
+        word(call.discovery.is_some(), "discovery"),
+        word(call.fallback != Fallback::None, "fallback"),
+        word(call.balance != Balance::RoundRobin, call.balance.word()),
+        word(call.backups > 0, &counted(call.backups, "backup")),
+    ];
+    let mut phrases: Vec<_> = policies.into_iter().flatten().collect();
+    if let Some(timeout) = call.timeout {
+        // A duration on its own would read as a latency.
+        let noun = if phrases.is_empty() { " timeout" } else { "" };
+        let phrase = |noun| Phrase::duration("", timeout, noun);
+        phrases.insert(0, phrase(noun).or_short(phrase("")));
+    }
+    phrases
 }
 
 impl Retry {

@@ -3,6 +3,8 @@
 use netsplit_base::params::{Rate, declare, tagged};
 use netsplit_base::time::Span;
 
+use super::phrase::Phrase;
+
 tagged! {
     /// The algorithm that limits the request rate or concurrency.
     pub enum Limit by "by" {
@@ -80,5 +82,21 @@ declare! {
         multiplier: f64 = 2.0, in 1.0..=100.0;
         /// Time window over which adaptive throttling counts total and accepted requests.
         window: Span = Span::from_millis(120_000), in 0.1..=3600.0;
+    }
+}
+
+impl Limit {
+    /// The limit in the architecture diagram.
+    pub(crate) fn phrase(&self) -> Phrase {
+        let rate = match self {
+            Self::TokenBucket(TokenBucket { rate, .. })
+            | Self::LeakyBucket(LeakyBucket { rate, .. }) => rate.0,
+            Self::FixedWindow(window) | Self::SlidingLog(window) | Self::SlidingWindow(window) => {
+                f64::from(window.limit) / window.window.as_secs()
+            }
+            Self::Aimd(_) | Self::Gradient(_) => return Phrase::new("adaptive limit"),
+            Self::Throttle(_) => return Phrase::new("throttling"),
+        };
+        Phrase::number("limit ", rate, 4, "/s")
     }
 }

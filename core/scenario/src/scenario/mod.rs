@@ -8,7 +8,7 @@
 mod accepts;
 pub(crate) mod aliases;
 pub(crate) mod built_in;
-mod call;
+pub(crate) mod call;
 pub(crate) mod challenge;
 mod control;
 pub(crate) mod control_target;
@@ -33,6 +33,7 @@ mod parameter;
 pub(crate) mod part_slider;
 #[doc(hidden)]
 pub(crate) mod pattern;
+pub(crate) mod phrase;
 pub(crate) mod positions;
 mod provenance;
 pub(crate) mod question;

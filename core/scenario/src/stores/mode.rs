@@ -10,6 +10,7 @@ use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::vocabulary::MessageKind;
 
 use crate::node_kinds::contract::Weakness;
+use crate::scenario::phrase::Role;
 
 /// The processing load that one client request puts on a store's replicas, beyond the process that received the request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -27,6 +28,12 @@ pub enum ReplicaWork {
 pub trait StoreMode {
     /// Number of processes that store the data.
     fn replicas(&self) -> u32;
+
+    /// The words on the store's card in the architecture diagram.
+    #[doc(hidden)]
+    fn role(&self) -> Role {
+        Role::default()
+    }
 
     /// Additional processes that store no data, such as coordinators.
     fn auxiliaries(&self) -> Auxiliaries {

@@ -5,10 +5,9 @@ use std::sync::{Arc, OnceLock};
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Issues;
-use netsplit_base::time::Instant;
 use netsplit_model::internal::View;
 use netsplit_model::link::Link;
-use netsplit_replay::internal::{latencies, opening_figure};
+use netsplit_replay::internal::{Blueprint, opening_figure};
 use netsplit_scenario::internal::{
     IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, ScenarioText, fault_starts, fault_values,
     opening_text, part_controls, question, slider_names,
@@ -59,7 +58,7 @@ pub struct Design {
     /// True if any node is positioned manually in the diagram.
     pub has_places: bool,
     positions: Vec<(String, [f64; 2])>,
-    pub(super) latencies: Vec<String>,
+    pub(super) blueprint: Blueprint,
     locks: Option<Locks>,
     assumed_slos: Vec<String>,
     pub(super) question: String,
@@ -131,7 +130,7 @@ impl Design {
             nodes: nodes().map(name_and_label).collect(),
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
             positions,
-            latencies: plan.map_or_else(Vec::new, |plan| latencies(&plan, Instant::ZERO)),
+            blueprint: Blueprint::of_parsed(document, &scenario, plan.as_ref()),
             locks: Locks::of(document),
             assumed_slos: document.assumed_slos(),
             question: question(document).to_owned(),

@@ -2,6 +2,7 @@
 
 use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
+use netsplit_replay::internal::Blueprint;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, StandardSlider, Widget};
 
@@ -38,9 +39,9 @@ pub fn simple_figure(design: &Design) -> &str {
     &design.opening_figure
 }
 
-/// The latencies between a design's regions, as the diagram lists them.
-pub fn region_latencies(design: &Design) -> &[String] {
-    &design.latencies
+/// The labels of a design's diagram.
+pub fn blueprint(design: &Design) -> &Blueprint {
+    &design.blueprint
 }
 
 /// True for a control that is edited with a slider.

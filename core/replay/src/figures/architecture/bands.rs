@@ -9,6 +9,7 @@ use netsplit_base::time::Instant;
 use netsplit_base::topology::Topology;
 use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::{Distance, Plan};
+use serde::{Deserialize, Serialize};
 
 /// The maximum number of zones, and of the latencies that are listed.
 const MAX_ZONES: usize = 6;
@@ -119,8 +120,30 @@ fn ordered_zones<'a>(topology: &Topology, places: &[Vec<&'a str>]) -> Vec<&'a st
     ordered
 }
 
-/// The mean one-way latency between regions, such as `eu ↔ us 40 ms`, or else between zones. Pairs that are far closer than the others are left out.
+/// The mean one-way latency between two regions, or between the zones of the only region.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub(super) struct Latency {
+    pub regions: Option<[String; 2]>,
+    /// Such as `40 ms`.
+    pub value: String,
+}
+
+impl Latency {
+    pub(super) fn text(&self) -> String {
+        match &self.regions {
+            Some([first, second]) => format!("{first} \u{2194} {second} {}", self.value),
+            None => format!("{} between zones", self.value),
+        }
+    }
+}
+
+/// The latencies between regions, such as `eu ↔ us 40 ms`, or else between zones.
 pub fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
+    mean_latencies(plan, at).iter().take(MAX_ZONES).map(Latency::text).collect()
+}
+
+/// Pairs that are far closer than the others are left out.
+pub(super) fn mean_latencies(plan: &Plan, at: Instant) -> Vec<Latency> {
     let profiles = plan.shape.distances.iter().zip(&settings_at(plan, at).profiles);
     let tenths = profiles.filter_map(|((_, distance), profile)| {
         Some((
@@ -144,12 +167,11 @@ pub fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
     let describe = |(distance, latency, is_fixed): &(&Distance, u64, bool)| {
         let millis = *latency as f64 / 10.0;
         let prefix = if *is_fixed { "" } else { "avg " };
-        match distance {
-            Distance::Wide(first, second) => {
-                format!("{first} \u{2194} {second} {prefix}{millis} ms")
-            }
-            Distance::Region | Distance::Zone => format!("{prefix}{millis} ms between zones"),
-        }
+        let regions = match distance {
+            Distance::Wide(first, second) => Some([first.clone(), second.clone()]),
+            Distance::Region | Distance::Zone => None,
+        };
+        Latency { regions, value: format!("{prefix}{millis} ms") }
     };
-    pairs.iter().take(MAX_ZONES).map(describe).collect()
+    pairs.iter().map(describe).collect()
 }

@@ -13,6 +13,7 @@
 
 mod arrangement;
 mod bands;
+pub(crate) mod blueprint;
 mod detail;
 pub(super) mod graph;
 pub(crate) mod highlight;

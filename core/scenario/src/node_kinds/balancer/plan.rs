@@ -6,6 +6,7 @@ use netsplit_engine::plan::{Capabilities, NodeSettings};
 use super::params::{Balancer, Weight};
 use crate::node_kinds::compile::compile;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
+use crate::scenario::phrase::Role;
 use crate::scenario::{Arm, Step, Steps};
 
 /// The balancer's callees, excluding service registries.
@@ -30,6 +31,10 @@ impl NodeKind for Balancer {
 
     fn hosting(&self) -> Hosting<'_> {
         Hosting::of(self.replicas, &self.zones, self.price)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        Role::default()
     }
 
     fn detail(&self, processes: &str) -> String {

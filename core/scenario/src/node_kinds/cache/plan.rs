@@ -16,6 +16,7 @@ use super::params::{Cache, WriteMode};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::defaults;
 use crate::scenario::extension::NodeKeys;
+use crate::scenario::phrase::{Phrase, Role};
 
 /// The maximum number of keys that workloads can access: the upper limit of `first` plus the upper limit of `keys`.
 const MAX_KEYS: u32 = 2_000_000;
@@ -107,6 +108,16 @@ impl NodeKind for Cache {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        let ttl = self.ttl.map(|ttl| Phrase::duration("TTL ", ttl, ""));
+        let mut facts = vec![ttl.unwrap_or_else(|| Phrase::new("no TTL"))];
+        if self.store.is_none() || self.write != WriteMode::Through {
+            facts.push(Phrase::new(&self.detail("")));
+        }
+        facts.extend(self.coalesce.then(|| Phrase::new("coalescing")));
+        Role::of(facts)
     }
 
     fn detail(&self, processes: &str) -> String {

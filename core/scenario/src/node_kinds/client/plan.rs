@@ -9,6 +9,7 @@ use netsplit_machines::traffic::RateCurve;
 
 use super::params::Client;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::scenario::{Arrivals, Deed, Mix, Open, Workload};
 
 /// The maximum number of operations of a journey.
@@ -25,6 +26,18 @@ impl NodeKind for Client {
 
     fn hosting(&self) -> Hosting<'_> {
         Hosting::one(&self.zone, Money(0.0))
+    }
+
+    fn role(&self, site: NodeContext<'_>) -> Role {
+        let load = site.scenario.global.load;
+        let phrase = |workload: &Workload| match workload {
+            Workload::Open(open) => Phrase::number("", open.rate.0 * load, 5, "/s"),
+            Workload::Closed(closed) => {
+                let users = libm::round(f64::from(closed.users) * load).max(1.0);
+                Phrase::count(users as u32, "user", "")
+            }
+        };
+        Role::of(site.scenario.workload.get(site.name).map(phrase).into_iter().collect())
     }
 
     fn detail(&self, _: &str) -> String {

@@ -10,6 +10,7 @@ use super::params::{Database, Statement};
 use super::settings::Settings;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, Weakness};
 use crate::node_kinds::store::params::Store;
+use crate::scenario::phrase::{Phrase, Role};
 use crate::scenario::{Replication, defaults};
 use crate::stores::Idempotency;
 use crate::stores::{self, StoreMode};
@@ -141,6 +142,15 @@ impl NodeKind for Database {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        let mut role = stores::of(&self.replication).role();
+        role.facts
+            .extend((!self.transactions.is_empty()).then(|| Phrase::new(self.isolation.word())));
+        role.facts.extend(self.outbox.as_ref().map(|_| Phrase::new("outbox")));
+        role.facts.extend(self.idempotency.as_ref().map(|_| Phrase::new("idempotency keys")));
+        role
     }
 
     fn detail(&self, processes: &str) -> String {

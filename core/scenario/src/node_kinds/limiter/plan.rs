@@ -12,6 +12,7 @@ use super::driver::LimiterDriver;
 use super::params::Limiter;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::policies::limiter;
+use crate::scenario::phrase::{Phrase, Role};
 
 /// The resolved settings of a limiter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -37,6 +38,11 @@ impl NodeKind for Limiter {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        let scope = self.per_key.then(|| Phrase::new("per key"));
+        Role::of([self.limit.phrase()].into_iter().chain(scope).collect())
     }
 
     fn detail(&self, _: &str) -> String {

@@ -14,7 +14,8 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use super::driver::LocksDriver;
 use super::params::Locks;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
+use crate::scenario::phrase::{Phrase, Role};
 
 /// The resolved settings of a lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -42,6 +43,10 @@ impl NodeKind for Locks {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        Role::of(vec![Phrase::duration("lease ", self.lease, "")])
     }
 
     fn detail(&self, processes: &str) -> String {

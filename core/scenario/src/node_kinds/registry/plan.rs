@@ -11,7 +11,8 @@ use netsplit_engine::plan::{Capabilities, NodeSettings, Op, Program};
 
 use super::driver::RegistryDriver;
 use super::params::Registry;
-use crate::node_kinds::contract::{Hosting, NodeKind, Resolver};
+use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
+use crate::scenario::phrase::{Phrase, Role};
 
 /// The resolved settings of a registry.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -41,6 +42,10 @@ impl NodeKind for Registry {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        Role::of(vec![Phrase::duration("TTL ", self.ttl, "")])
     }
 
     fn detail(&self, _: &str) -> String {

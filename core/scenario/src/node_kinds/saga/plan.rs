@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::internal::SortedSet;
-use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
+use netsplit_base::params::{Issues, Path, counted, join_names, shorten, unknown};
 use netsplit_engine::driver::replicated_log;
 use netsplit_engine::plan::{Capabilities, NodeSettings, Notice, Op, Program};
 use netsplit_engine::vocabulary::MessageKind;
@@ -13,6 +13,7 @@ use super::params::{BalanceChange, Orchestrator, Participant, Protocol, SagaStep
 use super::settings;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::node_kinds::two_phase::{self, CoordinatorSettings};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::scenario::{Kind, Scenario};
 
 /// The maximum number of steps of a saga.
@@ -47,6 +48,27 @@ impl NodeKind for Orchestrator {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, site: NodeContext<'_>) -> Role {
+        let count = counted(self.steps.len() as u32, "step");
+        let protocol = match self.protocol {
+            Protocol::Saga => {
+                let order = match self.steps.len() {
+                    0 | 1 => "",
+                    _ if self.at_once => " in parallel",
+                    _ => " in order",
+                };
+                let long = [&count, order].concat();
+                let short = Phrase::new(if self.at_once { &long } else { &count });
+                let steps = self.steps.iter().map(|step| step.role(site.scenario)).collect();
+                return Role { steps, ..Role::of(vec![Phrase::new(&long).or_short(short)]) };
+            }
+            Protocol::TwoPhase => "2PC",
+            Protocol::ThreePhase => "3PC",
+            Protocol::Cooperative => "cooperative 2PC",
+        };
+        Role::of(vec![Phrase::new(protocol), Phrase::new(&count)])
     }
 
     fn detail(&self, processes: &str) -> String {

@@ -11,6 +11,7 @@ use super::plan::check_kind;
 use crate::node_kinds;
 use crate::node_kinds::contract::{NodeContext, Resolver};
 use crate::node_kinds::endpoints::check_endpoint;
+use crate::scenario::phrase::StepRole;
 use crate::scenario::{Call, Growth, Kind};
 
 impl SagaStep {
@@ -33,6 +34,30 @@ impl SagaStep {
             Self::Call(step) => step.compensate.as_deref(),
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Transaction(_) => None,
         }
+    }
+
+    /// The step in the architecture diagram.
+    pub(super) fn role(&self, scenario: &crate::scenario::Scenario) -> StepRole {
+        const UNNAMED: &str = "compensate";
+        let (action, undo) = match self {
+            Self::Debit(_) => ("debit", Some("credit".to_owned())),
+            Self::Credit(_) => ("credit", Some("debit".to_owned())),
+            Self::Action(_) => ("", Some(UNNAMED.to_owned())),
+            Self::Transaction(step) => (step.transaction.as_str(), step.compensate.clone()),
+            Self::Call(step) => {
+                let endpoint = step.compensate_endpoint.as_deref().unwrap_or(UNNAMED);
+                let undo = step.compensate.as_ref().map(|name| {
+                    if *name == step.call {
+                        return endpoint.to_owned();
+                    }
+                    let label =
+                        scenario.nodes.get(name).and_then(|node| node.common.label.as_ref());
+                    format!("{endpoint} at {}", label.unwrap_or(name))
+                });
+                (step.endpoint.as_deref().unwrap_or_default(), undo)
+            }
+        };
+        StepRole { node: self.participant().to_owned(), action: action.to_owned(), undo }
     }
 
     /// The callees and endpoints that the step names.

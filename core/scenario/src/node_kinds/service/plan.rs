@@ -1,6 +1,7 @@
 //! Validates and plans a service.
 
 use crate::node_kinds::compile::compile;
+use crate::scenario::phrase::{Phrase, Role};
 use std::collections::BTreeMap;
 
 use netsplit_base::internal::collect_map;
@@ -104,6 +105,17 @@ impl NodeKind for Service {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        let is_replicated = self.replicas > 1 || self.autoscale.is_some();
+        let mut facts = vec![Phrase::threads(self.concurrency, is_replicated)];
+        facts.extend(self.queue.map(|length| Phrase::number("queue ", length.into(), 3, "")));
+        facts.extend(self.queueing.codel.as_ref().map(|_| Phrase::new("CoDel")));
+        if let Some(Autoscale { min, max, .. }) = &self.autoscale {
+            facts.push(Phrase::new(&format!("autoscales {min}\u{2013}{max}")));
+        }
+        Role::of(facts)
     }
 
     fn detail(&self, processes: &str) -> String {

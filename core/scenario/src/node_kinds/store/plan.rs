@@ -10,6 +10,7 @@ use netsplit_engine::vocabulary::MessageKind;
 use super::params::Store;
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, Weakness, slots};
 use crate::scenario::Replication;
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::leader_follower::params::Acknowledge;
 use crate::stores::{self, ReplicaWork, with_min_in_sync};
 
@@ -101,6 +102,14 @@ impl NodeKind for Store {
 
     fn concurrency(&self) -> Option<u32> {
         Some(self.concurrency)
+    }
+
+    fn role(&self, _: NodeContext<'_>) -> Role {
+        let mut role = stores::of(&self.replication).role();
+        if self.hosting().replicas == 1 {
+            role.facts.insert(0, Phrase::threads(self.concurrency, false));
+        }
+        role
     }
 
     fn detail(&self, processes: &str) -> String {

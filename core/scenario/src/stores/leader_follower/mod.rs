@@ -15,11 +15,27 @@ use netsplit_machines::replication::leader_follower::{self, LeaderFollowerSettin
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::ReplicaWork;
 use crate::stores::StoreMode;
 use params::{Acknowledge, LeaderFollower, Reads};
 
 impl StoreMode for LeaderFollower {
+    fn role(&self) -> Role {
+        let mode = self.acknowledge.word();
+        let mut facts =
+            vec![Phrase::new(&format!("{mode} replication")).or_short(Phrase::new(mode))];
+        match self.reads {
+            params::Reads::Leader => {}
+            params::Reads::Any => facts.push(Phrase::new("replica reads")),
+            reads @ (params::Reads::OwnWrites | params::Reads::Causal | params::Reads::Bounded) => {
+                facts.push(Phrase::new(&format!("{} reads", reads.word())));
+            }
+        }
+        facts.extend(self.fencing.then(|| Phrase::new("fencing")));
+        Role::of(facts).with_ranks("primary", "replica")
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

@@ -13,11 +13,16 @@ use netsplit_machines::replication::multi_leader::{self, MultiLeaderSettings};
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::ReplicaWork;
 use crate::stores::StoreMode;
 use params::{Conflicts, Data, MultiLeader};
 
 impl StoreMode for MultiLeader {
+    fn role(&self) -> Role {
+        Role::of(vec![Phrase::new("multi-leader")])
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

@@ -12,6 +12,7 @@ use netsplit_machines::consensus::quorum::majority;
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::{StoreMode, even_replica_weakness};
 use params::{MultiPaxos, Reads};
 
@@ -26,6 +27,10 @@ impl MultiPaxos {
 }
 
 impl StoreMode for MultiPaxos {
+    fn role(&self) -> Role {
+        Role::of(vec![Phrase::new("Multi-Paxos")]).with_ranks("leader", "follower")
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

@@ -11,10 +11,15 @@ use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::consensus::paxos::Parameters;
 
 use crate::node_kinds::contract::Weakness;
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::{StoreMode, even_replica_weakness};
 use params::Paxos;
 
 impl StoreMode for Paxos {
+    fn role(&self) -> Role {
+        Role::of(vec![Phrase::new("Paxos")])
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

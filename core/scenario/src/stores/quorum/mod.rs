@@ -16,6 +16,7 @@ use netsplit_machines::replication::quorum::{QuorumSettings, Regions, Ring};
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::ReplicaWork;
 use crate::stores::{StoreMode, even_replica_warning, majority};
 use params::Quorum;
@@ -24,6 +25,16 @@ use params::Quorum;
 const MAX_PROCESSES: u32 = 18;
 
 impl StoreMode for Quorum {
+    fn role(&self) -> Role {
+        let name = match (self.local, self.spares) {
+            (true, _) => "local quorum",
+            (false, 0) => "quorum",
+            (false, _) => "sloppy quorum",
+        };
+        let sizes = format!("N {} \u{b7} R {} \u{b7} W {}", self.replicas, self.read, self.write);
+        Role::of(vec![Phrase::new(name), Phrase::new(&sizes)])
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

@@ -17,6 +17,7 @@ use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Reconfig
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::{StoreMode, even_replica_weakness};
 use params::{Change, Raft, Reads};
 
@@ -31,6 +32,10 @@ impl Raft {
 }
 
 impl StoreMode for Raft {
+    fn role(&self) -> Role {
+        Role::of(vec![Phrase::new("Raft")]).with_ranks("leader", "follower")
+    }
+
     fn replicas(&self) -> u32 {
         self.replicas
     }

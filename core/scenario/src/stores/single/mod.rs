@@ -11,6 +11,7 @@ use netsplit_engine::driver::{Driver, MachineSettings};
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
+use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::StoreMode;
 use driver::SingleDriver;
 use params::{Durability, Idempotency, Single};
@@ -34,6 +35,10 @@ impl Durability {
 }
 
 impl StoreMode for Single {
+    fn role(&self) -> Role {
+        Role::of(self.idempotency.iter().map(|_| Phrase::new("idempotency keys")).collect())
+    }
+
     fn replicas(&self) -> u32 {
         1
     }

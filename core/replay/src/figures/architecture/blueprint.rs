@@ -1,0 +1,168 @@
+//! What the architecture diagram says about a design: the roles of its nodes and the policies of its calls. It needs no run.
+
+use std::fmt;
+
+use netsplit_base::time::Instant;
+use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::{Phrase, Role, policy_phrases};
+use netsplit_scenario::node_kinds::{self, contract::NodeContext};
+use netsplit_scenario::scenario::{Balance, Document, Scenario};
+use serde::{Deserialize, Serialize};
+
+use super::bands::{Latency, mean_latencies};
+
+/// Separates the phrases of a label.
+pub const PHRASE_SEPARATOR: &str = " \u{b7} ";
+
+/// The labels of a design.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Blueprint {
+    /// The nodes and the calls that have policies.
+    pub(super) parts: Vec<LabelledPart>,
+    pub(super) latencies: Vec<Latency>,
+}
+
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub(super) struct LabelledPart {
+    pub name: String,
+    is_call: bool,
+    pub role: Role,
+    /// True for a call that prefers the caller's own region.
+    pub stays_local: bool,
+    /// The part's settings as JSON, which reveal a change that no phrase shows.
+    settings: String,
+}
+
+/// A node or a call, by its name in the scenario.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub enum DesignPart {
+    /// A node, such as `app`.
+    Node(String),
+    /// A call, such as `lb->app`.
+    Call(String),
+}
+
+/// A part whose settings differ between two designs. Both lists are empty if its label does not show the difference.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct LabelChange {
+    /// The node or call.
+    pub part: DesignPart,
+    /// The phrases that only the new label has.
+    pub added: Vec<String>,
+    /// The phrases that only the old label has.
+    pub removed: Vec<String>,
+}
+
+/// A step of a saga. Its text is its path in the scenario.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct StepId {
+    /// The name of the orchestrator.
+    pub saga: String,
+    /// The step's position, from 0.
+    pub index: u32,
+}
+
+impl fmt::Display for StepId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "nodes.{}.steps.{}", self.saga, self.index)
+    }
+}
+
+impl StepId {
+    /// Reads a step's path, as the attribute `data-step` holds it.
+    pub fn parse(path: &str) -> Option<Self> {
+        let (saga, index) = path.strip_prefix("nodes.")?.split_once(".steps.")?;
+        Some(Self { saga: saga.to_owned(), index: index.parse().ok()? })
+    }
+}
+
+/// A label on one line.
+pub fn label_text(phrases: &[Phrase]) -> String {
+    let texts: Vec<_> = phrases.iter().map(|phrase| phrase.long.text.as_str()).collect();
+    texts.join(PHRASE_SEPARATOR)
+}
+
+impl Blueprint {
+    /// The labels of a document; none if it is invalid. Its plan adds the latencies between regions.
+    pub fn of(document: &Document, plan: Option<&Plan>) -> Self {
+        let scenario = document.scenario();
+        scenario.map(|scenario| Self::of_parsed(document, &scenario, plan)).unwrap_or_default()
+    }
+
+    /// Like [`Self::of`], for a caller that has the document's scenario.
+    pub fn of_parsed(document: &Document, scenario: &Scenario, plan: Option<&Plan>) -> Self {
+        let nodes = scenario.nodes.iter().map(|(name, node)| LabelledPart {
+            name: name.clone(),
+            role: node_kinds::of(node).role(NodeContext::new(scenario, name, node_kinds::of)),
+            settings: document.value()["nodes"][name].to_string(),
+            ..LabelledPart::default()
+        });
+        let calls = scenario.calls.iter().map(|(name, call)| LabelledPart {
+            name: name.clone(),
+            is_call: true,
+            role: Role { facts: policy_phrases(call), ..Role::default() },
+            stays_local: call.balance == Balance::Nearest,
+            settings: document.value()["calls"][name].to_string(),
+        });
+        Self {
+            parts: nodes.chain(calls).collect(),
+            latencies: plan.map_or_else(Vec::new, |plan| mean_latencies(plan, Instant::ZERO)),
+        }
+    }
+
+    /// The latencies between regions, each as a line of text.
+    pub fn latency_texts(&self) -> Vec<String> {
+        self.latencies.iter().map(Latency::text).collect()
+    }
+
+    pub(super) fn part(&self, name: &str) -> Option<&LabelledPart> {
+        self.parts.iter().find(|part| part.name == name)
+    }
+
+    pub(super) fn facts(&self, name: &str) -> &[Phrase] {
+        self.part(name).map_or(&[], |part| &part.role.facts)
+    }
+
+    /// The label of a node or call, such as `500 ms · 2 attempts`.
+    pub fn label(&self, name: &str) -> String {
+        label_text(self.facts(name))
+    }
+
+    /// The saga steps that a node runs.
+    pub fn steps_at(&self, node: &str) -> Vec<StepId> {
+        let mut ids = Vec::new();
+        for part in &self.parts {
+            let steps = (0..).zip(&part.role.steps).filter(|(_, step)| step.node == node);
+            ids.extend(steps.map(|(index, _)| StepId { saga: part.name.clone(), index }));
+        }
+        ids
+    }
+
+    /// The phrases of a part, and the compensations of the steps that it runs.
+    fn words(&self, name: &str) -> Vec<Phrase> {
+        let steps = self.parts.iter().flat_map(|part| &part.role.steps);
+        let undos =
+            steps.filter(|step| step.node == name).map(|step| Phrase::new(&step.undo_text()));
+        self.facts(name).iter().cloned().chain(undos).collect()
+    }
+
+    /// The parts that differ from those of an earlier design.
+    pub fn changes_from(&self, before: &Self) -> Vec<LabelChange> {
+        let only_in = |phrases: &[Phrase], others: &[Phrase]| -> Vec<String> {
+            let is_new = |phrase: &&Phrase| others.iter().all(|other| other.short != phrase.short);
+            phrases.iter().filter(is_new).map(|phrase| phrase.long.text.clone()).collect()
+        };
+        let dropped = before.parts.iter().filter(|part| self.part(&part.name).is_none());
+        let change = |LabelledPart { name, is_call, .. }: &LabelledPart| {
+            let [old, new] = [before, self].map(|design| design.words(name));
+            let [was, is] =
+                [before, self].map(|design| design.part(name).map(|part| &part.settings));
+            (was != is || old != new).then(|| LabelChange {
+                part: if *is_call { DesignPart::Call } else { DesignPart::Node }(name.clone()),
+                added: only_in(&new, &old),
+                removed: only_in(&old, &new),
+            })
+        };
+        self.parts.iter().chain(dropped).filter_map(change).collect()
+    }
+}

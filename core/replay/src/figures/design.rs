@@ -1,0 +1,139 @@
+//! What a drawing of a design adds to its cards and wires: roles, replicas, saga steps and policies.
+
+#![expect(missing_docs, reason = "no API; a field without a comment says what it is")]
+
+use netsplit_scenario::internal::Phrase;
+use serde::{Deserialize, Serialize};
+
+use super::Figure;
+use super::architecture::blueprint::{DesignPart, LabelChange, StepId};
+use super::drawing::{Drawing, Label};
+
+/// A node with more replicas than this has a chip for each, and a row only for the exceptions.
+pub const MAX_REPLICA_ROWS: usize = 5;
+
+/// The properties of a whole drawing of a design.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub struct DesignView {
+    /// True if the links between replicas state all of [`Drawing::latencies`].
+    pub has_linked_latencies: bool,
+    /// True for a paused figure, whose requests are drawn only where a reader can click them.
+    pub is_still: bool,
+}
+
+/// The content of a node's card.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct NodeDesign {
+    pub role: Vec<Phrase>,
+    /// Where the node runs, for a layout without bands; `None` if its rows say so.
+    pub location: Option<Phrase>,
+    /// The saga steps that the node runs.
+    pub steps: Vec<StepRow>,
+    /// Sorted by band; empty for a single process.
+    pub replicas: Vec<Replica>,
+    /// True if the replicas are too many for a row each.
+    pub is_crowded: bool,
+    /// The words for the replica that leads and for the others.
+    pub ranks: [String; 2],
+    pub links: Vec<ReplicaLink>,
+    /// The faults and sliders that have no row of their own. They are never left out.
+    pub conditions: Vec<Label>,
+    /// True if the node differs from that of the design beside it.
+    pub is_changed: bool,
+}
+
+/// A saga step on the card of the node that runs it.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct StepRow {
+    pub id: StepId,
+    pub action: String,
+    /// Such as `undo: refund` or `no undo`.
+    pub undo: String,
+    pub has_undo: bool,
+}
+
+/// Whether a replica runs.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub enum Presence {
+    #[default]
+    Running,
+    Down,
+    /// The replica does not exist at the moment.
+    Absent,
+}
+
+/// The row of a replica.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Replica {
+    /// The replica's name as a fault target.
+    pub id: String,
+    pub name: String,
+    /// Its number, which replaces a name that has no room.
+    pub short_name: String,
+    /// Its band, counted from the first band of its card.
+    pub band: u32,
+    /// Its region, for a layout without bands.
+    pub region: String,
+    /// Its zone or region, if no band says as much.
+    pub zone: String,
+    /// `None` if the replica has no rank at the moment.
+    pub leads: Option<bool>,
+    /// Its fault. The text is empty if the card states the fault for several replicas.
+    pub state: Label,
+    pub presence: Presence,
+}
+
+/// The link between a node's replicas in two regions.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct ReplicaLink {
+    /// The indexes of the first replica in each region.
+    pub ends: [u32; 2],
+    /// The one-way latency.
+    pub latency: String,
+    /// The values of its sliders.
+    pub condition: String,
+    pub is_cut: bool,
+}
+
+/// The labels of a call.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct CallDesign {
+    pub policies: Vec<Phrase>,
+    /// The values of the link's sliders.
+    pub condition: String,
+    /// True if the call prefers the caller's own region.
+    pub stays_local: bool,
+    /// True if the call differs from that of the design beside it.
+    pub is_changed: bool,
+}
+
+/// The display name of a region.
+pub fn region_title(name: &str) -> &str {
+    match name {
+        "us" => "US",
+        "eu" => "Europe",
+        "asia" => "Asia",
+        other => other,
+    }
+}
+
+impl Drawing {
+    /// Highlights the labels of the parts that have changed.
+    pub fn mark_changes(&mut self, changes: &[LabelChange]) {
+        let has_changed = |part: DesignPart| changes.iter().any(|change| change.part == part);
+        for card in &mut self.cards {
+            card.design.is_changed = has_changed(DesignPart::Node(card.id.clone()));
+        }
+        for wire in &mut self.wires {
+            let [from, to] = wire.ends.map(|card| &self.cards[card as usize].id);
+            wire.design.is_changed = has_changed(DesignPart::Call(format!("{from}->{to}")));
+        }
+    }
+}
+
+/// A figure in which the labels of the parts that have changed are highlighted.
+pub fn with_changes(figure: &Figure, changes: &[LabelChange]) -> Figure {
+    let mut figure = figure.clone();
+    figure.drawing.mark_changes(changes);
+    figure
+}
