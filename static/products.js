@@ -2,9 +2,10 @@
 // when latencies are imported, and for a scenario in YAML.
 // publish.mjs writes the name of the tools binary, which changes with each build.
 import load, { convertScenario, decodeFile, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
+import * as tools from "./TOOLS.js";
 import { ImportForm, element } from "./import-form.js?TOOLS";
 
-export * as tools from "./TOOLS.js";
+export { tools };
 
 const pairs = (list) => Array.from({ length: list.length / 2 }, (_, pair) => list.slice(2 * pair, 2 * pair + 2));
 
@@ -146,10 +147,21 @@ export async function scenarioJson(source) {
 }
 
 /**
- * The text of a file in any encoding.
+ * The text of a scenario, from a file in any encoding or from the clipboard, without the prose of an answer around it.
  * @param {Blob | string} source
  */
 export async function scenarioText(source) {
   await loadTools();
-  return decodeFile(new Uint8Array(await new Blob([source]).arrayBuffer()));
+  if (typeof source === "string") return tools.pastedScenario(source);
+  const text = decodeFile(new Uint8Array(await source.arrayBuffer()));
+  return tools.fencedScenario(text) ?? text;
+}
+
+/**
+ * The link in an SVG or PNG. A picture without one rejects with a sentence.
+ * @param {Blob | string} source
+ */
+export async function pictureLink(source) {
+  await loadTools();
+  return tools.linkInPicture(new Uint8Array(await new Blob([source]).arrayBuffer()));
 }

@@ -1,4 +1,4 @@
-// Serves the requests of guidance.js and system.js. worker-boot.js starts it, and web/src/workers/protocol.rs describes its messages.
+// Serves the requests of guidance.js, system.js and Share. worker-boot.js starts it, and web/src/workers/protocol.rs describes its messages.
 // publish.mjs writes the name of the tools binary, which changes with each build.
 
 const tools = await import(new URL("./TOOLS.js", import.meta.url).href);
@@ -45,10 +45,13 @@ const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challe
 /** @param {{ scenario: string, seed: number }} job */
 const findFixes = ({ scenario, seed }) => JSON.parse(tools.findFixes(scenario, seed, () => report({ ran: true })));
 
+/** @param {{ request: string }} job */
+const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ ran: true }));
+
 /** Only starts the worker. */
 const load = () => true;
 
-const METHODS = { buildModel, stressTest, grade, findFixes, load, call };
+const METHODS = { buildModel, stressTest, grade, findFixes, drawPicture, load, call };
 
 export function start() {
   self.onmessage = ({ data }) => {

@@ -141,7 +141,7 @@ Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is inval
 `run` checks the scenario's `slos`; a failed verdict counts only if they list it.";
 
 const SOURCE_HELP: &str = "\
-A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), \
+A lab (\"start\"), a JSON or YAML file (\"mine.json\", or \"./start\" if it has a lab's name), an SVG or PNG that holds its link, \
 a link (\"https://...?lab=start\", \"?lab=start&rate=400/s\", \"#s1=...\"), or - for standard input";
 
 /// Lists the labs.

@@ -1,10 +1,13 @@
-//! Reads input. A scenario comes from a lab, a file, a link or standard input; a history from a file or standard input.
+//! Reads input. A scenario comes from a lab, a file, a picture, a link or standard input; a history from a file or standard input.
 
 use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
 use netsplit_core::input::{decode, scenario_json};
+use netsplit_core::internal::formats::{
+    MAX_PICTURE_BYTES, fenced_scenario, is_only_mermaid, is_picture, link_in_picture,
+};
 use netsplit_core::internal::session::retimed_link;
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
@@ -39,17 +42,54 @@ pub(crate) fn open(source: &str) -> Result<Link, Issues> {
 /// # Errors
 /// Those of [`open`].
 pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Issues> {
-    let contents = (source == "-" || is_file(source)).then(|| read_source(source)).transpose()?;
-    let mut link = match &contents {
-        Some(contents) => parse_scenario(display_name(source), &contents.text)?,
-        None if presets::find(source).is_some() => Link::open(&format!("lab={source}"), ""),
-        None => retimed_link(Link::follow(source)?, Link::parts(source).0),
+    let (mut link, text) = if source == "-" || is_file(source) {
+        open_contents(source)?
+    } else if presets::find(source).is_some() {
+        (Link::open(&format!("lab={source}"), ""), None)
+    } else {
+        (follow(source)?, None)
     };
     link.document = link.document.with_limits(crate::arguments::run_limits());
     for notice in link.notices() {
         output::print_note(&notice);
     }
-    Ok((link, contents.map(|contents| contents.original_text())))
+    Ok((link, text))
+}
+
+fn follow(address: &str) -> Result<Link, Issues> {
+    Ok(retimed_link(Link::follow(address)?, Link::parts(address).0))
+}
+
+/// Opens a file or standard input, which holds a scenario, a picture with its link, or an assistant's answer. A picture has no text.
+fn open_contents(source: &str) -> Result<(Link, Option<String>), Issues> {
+    let name = display_name(source);
+    let refusal = |problem: String| source_error(name, &problem);
+    let bytes = read_scenario_bytes(source).map_err(scenario_error).map_err(refusal)?;
+    if is_picture(&bytes) {
+        return Ok((follow(&link_in_picture(&bytes).map_err(refusal)?)?, None));
+    }
+    let contents = read_and_decode(&bytes[..]).map_err(refusal)?;
+    if is_only_mermaid(&contents.text) {
+        return Err(source_error(
+            name,
+            "expected a scenario, found a Mermaid diagram; paste it on the playground to get a prompt for an AI assistant",
+        ));
+    }
+    Ok(match fenced_scenario(&contents.text) {
+        // Errors name the lines of the whole file.
+        Some((text, lines_before)) => {
+            (parse_scenario(name, &("\n".repeat(lines_before) + &text))?, Some(text))
+        }
+        None => (parse_scenario(name, &contents.text)?, Some(contents.original_text())),
+    })
+}
+
+/// Reads one byte more than the largest valid input has.
+fn read_scenario_bytes(source: &str) -> Result<Vec<u8>, ReadError> {
+    let input = if source == "-" { standard_input() } else { Box::new(open_file(source)?) };
+    let mut bytes = Vec::new();
+    input.take(MAX_PICTURE_BYTES as u64 + 1).read_to_end(&mut bytes)?;
+    Ok(bytes)
 }
 
 /// True if a scenario argument names a file, rather than a lab, a link or standard input.

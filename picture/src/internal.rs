@@ -12,7 +12,12 @@ pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
 pub use crate::linked::{LinkedScreen, Side};
 pub use crate::poster::Poster;
-pub use crate::svg::collage::Collage;
+pub use crate::stage::compose::Composition;
+pub use crate::stage::drag::Drag;
+pub use crate::stage::panel::run_link;
+pub use crate::stage::picture::Framing;
+pub use crate::stage::value::ValueText;
+pub use crate::stage::{Runner, Stage, Times};
 
 /// Draws a figure on a sheet, with buttons if `is_interactive`.
 pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Drawn {

@@ -60,6 +60,7 @@ mod curve;
 mod linked;
 mod poster;
 mod spans;
+mod stage;
 mod steps;
 
 #[doc(hidden)]

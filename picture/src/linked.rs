@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
+use netsplit_base::summary::Summary;
 use netsplit_model::internal::{View, reference_run};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
@@ -41,6 +42,12 @@ pub struct LinkedScreen {
     pub finding: Finding,
     /// The pace of that loop.
     pub speed: SpeedProfile,
+    /// The design on screen; in a race, the link's own.
+    pub(crate) design: Arc<Design>,
+    /// The results before the last change.
+    pub(crate) earlier: Option<Summary>,
+    /// True if the statement stays while the cursor is outside the loop.
+    pub(crate) is_about_whole_run: bool,
 }
 
 /// The designs that a [`Lesson`] borrows.
@@ -151,9 +158,18 @@ impl LinkedScreen {
         results.suggested_figure =
             (lesson.lab.is_none() && options.figure.is_none()).then_some(&finding.figure);
         results.clip = Some(&finding.clip);
+        results.cursor = f64::INFINITY;
+        let elsewhere = Screen::of(&view, &lesson, &results).statement;
         results.cursor = link.at.unwrap_or(finding.clip.still);
         let screen = complete(&view, &lesson, results, sides)?;
-        Ok(Self { screen, speed: finding.clip.speed(&lesson.design.outline), finding })
+        Ok(Self {
+            screen,
+            speed: finding.clip.speed(&lesson.design.outline),
+            finding,
+            design: designs.link.second.as_ref().unwrap_or(&designs.link.first).0.clone(),
+            earlier: earlier_run.map(|run| run.summary),
+            is_about_whole_run: !matches!(elsewhere, Statement::Headline(_)),
+        })
     }
 }
 

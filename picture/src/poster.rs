@@ -1,25 +1,19 @@
 //! Posters: the opening scene of an embedded block as an SVG animation. A page shows the poster until the engine runs.
 
-use std::fmt::Write as _;
-
 use netsplit_base::params::{Issue, Issues};
 use netsplit_formats::block::Resolved;
 use netsplit_formats::internal::variant_document;
-use netsplit_model::internal::{View, ViewStep, reference_run};
+use netsplit_model::internal::{View, ViewStep};
 use netsplit_model::link::Link;
-use netsplit_replay::internal::Highlight;
-use netsplit_replay::internal::drawing::TimeMap;
-use netsplit_scenario::internal::{DIAGRAM, Lesson, question, value_text};
-use netsplit_scenario::runner::{self, Run};
-use netsplit_scenario::scenario::Document;
-use netsplit_session::internal::{
-    Callout, Clip, Differences, RaceKind, Screen, Venue, step_document, step_rival,
-};
+use netsplit_scenario::internal::{question, value_text};
+use netsplit_session::internal::{RaceKind, Venue, step_document};
 
-use crate::export::{Renderer, scale_to_fit};
 use crate::geometry::Point;
-use crate::linked::{LinkedScreen, Side, available_figure, still_query};
-use crate::scene::{Anchor, Element, Scene};
+use crate::scene::Anchor;
+use crate::stage::band::{Band, Font, Line};
+use crate::stage::compose::Composition;
+use crate::stage::panel::{self, Entrant, Panel, run_link};
+use crate::stage::{Stage, Times};
 use crate::svg;
 use crate::typography::Face;
 
@@ -31,38 +25,17 @@ const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
 const NARROW_SIZE: (f64, f64) = (340.0, 260.0);
 const CAPTION_HEIGHT: f64 = 28.0;
 const MARGIN: f64 = 12.0;
-const LINE_HEIGHT: f64 = 17.0;
 
 /// The largest factor by which a small diagram is enlarged.
 const MAX_SCALE: f64 = 1.15;
 
 /// The runs that a block opens with, and the times to draw.
 pub struct Poster {
-    panels: Vec<Panel>,
-    frame_times: Vec<f64>,
-    clip: Clip,
-    /// The index in `frame_times` of the frame that is shown when animation is off.
-    still_frame_index: usize,
+    stage: Stage,
+    times: Times,
     has_captions: bool,
-    view: View,
     /// The text above the figure; empty if the poster leaves it out.
     statement: String,
-    callout: Callout,
-}
-
-struct Panel {
-    name: String,
-    /// The headline metric with its value.
-    headline_metric: String,
-    document: Document,
-    run: Run,
-    content: PanelContent,
-    highlight: Highlight,
-}
-
-enum PanelContent {
-    Figure(String),
-    Chart(String),
 }
 
 impl Poster {
@@ -72,42 +45,19 @@ impl Poster {
     /// If a design cannot be planned.
     pub fn of(block: &Resolved) -> Result<Self, Issues> {
         let link = &opening_link(block)?;
-        let view = View::read(&link.view);
-        let (kind, designs) = sides(block, link, &view)?;
-        let runs = designs.iter().map(|(_, document, seed)| runner::run(document, *seed));
-        let runs = runs.collect::<Result<Vec<_>, _>>()?;
-        let side = |((name, document, seed), run)| Side { name, document, seed, run };
-        let named = designs.iter().map(|(name, document, seed)| (name.as_str(), document, *seed));
-        let sides: Vec<_> = named.zip(&runs).map(side).collect();
         let venue = if block.steps > 0 { Venue::Quiz } else { Venue::Lesson };
-        let LinkedScreen { screen, finding, speed } = LinkedScreen::of(link, &sides, kind, venue)?;
-        let panel = |((name, document, _), run)| Panel::new((name, run, document), link, &screen);
-        let mut panels: Vec<_> = designs.into_iter().zip(runs).map(panel).collect();
-        if let [only] = &mut panels[..] {
-            only.highlight = finding.highlight().clone();
-        }
-        let clip = &finding.clip;
-        let (from, to) = finding.clip.range;
+        let stage = Stage::with_sides(link, sides(block, link)?, venue, &run_link)?;
+        let (from, to) = stage.clip().range;
         let autoplays = link.shown("autoplay").map_or(link.at.is_none(), |value| value == "1");
-        let instants = if autoplays && from < to {
-            speed.instants((from, to), FRAME_COUNT)
+        let times = if autoplays && from < to {
+            stage.playback((from, to), FRAME_COUNT)
         } else {
-            vec![link.at.unwrap_or(clip.still)]
-        };
-        let poster = Self {
-            panels,
-            still_frame_index: instants
-                .partition_point(|at| *at < clip.still)
-                .min(instants.len() - 1),
-            frame_times: instants,
-            clip: finding.clip,
-            has_captions: true,
-            view,
-            statement: screen.statement.text(),
-            callout: screen.callout,
+            stage.still()
         };
         let hides_statement = block.hide.iter().any(|part| part == "sentence");
-        Ok(if hides_statement { poster.without_statement() } else { poster })
+        let statement =
+            if hides_statement { String::new() } else { stage.linked.screen.statement.text() };
+        Ok(Self { stage, times, has_captions: true, statement })
     }
 
     /// The text above the figure.
@@ -115,17 +65,10 @@ impl Poster {
         &self.statement
     }
 
-    /// Leaves out the statement, and so draws the callout that would repeat it.
-    fn without_statement(self) -> Self {
-        let callout =
-            if self.callout == Callout::OnTopic { Callout::OnTopic } else { Callout::All };
-        Self { statement: String::new(), callout, ..self }
-    }
-
     /// Leaves out the names, numbers and statement above the figures.
     #[must_use]
     pub fn without_captions(self) -> Self {
-        Self { has_captions: false, ..self.without_statement() }
+        Self { has_captions: false, statement: String::new(), ..self }
     }
 
     /// The poster for a text column and for a phone, each as `(file name suffix, SVG text)`. The URL fragment `#still` turns the animation off.
@@ -134,111 +77,75 @@ impl Poster {
     /// # Errors
     /// If a run was truncated, or lacks the block's chart.
     pub fn files(&self) -> Result<[(&'static str, String); 2], Issue> {
-        let wide_svg = match self.panels.len() {
+        let wide_svg = match self.stage.panels.len() {
             1 => self.draw(WIDE_SIZE, 1),
             _ => self.draw(NARROW_SIZE, 2),
         };
         Ok([(".svg", wide_svg?), (".narrow.svg", self.draw(NARROW_SIZE, 1)?)])
     }
 
-    fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
-        let has_captions = self.has_captions
-            && self.panels.iter().any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
-        let statement = paragraph(&self.statement, size.0 * columns as f64);
-        let caption_height = if has_captions { CAPTION_HEIGHT } else { 0.0 };
+    fn draw(&self, cell: (f64, f64), columns: usize) -> Result<String, Issue> {
+        let Self { stage, times, statement, .. } = self;
+        let mut heading = Band::default();
+        let mut captions: Vec<_> =
+            stage.panels.iter().map(|panel| self.caption(panel, cell.0)).collect();
         // The statement of a race stands above all sides, and that of one run below its number.
-        let is_race = self.panels.len() > 1;
-        let heading = if is_race { statement.height } else { 0.0 };
-        let top = caption_height + statement.height - heading;
-        let rows = self.panels.len().div_ceil(columns);
-        let (width, height) = (size.0 * columns as f64, heading + (top + size.1) * rows as f64);
-        let mut out = format!(
-            "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
-             <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\n"
-        );
-        let mut write_translated = |(x, y): (f64, f64), svg: &str| {
-            let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
+        let band = if stage.is_race() { &mut heading } else { &mut captions[0] };
+        let text = Line::of(Font::soft(Face::Detail.size()), statement);
+        band.paragraph(MARGIN, &text.wrapped(cell.0 * columns as f64 - 2.0 * MARGIN));
+        let figures = stage.figures((cell.0, Some(cell.1)), times, !statement.is_empty())?;
+        let composition = Composition {
+            label: figures[0][times.still].label.clone(),
+            heading,
+            sides: captions.into_iter().zip(figures).collect(),
+            footer: Band::default(),
+            columns,
+            cell,
+            max_scale: MAX_SCALE,
+            still: times.still,
         };
-        let sides = self.panels.iter().filter(|_| is_race);
-        let still = self.frame_times[self.still_frame_index];
-        let axes: Vec<_> = sides.filter_map(|side| side.axis(&self.clip, still)).collect();
-        if !self.statement.is_empty() {
-            let y = if is_race { 0.0 } else { caption_height };
-            write_translated((0.0, y), &svg::to_text(&statement));
+        Ok(svg::with_fragments(&composition.to_svg(None, 1.0)))
+    }
+
+    /// The design's name on the left and its headline metric on the right.
+    fn caption(&self, panel: &Panel, width: f64) -> Band {
+        let metric =
+            self.stage.linked.screen.numbers.iter().find_map(|id| panel.run.summary.metric(id));
+        let number = metric
+            .and_then(|metric| Some(format!("{} {}", metric.name, value_text(metric)?)))
+            .unwrap_or_default();
+        let (left, right) =
+            if panel.name.is_empty() { (&number, "") } else { (&panel.name, number.as_str()) };
+        if !self.has_captions || left.is_empty() {
+            return Band::default();
         }
-        for (index, panel) in self.panels.iter().enumerate() {
-            let (x, y) = (
-                size.0 * (index % columns) as f64,
-                heading + (top + size.1) * (index / columns) as f64,
-            );
-            if has_captions {
-                write_translated((x, y), &svg::to_text(&panel.caption(size.0)));
-            }
-            let frames = panel.render_frames(size, self, &axes)?;
-            let Scene { width, height, .. } = frames[self.still_frame_index];
-            let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
-            let corner =
-                (x + (size.0 - width * scale) / 2.0, y + top + (size.1 - height * scale) / 2.0);
-            write_translated(corner, &svg::file(&frames, self.still_frame_index, None, scale));
-        }
-        Ok(svg::with_fragments(&(out + "</svg>")))
+        let right = Face::Detail.fit(right, width * 0.6);
+        let left = Face::Title.fit(left, width - 3.0 * MARGIN - Face::Detail.width(&right));
+        let mut band = Band::of_height(CAPTION_HEIGHT);
+        let at = |x| Point::new(x, CAPTION_HEIGHT - 10.0);
+        band.text(at(MARGIN), Anchor::Start, &Line::of(Font::bold(Face::Title.size()), &left));
+        band.text(
+            at(width - MARGIN),
+            Anchor::End,
+            &Line::of(Font::soft(Face::Detail.size()), &right),
+        );
+        band
     }
 }
 
-/// Breaks a text into lines. The scene is as tall as they need.
-fn paragraph(text: &str, width: f64) -> Scene {
-    let mut lines: Vec<String> = Vec::new();
-    for word in text.split_inclusive(' ') {
-        match lines.last_mut() {
-            Some(line) if Face::Detail.width(&[line, word].concat()) <= width - 2.0 * MARGIN => {
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_owned()),
-        }
+/// The sides of the block's race, or else those of its link.
+fn sides(block: &Resolved, link: &Link) -> Result<(RaceKind, Vec<Entrant>), Issues> {
+    if block.variants.is_empty() {
+        return panel::sides(link);
     }
-    let mut scene = Scene::new("", width, LINE_HEIGHT * lines.len() as f64);
-    for (index, line) in lines.iter().enumerate() {
-        let at = Point::new(MARGIN, LINE_HEIGHT * (index as f64 + 0.5));
-        scene.push(Element::words("", Face::Detail, at, Anchor::Start, line));
-    }
-    scene
-}
-
-/// The name, the scenario and the seed of a side.
-type Entrant = (String, Document, u32);
-
-/// The sides of the block's race, of the link's or of the step's, or else the one design.
-fn sides(block: &Resolved, link: &Link, view: &View) -> Result<(RaceKind, Vec<Entrant>), Issues> {
-    let design = &link.document;
-    if !block.variants.is_empty() {
-        let sides = block.variants.iter().map(|variant| {
-            Ok((
-                variant.name.clone(),
-                variant_document(variant, design)?,
-                variant.seed.unwrap_or(link.seed),
-            ))
-        });
-        return Ok((RaceKind::Authors, sides.collect::<Result<_, Issues>>()?));
-    }
-    let of_link = reference_run(link).filter(|_| view.baseline.is_some());
-    let of_link = of_link
-        .map(|rival| (RaceKind::Authors, rival, view.names.iter().flatten().cloned().collect()));
-    let of_step = || {
-        let index = view.step?.index;
-        Some((
-            RaceKind::Step,
-            (step_rival(design, index)?, link.seed),
-            Lesson::of(design, index as usize).sides,
+    let sides = block.variants.iter().map(|variant| {
+        Ok((
+            variant.name.clone(),
+            variant_document(variant, &link.document)?,
+            variant.seed.unwrap_or(link.seed),
         ))
-    };
-    let Some((kind, rival, mut names)) = of_link.or_else(of_step) else {
-        return Ok((RaceKind::Authors, vec![(String::new(), design.clone(), link.seed)]));
-    };
-    if names.len() < 2 {
-        names = Differences::of(&[&rival.0, design])?.with_seeds(&[rival.1, link.seed]).names(2);
-    }
-    let sides = names.into_iter().zip([rival, (design.clone(), link.seed)]);
-    Ok((kind, sides.map(|(name, (document, seed))| (name, document, seed)).collect()))
+    });
+    Ok((RaceKind::Authors, sides.collect::<Result<_, Issues>>()?))
 }
 
 /// The block's link at the step that it names. That defaults to the first step, unless an introduction precedes it.
@@ -255,86 +162,6 @@ fn opening_link(block: &Resolved) -> Result<Link, Issues> {
     }
     link.view = View { step, ..view }.parameters();
     Ok(link)
-}
-
-impl Panel {
-    fn new((name, run, document): (String, Run, Document), link: &Link, screen: &Screen) -> Self {
-        let summary = &run.summary;
-        let metric = screen.numbers.iter().find_map(|id| summary.metric(id));
-        let headline_metric =
-            metric.and_then(|metric| Some(format!("{} {}", metric.name, value_text(metric)?)));
-        let subject = match link.shown("view") {
-            Some("charts") => {
-                let first_chart = summary.charts.first().map(|chart| chart.id.as_str());
-                PanelContent::Chart(
-                    link.shown("chart").or(first_chart).unwrap_or_default().to_owned(),
-                )
-            }
-            Some(DIAGRAM) if link.shown("figure").is_none() => {
-                PanelContent::Figure(DIAGRAM.to_owned())
-            }
-            _ => PanelContent::Figure(available_figure(&screen.figure, &run)),
-        };
-        Self {
-            name,
-            headline_metric: headline_metric.unwrap_or_default(),
-            document,
-            run,
-            content: subject,
-            highlight: Highlight::default(),
-        }
-    }
-
-    fn axis(&self, clip: &Clip, at: f64) -> Option<TimeMap> {
-        let PanelContent::Figure(id) = &self.content else { return None };
-        let renderer = Renderer::new(&self.document, &self.run, None, None).ok()?;
-        renderer.axis(&clip.query(id, at, false), at)
-    }
-
-    fn render_frames(
-        &self,
-        size: (f64, f64),
-        poster: &Poster,
-        axes: &[TimeMap],
-    ) -> Result<Vec<Scene>, Issue> {
-        let mut renderer = Renderer::new(&self.document, &self.run, Some(size.0), Some(size.1))?;
-        renderer.highlight = self.highlight.clone();
-        renderer.axes = axes.to_vec();
-        let Poster { frame_times: instants, clip, .. } = poster;
-        renderer.callout = self.name.is_empty().then_some((clip, &poster.callout));
-        let frame = |at: &f64| match &self.content {
-            PanelContent::Figure(id) if instants.len() > 1 => {
-                renderer.figure_for(&clip.query(id, *at, true), *at)
-            }
-            PanelContent::Figure(id) => {
-                renderer.figure_for(&still_query(clip, id, &poster.view, *at), *at)
-            }
-            PanelContent::Chart(id) => renderer.chart(id, Some(*at)),
-        };
-        instants.iter().map(frame).collect()
-    }
-
-    /// The caption: the design's name on the left and its headline metric on the right.
-    fn caption(&self, width: f64) -> Scene {
-        let mut scene = Scene::new("", width, CAPTION_HEIGHT);
-        let at = |x| Point::new(x, CAPTION_HEIGHT / 2.0);
-        if self.name.is_empty() {
-            scene.push(Element::words(
-                "",
-                Face::Title,
-                at(MARGIN),
-                Anchor::Start,
-                &self.headline_metric,
-            ));
-        } else {
-            let number = Face::Detail.fit(&self.headline_metric, width * 0.6);
-            let name =
-                Face::Title.fit(&self.name, width - 3.0 * MARGIN - Face::Detail.width(&number));
-            scene.push(Element::words("", Face::Title, at(MARGIN), Anchor::Start, name));
-            scene.push(Element::words("", Face::Detail, at(width - MARGIN), Anchor::End, number));
-        }
-        scene
-    }
 }
 
 #[cfg(test)]

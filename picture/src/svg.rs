@@ -1,7 +1,6 @@
 //! Scenes as SVG text.
 
 mod animation;
-pub(crate) mod collage;
 
 use crate::geometry::Rect;
 use crate::number::print;
@@ -33,14 +32,20 @@ pub fn in_both_themes(scene: &Scene) -> String {
 /// theme, it follows the reader's colour scheme.
 #[doc(hidden)]
 pub fn file(frames: &[Scene], still: usize, theme: Option<Theme>, scale: f64) -> String {
+    let style = style_sheet(theme, frames.len(), still);
+    render_with_style(&frames[still], &style, scale, |out| write_frames(out, frames, still))
+}
+
+pub(crate) fn style_sheet(theme: Option<Theme>, frame_count: usize, still: usize) -> String {
     let style = theme.map_or_else(light_and_dark_css, theme::resolved);
-    if let [scene] = frames {
-        return render_with_style(scene, &style, scale, |out| write_elements(out, scene));
+    if frame_count == 1 { style } else { style + &animation::css_rules(frame_count, still) }
+}
+
+pub(crate) fn write_frames(out: &mut String, frames: &[Scene], still: usize) {
+    match frames {
+        [scene] => write_elements(out, scene),
+        _ => animation::write_frames(out, frames, still),
     }
-    let style = style + &animation::css_rules(frames.len(), still);
-    render_with_style(&frames[still], &style, scale, |out| {
-        animation::write_frames(out, frames, still);
-    })
 }
 
 /// Makes an SVG file respond to the URL fragments `#still`, `#dark` and `#dark-still`. They are needed because some browsers do not pass the page's
@@ -60,7 +65,7 @@ fn light_and_dark_css() -> String {
     format!("{light}\n@media (prefers-color-scheme: dark) {{\n{dark}\n}}")
 }
 
-fn render_with_style(
+pub(crate) fn render_with_style(
     scene: &Scene,
     style: &str,
     scale: f64,
@@ -76,7 +81,7 @@ fn render_with_style(
     })
 }
 
-fn render_root(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
+pub(crate) fn render_root(scene: &Scene, scale: f64, content: impl FnOnce(&mut String)) -> String {
     let mut root_attributes = scene.attributes();
     for (name, value) in &mut root_attributes {
         match *name {
@@ -99,7 +104,7 @@ fn write_elements(out: &mut String, scene: &Scene) {
     }
 }
 
-fn write_element(out: &mut String, shape: &Element) {
+pub(crate) fn write_element(out: &mut String, shape: &Element) {
     out.push('<');
     out.push_str(shape.tag());
     write_attributes(out, &shape.attributes());
@@ -132,7 +137,7 @@ fn write_attributes(out: &mut String, pairs: &[(&'static str, String)]) {
 }
 
 /// Escapes text for XML, and drops the characters that XML forbids.
-fn write_escaped(out: &mut String, text: &str) {
+pub(crate) fn write_escaped(out: &mut String, text: &str) {
     if text.bytes().all(|byte| matches!(byte, b' ' | b'('..=b';' | b'?'..=b'~')) {
         return out.push_str(text);
     }

@@ -6,6 +6,7 @@
  * @typedef {object} Tools
  * @property {(bytes: Uint8Array) => string} convertScenario
  * @property {(text: string, scenario: string) => string} updateSource
+ * @property {(text: string) => string | undefined} fencedScenario
  * @property {(scenario: string) => string} printSource
  * @property {(text: string, paths: string) => string} locateIssues
  * @property {(document: string, path: string) => string} describePath

@@ -65,6 +65,7 @@ class TextEditor extends HTMLElement {
       EditorView.scrollMargins.of(() => ({ bottom: 80 })),
       // The page opens dropped files.
       EditorView.domEventHandlers({ drop: (event) => Boolean(event.dataTransfer?.files.length) }),
+      EditorView.clipboardInputFilter.of((text) => tools.fencedScenario(text) ?? text),
       EditorView.updateListener.of(({ transactions, state }) => {
         if (transactions.some((one) => one.docChanged && !one.annotation(FROM_PAGE))) this.#report(tools, state.doc.toString());
       }),

@@ -17,6 +17,7 @@ engine loads, and in print.
 
 Examples:
   netsplit render mine.json > design.svg
+  netsplit render mine.json --stage --embed-source -o result.svg
   netsplit render start --figure diagram --at 15s -o crash.svg
   netsplit render start --set attempts=2 --chart latency -o latency.svg
   netsplit render raft-election --animate --from 4s --to 6s -o election.svg
@@ -36,6 +37,12 @@ pub(crate) struct Render {
     /// Draws a chart, such as "latency".
     #[arg(long, value_name = "ID", conflicts_with = "figure")]
     pub(crate) chart: Option<String>,
+    /// Draws the whole screen: the title, the numbers, the outcome, the figure and the sliders' values, and both sides of a link's comparison.
+    #[arg(long)]
+    pub(crate) stage: bool,
+    /// Puts the run's link, and so the whole design, in the SVG. The page and every command can then open that file.
+    #[arg(long)]
+    pub(crate) embed_source: bool,
     /// The simulated time to draw, such as 12s; for an animation, its still frame. Defaults to the time that the page opens at.
     #[arg(long, value_name = "TIME", allow_hyphen_values = true)]
     pub(crate) at: Option<Span>,
@@ -70,6 +77,8 @@ impl Render {
             ("--seed", self.selection.seed.is_some()),
             ("--figure", self.figure.is_some()),
             ("--chart", self.chart.is_some()),
+            ("--stage", self.stage),
+            ("--embed-source", self.embed_source),
             ("--at", self.at.is_some()),
             ("--from", self.from.is_some()),
             ("--to", self.to.is_some()),

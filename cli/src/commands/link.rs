@@ -25,7 +25,7 @@ pub(super) fn print_link(address: &Address) -> Result<bool, Issues> {
 }
 
 /// Checks that the link can be opened. A valid scenario may still exceed the limits that apply to links.
-fn check_link_opens(relative_url: &str) -> Result<(), Issues> {
+pub(super) fn check_link_opens(relative_url: &str) -> Result<(), Issues> {
     let (query, fragment) = relative_url.split_once('#').unwrap_or((relative_url, ""));
     Issues(Link::open(query, fragment).problems).or(())
 }

@@ -1,10 +1,11 @@
-//! `render`: draws the diagram, a figure or a chart as SVG.
+//! `render`: draws the diagram, a figure, a chart or the whole screen as SVG.
 
 mod posters;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::figures::DIAGRAM;
-use netsplit_core::internal::model::linked_step;
+use netsplit_core::internal::formats::svg_with_link;
+use netsplit_core::internal::model::{Pictures, View, linked_step};
 use netsplit_core::internal::session::{RaceKind, Screen, Venue};
 use netsplit_core::link::{DEFAULT_SEED, Link};
 use netsplit_core::params::{Issue, Issues};
@@ -14,7 +15,9 @@ use netsplit_core::session::SpeedProfile;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Span;
 use netsplit_picture::export::{FOOTER_HEIGHT, Renderer, scale_to_fit, with_timestamp};
-use netsplit_picture::internal::{LinkedScreen, Side, queried_figure, show_diagnosis};
+use netsplit_picture::internal::{
+    Framing, LinkedScreen, Side, Stage, queried_figure, show_diagnosis,
+};
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
 
@@ -49,20 +52,73 @@ pub(super) fn render(args: &Render) -> Result<CheckOutcome, Issues> {
     files::check_outputs(&args.selection.source, &[("--output", file)])?;
     let link = args.selection.load()?;
     let times = resolve_times(args, &link)?;
-    let (run, _) = super::run::run_with_progress(&link)?;
-    if run.summary.truncated.is_some() {
+    let shown = shown_link(args, &link, &times);
+    let address = args.embed_source.then(|| shown.address());
+    address.as_deref().map(super::link::check_link_opens).transpose()?;
+    let text = if args.stage {
+        draw_stage(args, &shown, &times)?
+    } else {
+        draw_figure(args, &link, &times)?
+    };
+    let Some(text) = text else {
         output::print_note(&format!(
             "Nothing was drawn, because the run reached a resource limit. {}",
             output::RAISE_LIMITS_ADVICE
         ));
         return Ok(CheckOutcome::Undecided);
-    }
-    let text = Progress::spinner("drawing").finish_after(|| draw(args, &link, &run, &times))?;
+    };
+    let text = address.map(|address| svg_with_link(&text, &address)).unwrap_or(text);
     match file {
         Some(file) => files::write(file, &text)?,
         None => _ = output::print(&text)?,
     }
     Ok(CheckOutcome::Yes)
+}
+
+/// The link of the screen that the flags select.
+fn shown_link(args: &Render, link: &Link, times: &RenderTimes) -> Link {
+    let mut view = View { is_embed: false, ..View::read(&link.view) };
+    if args.figure.is_some() {
+        view = View { figure: args.figure.clone(), pictures: Pictures::Figure, ..view };
+    } else if args.chart.is_some() {
+        view = View { chart: args.chart.clone(), pictures: Pictures::Charts, ..view };
+    }
+    // The page would otherwise open a lab at its introduction, which is another run.
+    if link.lab.is_some() && view.step.is_none() {
+        view.intro.get_or_insert(0);
+    }
+    Link { at: times.cursor, view: view.parameters(), ..link.clone() }
+}
+
+/// `None` if a run is truncated.
+fn draw_stage(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<String>, Issues> {
+    let stage = Stage::of(link, Venue::Lesson, &super::run::run_with_progress)?;
+    if stage.is_truncated() {
+        return Ok(None);
+    }
+    args.figure.as_deref().map(|id| stage.check_figure(id)).transpose()?;
+    let times = if args.animate { stage.playback(times.range, FRAME_COUNT) } else { stage.still() };
+    let framing =
+        Framing { controls: &stage.controls(), is_figure_alone: false, width: args.width };
+    let picture = Progress::spinner("drawing").finish_after(|| stage.picture(framing, &times))?;
+    Ok(Some(
+        picture.to_svg(theme(args, link), scale_to_fit(picture.size(), args.width, args.height)),
+    ))
+}
+
+/// `None` if the run is truncated.
+fn draw_figure(args: &Render, link: &Link, times: &RenderTimes) -> Result<Option<String>, Issues> {
+    let (run, _) = super::run::run_with_progress(link)?;
+    let draw = || Progress::spinner("drawing").finish_after(|| draw(args, link, &run, times));
+    run.summary.truncated.is_none().then(draw).transpose()
+}
+
+fn theme(args: &Render, link: &Link) -> Option<Theme> {
+    match args.theme.as_deref().or(link.shown("theme")) {
+        Some("auto") => None,
+        Some("dark") => Some(Theme::Dark),
+        _ => Some(Theme::Light),
+    }
 }
 
 fn resolve_times(args: &Render, link: &Link) -> Result<RenderTimes, Issues> {
@@ -116,13 +172,13 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
         let step_time = linked_step(link).and_then(|(_, step)| step.at);
         (vec![scene_at(times.cursor.or(step_time.and(Some(still_time))))?], 0)
     };
-    let theme = match args.theme.as_deref().or(link.shown("theme")) {
-        Some("auto") => None,
-        Some("dark") => Some(Theme::Dark),
-        _ => Some(Theme::Light),
-    };
     let size = (frames[still_index].width, frames[still_index].height);
-    Ok(svg::file(&frames, still_index, theme, scale_to_fit(size, args.width, args.height)))
+    Ok(svg::file(
+        &frames,
+        still_index,
+        theme(args, link),
+        scale_to_fit(size, args.width, args.height),
+    ))
 }
 
 /// The screen that the web page would show for this link's run.

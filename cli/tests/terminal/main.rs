@@ -31,6 +31,7 @@ mod one_page;
 mod optimize;
 mod outcomes;
 mod own_settings;
+mod pictures;
 mod positions;
 mod progress;
 mod refusals;

@@ -32,7 +32,7 @@ pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, coarse_scale, home_edit,
     is_clear_change,
 };
-pub use crate::session::design::{control_name, is_lab_design};
+pub use crate::session::design::{control_name, is_lab_design, source_link};
 pub use crate::session::edit_command::{Command, EditRequest, step_document};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::introduction::{
@@ -45,7 +45,7 @@ pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
     INTRODUCTION_HEADLINE, SUBJECTS, all_controls, blueprint, default_controls, default_metrics,
-    is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
+    heading, is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
     raised_part_sliders, simple_figure, slider_paths,
 };
 pub use crate::session::slow_motion::REST_SECONDS;

@@ -24,14 +24,14 @@ export const tests = {
     const label = await page.locator(".large-chart h2").innerText();
     await share(page, "Picture");
     const svg = await saved(page, "SVG");
-    assert.equal(svg.name, "diagram.svg");
+    assert.equal(svg.name, `${LAB}.svg`);
     const text = svg.bytes.toString();
     assert.match(text, /^<svg xmlns="http:\/\/www.w3.org\/2000\/svg"/);
     assert.ok(!text.includes("var("), "no colour is missing elsewhere");
     const png = await saved(page, "PNG");
     assert.deepEqual([...png.bytes.subarray(1, 4)], [..."PNG"].map((letter) => letter.charCodeAt(0)));
     await dialog(page).getByLabel("Picture", { exact: true }).selectOption({ label });
-    assert.notEqual((await saved(page, "SVG")).name, "diagram.svg");
+    assert.notEqual((await saved(page, "SVG")).name, svg.name);
   },
 
   "the mechanism figure is saved as SVG and PNG, at the cursor": async (world) => {
@@ -39,6 +39,7 @@ export const tests = {
     const description = await page.locator("[data-figure^=consensus] svg").getAttribute("aria-label");
     assert.match(description, /Split vote in term 5/);
     await share(page, "Picture");
+    await dialog(page).getByRole("switch", { name: "Figure alone" }).click();
     const svg = await saved(page, "SVG");
     assert.match(svg.name, /^raft-.+\.svg$/);
     const text = svg.bytes.toString();
@@ -63,7 +64,7 @@ export const tests = {
     await page.locator(".c-design svg text", { hasText: /^Stale read/ }).waitFor();
     await share(page, "Picture");
     const text = (await saved(page, "SVG")).bytes.toString();
-    assert.match(text, />R = 2<.*>Stale reads \d.*>R = 3</s);
+    assert.match(text, />R = 2<.*>Stale reads<.*?>\d.*>R = 3</s);
     for (const markup of [text, await page.locator(".c-race").innerHTML()]) {
       // Both sides acknowledge the same write at the same time.
       const places = [...markup.matchAll(/<text[^>]* x="([\d.]+)"[^>]*>acknowledged</g)].map(([, x]) => Math.round(x));

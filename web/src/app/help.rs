@@ -46,6 +46,8 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
                    With the keyboard, Tab to the figure, move with the arrow keys and press Enter. Undo removes the fault. \
                    To see one request as a waterfall, choose Follow a request under Figure." }
             </p>
+            <h3>{ "Pictures" }</h3>
+            <p>{ "Share saves the screen as SVG or PNG, and a slider's drag as a GIF. Drop a saved SVG or PNG on the page to reopen its screen." }</p>
             <h3>{ "Challenges" }</h3>
             <p>
                 { "Each learning path under Labs ends with challenges: meet the SLOs within a budget, while the load and the faults are locked. " }

@@ -88,7 +88,7 @@ fn Page(props: &SessionProps) -> Html {
     effects::use_keys(state.dispatcher(), client.clone());
     let progress = long_runs::use_progress();
     effects::use_root(&state, is_drawn, progress.is_some());
-    use_drop(&state, !is_embed);
+    let paste_dialog = use_drop(&state, !is_embed);
     let glossary = use_glossary(is_drawn && !is_embed);
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
@@ -127,7 +127,7 @@ fn Page(props: &SessionProps) -> Html {
             { label }
             { simple::draw(&state, slots, &glossary, paint_stage, on_step) }
             { explore::draw(&state, is_narrow) }
-            { active_dialog(&state, on_write) }
+            { active_dialog(&state, on_write) }{ paste_dialog }
         </div>
     }
 }

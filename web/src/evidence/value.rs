@@ -2,19 +2,12 @@
 
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{bound_prefix, has_lower_bound, is_lower_bound};
+use netsplit_picture::internal::ValueText;
 use yew::prelude::*;
 
 /// Renders a metric's value, preceded by its value in the earlier run if that differs: `92.9 → 100 %`.
 pub(crate) fn value_with_previous(metric: &Metric, before: Option<&Summary>) -> Html {
-    // A truncated run covers another time range, so its values are not comparable.
-    let before = before.filter(|run| run.truncated.is_none()).map(|run| {
-        (
-            run.metric(&metric.id).and_then(|earlier| earlier.value),
-            has_lower_bound(&run.metrics, &metric.id),
-        )
-    });
-    changed_value(metric.unit, (metric.value, is_lower_bound(metric)), before)
+    draw(ValueText::of(metric, before))
 }
 
 /// Each value comes with whether it is a lower bound.
@@ -23,24 +16,14 @@ pub(crate) fn changed_value(
     now: (Option<f64>, bool),
     before: Option<(Option<f64>, bool)>,
 ) -> Html {
-    let parts = |(value, is_bound): (Option<f64>, bool)| {
-        (
-            bound_prefix(is_bound),
-            value.map_or_else(|| ("\u{2013}".to_owned(), ""), |value| unit.parts(value)),
-        )
-    };
-    let before = before.map(parts).filter(|before| *before != parts(now));
-    let (prefix, (number, symbol)) = parts(now);
-    let before = before.map(|(old_prefix, (old, old_symbol))| match old_symbol {
-        _ if old_symbol == symbol || old_symbol.is_empty() => {
-            format!("{old_prefix}{old} \u{2192} ")
-        }
-        _ => format!("{old_prefix}{old} {old_symbol} \u{2192} "),
-    });
+    draw(ValueText::changed(unit, now, before))
+}
+
+fn draw(ValueText { was, prefix, number, symbol }: ValueText) -> Html {
     html! {
         <>
-            if let Some(before) = before { <span class="was">{ before }</span> }
-            if now.1 { <small>{ prefix }</small> }
+            if !was.is_empty() { <span class="was">{ was }</span> }
+            if !prefix.is_empty() { <small>{ prefix }</small> }
             <span class="v">{ number }</span>{ " " }<small>{ symbol }</small>
         </>
     }

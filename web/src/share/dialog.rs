@@ -46,20 +46,23 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
     let tab_button = |(name, tab): (&'static str, ShareTab)| {
         html! { <button type="button" aria-pressed={(*open_tab == tab).to_string()} onclick={open(tab)}>{ name }</button> }
     };
+    let local_notice = html! {
+        if address::is_local() {
+            <p class="share-local">
+                { "These links open only on this machine. " }
+                <button type="button" class="link" onclick={open(ShareTab::File)}>{ "Send a file" }</button>{ " or " }
+                <a href={format!("{}docs/embedding/#publish-on-github-pages", address::base())} target="_blank">{ "publish the site" }</a>{ "." }
+            </p>
+        }
+    };
     let content = match *open_tab {
-        ShareTab::Picture => html! { <div><Export state={state.clone()} /></div> },
+        ShareTab::Picture => html! { <><Export state={state.clone()} />{ local_notice }</> },
         ShareTab::File => downloads::draw(props),
         _ if !state.is_link_current() => html! { <p role="status">{ "Preparing the link…" }</p> },
         tab => html! {
             <>
                 <Code state={state.clone()} is_embed={tab == ShareTab::Embed} dispatch={props.dispatch.clone()} />
-                if address::is_local() {
-                    <p class="share-local">
-                        { "These links open only on this machine. " }
-                        <button type="button" class="link" onclick={open(ShareTab::File)}>{ "Send a file" }</button>{ " or " }
-                        <a href={format!("{}docs/embedding/#publish-on-github-pages", address::base())} target="_blank">{ "publish the site" }</a>{ "." }
-                    </p>
-                }
+                { local_notice }
             </>
         },
     };

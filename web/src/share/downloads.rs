@@ -11,7 +11,7 @@ use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 use super::dialog::ShareProps;
-use super::files;
+use super::files::Opener;
 use super::html_file::HtmlFile;
 use crate::browser::{self, address, scripts};
 use crate::store::Action;
@@ -40,7 +40,7 @@ pub(super) fn draw(props: &ShareProps) -> Html {
                 <button type="button" onclick={save_json_on_click(props)}>{ "Save as .json" }</button>
                 { open_file_button(props) }
             </div>
-            <p class="source">{ "You can also drop a scenario file anywhere on the page." }</p>
+            <p class="source">{ "You can also open a saved SVG or PNG, or drop any of these files on the page." }</p>
             <h3>{ "Export the run" }</h3>
             <div class="buttons">{ for FORMATS.iter().map(|(name, format)| html! {
                 <button key={*name} type="button" onclick={props.on_write.reform(|_| *format)}>{ *name }</button>
@@ -105,13 +105,14 @@ fn open_file_button(props: &ShareProps) -> Html {
         let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
         let file = input.and_then(|input| input.files()).and_then(|files| files.get(0));
         if let Some(file) = file {
-            files::open(&file, false, dispatch.clone());
+            Opener { dispatch: dispatch.clone(), opens_workspace: false, on_diagram: None }
+                .open_file(file);
         }
     });
     html! {
         <label class="file">
             { "Open a JSON or YAML file" }
-            <input type="file" accept=".json,.jsonc,.yaml,.yml,application/json" onchange={on_file_selected} />
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,.svg,.png,application/json" onchange={on_file_selected} />
         </label>
     }
 }

@@ -1,14 +1,16 @@
-//! Handles files dropped on the page. Traces, manifests and folders go to the system importer; any other file opens as a scenario.
+//! Handles files dropped on the page. Traces, manifests and folders go to the system importer; any other file opens as a scenario or a picture.
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Function, Reflect};
+use netsplit_formats::internal::{is_only_mermaid, mentions_nodes};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DataTransfer, File};
 use yew::prelude::*;
 
-use super::files;
+use super::files::Opener;
+use super::prompt::mermaid_dialog;
 use crate::browser::{self, scripts};
-use crate::store::{Action, Dialog, Dispatch, StateHandle};
+use crate::store::{Action, Dialog, StateHandle};
 use crate::ui::listener::use_listener;
 
 /// The number of leading bytes read to detect a file's type.
@@ -26,9 +28,17 @@ const IMPORT_FILE_MARKERS: [&str; 8] = [
     "\nservices:",
 ];
 
-/// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field.
+/// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field. Returns the dialog for a Mermaid diagram.
 #[hook]
-pub(crate) fn use_drop(state: &StateHandle, can_import: bool) {
+pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
+    let diagram = use_state(|| None::<String>);
+    let setter = diagram.setter();
+    let show_diagram = Callback::from(move |text| setter.set(text));
+    let opener = Opener {
+        dispatch: state.dispatcher(),
+        opens_workspace: false,
+        on_diagram: can_import.then(|| show_diagram.clone()),
+    };
     // Cannot fail: the attribute name is valid.
     let set_drop_highlight =
         |is_active| drop(browser::root().toggle_attribute_with_force("data-drop", is_active));
@@ -39,27 +49,36 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) {
     use_listener("dragleave", move |event: &DragEvent| {
         set_drop_highlight(event.related_target().is_some());
     });
-    let dispatch = state.dispatcher();
+    let file_opener = Opener { opens_workspace: can_import, ..opener.clone() };
     use_listener("drop", move |event: &DragEvent| {
         event.prevent_default();
         set_drop_highlight(false);
         if let Some(data) = event.data_transfer() {
-            open_dropped_files(&data, can_import, dispatch.clone());
+            open_dropped_files(&data, can_import, file_opener.clone());
         }
     });
-    let dispatch = state.dispatcher();
     use_listener("paste", move |event: &Event| {
         let data = js_sys::Reflect::get(event, &"clipboardData".into()).unwrap_or_default();
         let focused_field = browser::document()
             .query_selector("input:read-write:focus, textarea:focus, [contenteditable]:focus");
         if let (Ok(None), Ok(data)) = (focused_field, data.dyn_into::<web_sys::DataTransfer>()) {
-            files::open_pasted_text(data.get_data("text").unwrap_or_default(), dispatch.clone());
+            let text = data.get_data("text").unwrap_or_default();
+            // A word processor copies a picture of the text along with it.
+            let has_text = mentions_nodes(&text) || is_only_mermaid(&text);
+            match data.files().and_then(|files| files.get(0)).filter(|_| !has_text) {
+                Some(file) => opener.clone().open_file(file),
+                None => opener.clone().open_pasted_text(text),
+            }
         }
     });
+    diagram
+        .as_deref()
+        .map(|text| mermaid_dialog(text, show_diagram.reform(|()| None)))
+        .unwrap_or_default()
 }
 
 /// Opens dropped files. Call it during the event: the browser empties `data` afterwards.
-fn open_dropped_files(data: &DataTransfer, can_import: bool, dispatch: Dispatch) {
+fn open_dropped_files(data: &DataTransfer, can_import: bool, opener: Opener) {
     let files = data.files().map(|files| Array::from(&files)).unwrap_or_default();
     let entries = file_system_entries(data).unwrap_or_default();
     let is_folder = |entry: JsValue| {
@@ -69,12 +88,14 @@ fn open_dropped_files(data: &DataTransfer, can_import: bool, dispatch: Dispatch)
     spawn_local(async move {
         if can_import && (has_folder || has_importable_file(&files).await) {
             let sources = if has_folder { entries } else { files };
-            dispatch.dispatch(match scripts::call("system", "importDropped", &sources).await {
-                Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
-                Err(problem) => Action::Problem(problem),
-            });
+            opener.dispatch.dispatch(
+                match scripts::call("system", "importDropped", &sources).await {
+                    Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
+                    Err(problem) => Action::Problem(problem),
+                },
+            );
         } else if let Some(first_file) = files.get(0).dyn_ref::<File>() {
-            files::open(first_file, can_import, dispatch);
+            opener.open_file(first_file.clone());
         }
     });
 }

@@ -1,168 +1,248 @@
-//! Exports of the page: figures, the diagram and charts as SVG or PNG, and a time range as a GIF.
+//! The Picture tab of Share: the screen as SVG or PNG, and a drag or a time range as a GIF.
 
+use std::rc::Rc;
+
+use netsplit_model::figures::DIAGRAM;
 use netsplit_picture::number::trimmed;
-use netsplit_scenario::internal::value_text;
+use netsplit_session::internal::is_slider;
+use netsplit_worker::picture::{Motion, PictureOptions};
 use yew::prelude::*;
 
-use super::animation::{Animation, AnimationProps, Side};
-use super::images::{self, DIAGRAM_TITLE, Format, Picture};
+use super::images::{self, Format, Picture};
+use super::job::{Job, JobProps};
+use crate::browser::address;
 use crate::store::State;
-use crate::store::race::Variant;
+use crate::ui::copy::Snippet;
+use crate::ui::lock::is_locked;
 use crate::ui::{input_value, labelled_dropdown};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
-    pub state: std::rc::Rc<State>,
+    pub state: Rc<State>,
 }
 
-/// Minimum length of an animation, as a fraction of the run.
-const MIN_ANIMATION_FRACTION: f64 = 1e-6;
-
-/// A picture that can be exported.
+/// What a picture shows.
 #[derive(Clone)]
-struct ExportTarget {
-    title: String,
-    /// The figure's id; `None` for other pictures.
-    figure: Option<String>,
-    /// The picture on the page, if it is exported as displayed.
-    page_picture: Option<Picture>,
+enum Subject {
+    /// The figure on the stage.
+    Shown,
+    /// The figure with this id.
+    Figure(String),
+    /// A chart that is open on the page.
+    Chart(Picture),
 }
 
-/// Lists the exportable pictures, starting with the displayed figure or diagram.
-fn export_targets(state: &State) -> Vec<ExportTarget> {
-    let new_target = |title: &str, figure, drawn| ExportTarget {
-        title: title.to_owned(),
-        figure,
-        page_picture: drawn,
-    };
-    let mut pictures = images::exportable_pictures();
-    // The diagrams of a race are exported together.
-    pictures.retain(|picture| !(picture.is_diagram() && state.race.is_active()));
-    let mut targets = Vec::new();
-    if !pictures.iter().any(Picture::is_diagram) {
-        targets.push(new_target(DIAGRAM_TITLE, None, None));
+/// The subjects with their titles, starting with the figure on the stage.
+fn subjects(state: &State) -> Vec<(String, Subject)> {
+    let wanted = state.stage().wanted_figure();
+    let shown = state
+        .figures
+        .names()
+        .iter()
+        .find(|name| name.matches(wanted))
+        .map_or(DIAGRAM, |name| &name.id);
+    let figures = state.figures.names().iter().map(|name| (name.id.as_str(), name.title.as_str()));
+    let mut subjects = Vec::new();
+    for (id, title) in [(DIAGRAM, "Diagram")].into_iter().chain(figures) {
+        // The link of the workspace need not name its diagram.
+        let is_linked = id == shown && !state.workspace.is_open();
+        let subject = if is_linked { Subject::Shown } else { Subject::Figure(id.to_owned()) };
+        subjects.insert(if id == shown { 0 } else { subjects.len() }, (title.to_owned(), subject));
     }
-    for picture in &pictures {
-        targets.push(new_target(&picture.name, None, Some(picture.clone())));
-    }
-    for name in state.figures.names().iter() {
-        let is_shown = state.figures.current().is_some_and(|figure| figure.name == *name);
-        let index = if is_shown { 0 } else { targets.len() };
-        targets.insert(index, new_target(&name.title, Some(name.id.clone()), None));
-    }
-    targets
+    subjects.extend(
+        images::open_charts().into_iter().map(|chart| (chart.name.clone(), Subject::Chart(chart))),
+    );
+    subjects
 }
 
-/// The runs on the stage; `None` until all have their results.
-fn sides(state: &State) -> Option<Vec<Side>> {
-    if !state.race.is_active() {
-        let summary = state.runs.summary().filter(|_| state.runs.is_current())?.clone();
-        let design = state.design().clone();
-        return Some(vec![Side {
-            design,
-            seed: state.seed(),
-            summary,
-            caption: Default::default(),
-        }]);
+/// The state of the form.
+#[derive(Clone)]
+struct Choices {
+    subject: usize,
+    is_figure_alone: bool,
+    holds_link: bool,
+    /// The name of the slider that a GIF drags; `None` for playback.
+    slider: Option<String>,
+    time_range: [f64; 2],
+    /// The format that was saved last, which the Markdown names.
+    format: Format,
+}
+
+impl Choices {
+    fn of(state: &State) -> Self {
+        let (clip, cursor, duration) =
+            (state.playback.clip(), state.playback.cursor(), state.settings.duration());
+        let start = if cursor < duration { cursor } else { 0.0 };
+        let is_in_loop = clip.includes(cursor) && clip.range.0 < clip.range.1;
+        Self {
+            subject: 0,
+            is_figure_alone: false,
+            holds_link: true,
+            slider: state.sliders.last_moved().map(str::to_owned),
+            time_range: if is_in_loop {
+                clip.range.into()
+            } else {
+                [start, (start + duration / 4.0).min(duration)]
+            },
+            format: Format::Svg,
+        }
     }
-    let metrics = state.shown_metrics();
-    let side = |variant: &Variant| {
-        let run = variant.run()?;
-        let summary = state.runs.incidents().complete(&run.summary).clone();
-        let numbers = metrics.iter().filter_map(|shown| {
-            Some(format!("{} {}", shown.name, value_text(summary.metric(&shown.id)?)?))
-        });
-        let caption = [variant.name.clone(), numbers.collect::<Vec<_>>().join(" \u{b7} ")];
-        Some(Side { design: run.design.clone(), seed: run.seed, summary, caption })
-    };
-    if state.race.is_pending(&state.settings) {
-        return None;
+
+    /// What a GIF plays; `None` if its time range is invalid.
+    fn motion(&self, state: &State) -> Option<Motion> {
+        let [from, to] = self.time_range;
+        let slider = state
+            .shown_controls()
+            .into_iter()
+            .filter(is_slider)
+            .find(|control| Some(&control.name) == self.slider.as_ref());
+        let is_valid = 0.0 <= from && from < to && to <= state.settings.duration();
+        slider
+            .map(|slider| Motion::Drag(Box::new(slider)))
+            .or(is_valid.then_some(Motion::Playback(from, to)))
     }
-    state.race.variants().iter().map(side).collect()
+
+    fn job(&self, state: &State, subject: &Subject, format: Format, motion: Motion) -> JobProps {
+        let mut view = state.linked_view();
+        let (mut title, mut chart) = (state.heading(), None);
+        match subject {
+            Subject::Shown => {}
+            Subject::Figure(id) => view.figure = Some(id.clone()),
+            Subject::Chart(open) => (title, chart) = (open.name.clone(), Some(open.clone())),
+        }
+        JobProps {
+            link: address::absolute(&view.address()),
+            holds_link: self.holds_link,
+            chart,
+            options: PictureOptions {
+                controls: state.shown_controls(),
+                is_figure_alone: self.is_figure_alone,
+                is_dark: images::is_dark(state.layout.theme()),
+                motion,
+            },
+            format,
+            file_name: format!("{}.{}", images::file_stem(&title), format.extension()),
+        }
+    }
+}
+
+fn on_change<T>(
+    choices: &UseStateHandle<Choices>,
+    change: impl Fn(&mut Choices, T) + 'static,
+) -> Callback<T> {
+    let choices = choices.clone();
+    Callback::from(move |input| {
+        let mut next = (*choices).clone();
+        change(&mut next, input);
+        choices.set(next);
+    })
 }
 
 /// The form that exports images and animations.
 #[component]
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
-    let cursor = state.playback.cursor();
-    let duration = state.settings.duration();
-    let targets = use_memo((), |()| export_targets(state));
-    let index = use_state_eq(|| 0);
-    let animation = use_state(|| None::<(u32, AnimationProps)>);
-    let start = if cursor < duration { cursor } else { 0.0 };
-    let time_range = use_state(|| [start, (start + duration / 4.0).min(duration)]);
-    let Some(subject) = targets.get(*index) else {
-        return Html::default();
-    };
-    let [from, to] = *time_range;
-    let is_valid_range =
-        from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
-    let sides = sides(state).unwrap_or_default();
-    let can_run =
-        !sides.is_empty() && subject.page_picture.as_ref().is_none_or(Picture::is_diagram);
-    let button = |label: &'static str, format| {
-        let is_gif = format == Format::Gif;
-        let page_picture = subject.page_picture.clone().filter(|_| !is_gif);
-        let enabled = page_picture.is_some() || can_run && (is_valid_range || !is_gif);
-        let job = AnimationProps {
-            sides: sides.clone(),
-            profile: state.playback.clip().speed(state.outline()),
-            clip: state.playback.clip().clone(),
-            stretch: if is_gif { (from, to) } else { (cursor, cursor) },
-            theme: state.layout.theme(),
-            title: subject.title.clone(),
-            figure: subject.figure.clone(),
-            still_query: state.figure_query(subject.figure.as_deref().unwrap_or_default()),
-            format,
-        };
-        let animation = animation.clone();
-        let onclick = Callback::from(move |_: MouseEvent| match &page_picture {
-            Some(picture) => picture.save(job.theme, format),
-            None => {
-                animation.set(Some((animation.as_ref().map_or(0, |last| last.0 + 1), job.clone())));
-            }
+    let subjects = use_memo(state.figures.names().clone(), |_| subjects(state));
+    let choices = use_state(|| Choices::of(state));
+    let job = use_state(|| None::<(u32, JobProps)>);
+    let (_, subject) = subjects.get(choices.subject).unwrap_or(&subjects[0]);
+    let is_chart = matches!(subject, Subject::Chart(_));
+    let button = |label: &'static str, format, motion: Option<Motion>| {
+        let next = motion
+            .filter(|_| state.is_link_current())
+            .map(|motion| choices.job(state, subject, format, motion));
+        let (job, disabled) = (job.clone(), next.is_none());
+        let onclick = on_change(&choices, move |choices, _| {
+            choices.format = format;
+            job.set(next.clone().map(|next| (job.as_ref().map_or(0, |last| last.0 + 1), next)));
         });
-        html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
+        html! { <button type="button" {disabled} {onclick}>{ label }</button> }
     };
-    let names = targets.iter().enumerate();
-    let names = names.map(|(index, subject)| (index.to_string(), subject.title.clone()));
-    let setter = index.setter();
-    let choose = Callback::from(move |text: String| setter.set(text.parse().unwrap_or(0)));
+    let titles =
+        subjects.iter().enumerate().map(|(index, (title, _))| (index.to_string(), title.clone()));
+    let choose =
+        on_change(&choices, |choices, index: String| choices.subject = index.parse().unwrap_or(0));
+    let JobProps { link, file_name, .. } =
+        choices.job(state, subject, choices.format, Motion::Still);
     html! {
         <>
-            <div class="buttons film">
-                { labelled_dropdown("Picture", &index.to_string(), names.collect(), &choose) }
-                { button("SVG", Format::Svg) }
-                { button("PNG", Format::Png) }
+            <div class="share-row">
+                { labelled_dropdown("Picture", &choices.subject.to_string(), titles.collect(), &choose) }
+                { button("SVG", Format::Svg, Some(Motion::Still)) }
+                { button("PNG", Format::Png, Some(Motion::Still)) }
             </div>
-            <div class="buttons film">
-                { time_field("Animate from", &time_range, 0, duration) }
-                { time_field("to", &time_range, 1, duration) }
-                { button("GIF", Format::Gif) }
-            </div>
-            if let Some((number, props)) = &*animation { <Animation key={*number} ..props.clone() /> }
+            if !is_chart {
+                { gif_row(state, &choices, button("GIF", Format::Gif, choices.motion(state))) }
+                { switch("Figure alone", "Without the title, the numbers and the sliders' values.", choices.is_figure_alone,
+                    on_change(&choices, |choices, _| choices.is_figure_alone ^= true)) }
+            }
+            { switch("Include the link", "An SVG or PNG then holds the whole design. Dropped on this page, it reopens this screen.", choices.holds_link,
+                on_change(&choices, |choices, _| choices.holds_link ^= true)) }
+            if state.is_link_current() { <Snippet name="Markdown" text={markdown(&state.heading(), &file_name, &link)} /> }
+            if let Some((number, props)) = &*job { <Job key={*number} ..props.clone() /> }
         </>
     }
 }
 
-/// The field for one end of the time range.
-fn time_field(
+fn switch(
     label: &'static str,
-    time_range: &UseStateHandle<[f64; 2]>,
-    bound_index: usize,
-    duration: f64,
+    help: &'static str,
+    is_on: bool,
+    onclick: Callback<MouseEvent>,
 ) -> Html {
-    let value = trimmed(&format!("{:.3}", time_range[bound_index])).to_owned();
-    let time_range = time_range.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
-        if let Ok(seconds) = input_value(&event).parse::<f64>() {
-            let mut next = *time_range;
-            next[bound_index] = seconds;
-            time_range.set(next);
-        }
-    });
     html! {
-        <label>{ label }{ " " }<input type="number" min="0" max={duration.to_string()} step="any" {value} {oninput} />{ " s" }</label>
+        <label class="share-switch">
+            <span>{ label }<small>{ help }</small></span>
+            <button type="button" class="switch" role="switch" aria-label={label} aria-checked={is_on.to_string()} {onclick}><span class="knob" /></button>
+        </label>
+    }
+}
+
+fn gif_row(state: &State, choices: &UseStateHandle<Choices>, button: Html) -> Html {
+    let mut sliders = state.shown_controls();
+    sliders.retain(|control| is_slider(control) && !is_locked(state.design(), &control.name));
+    let chosen =
+        choices.slider.as_deref().filter(|name| sliders.iter().any(|slider| slider.name == *name));
+    let drags = sliders.into_iter().map(|slider| (slider.name, format!("Drag: {}", slider.label)));
+    let options = drags.chain([(String::new(), "Playback".to_owned())]).collect();
+    let choose = on_change(choices, |choices, name: String| {
+        choices.slider = (!name.is_empty()).then_some(name);
+    });
+    let time_field = |label: &'static str, index: usize| {
+        let value = trimmed(&format!("{:.3}", choices.time_range[index])).to_owned();
+        let oninput = on_change(choices, move |choices, event: InputEvent| {
+            choices.time_range[index] =
+                input_value(&event).parse().unwrap_or(choices.time_range[index]);
+        });
+        html! { <label>{ label }{ " " }<input type="number" min="0" max={state.settings.duration().to_string()} step="any" {value} {oninput} />{ " s" }</label> }
+    };
+    html! {
+        <div>
+            <div class="share-row">{ labelled_dropdown("Animation", chosen.unwrap_or_default(), options, &choose) }{ button }</div>
+            if chosen.is_none() { <div class="buttons film">{ time_field("Animate from", 0) }{ time_field("to", 1) }</div> }
+        </div>
+    }
+}
+
+/// An image that links to the live run. The title stays text.
+fn markdown(title: &str, file_name: &str, link: &str) -> String {
+    let mut text = String::new();
+    for letter in title.chars() {
+        text.extend("\\[]<>`*_&|{}$~".contains(letter).then_some('\\'));
+        text.push(if letter.is_control() { ' ' } else { letter });
+    }
+    format!("[![{text}]({file_name})]({})", link.replace('(', "%28").replace(')', "%29"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_title_cannot_end_the_markdown_image() {
+        assert_eq!(
+            markdown("a](b)\n<i>", "a.svg", "/x(1)/?lab=start"),
+            r"[![a\](b) \<i\>](a.svg)](/x%281%29/?lab=start)"
+        );
     }
 }

@@ -1,66 +1,113 @@
-//! Opens scenario files that the user selects, drops or pastes.
+//! Opens the scenarios and pictures that the user selects, drops or pastes.
 
 use js_sys::futures::spawn_local;
+use netsplit_formats::internal::{
+    PICTURE_HEAD_BYTES, check_picture_size, is_only_mermaid, is_picture, mentions_nodes,
+};
 use netsplit_formats::run_export::Format;
+use netsplit_model::link::Link;
 use netsplit_model::scenario::{LONGEST, is_yaml};
 use netsplit_session::session::Source;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, File};
+use yew::Callback;
 
+use super::images::bytes_of;
 use crate::browser::{self, scripts};
+use crate::lesson::loading::fetch_and_open;
 use crate::store::{Action, Dispatch, HistoryMode, Ownership};
 
-/// Opens a file. On failure, reports the error and keeps the current scenario.
-pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: Dispatch) {
-    let name: String = file.name();
-    let blob: &Blob = file;
-    // Check the size first, because a large file might exhaust memory.
-    let bytes = blob.size();
-    if bytes > LONGEST as f64 {
-        let problem = format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes");
-        return report_error(&name, &problem, &dispatch);
-    }
-    let text_promise = blob.text();
-    let file = JsValue::from(file);
-    spawn_local(async move {
-        let text = text_promise.await.ok().and_then(|text| text.as_string());
-        decode_and_open(&name, text.unwrap_or_default(), &file, opens_workspace, &dispatch).await;
-    });
+/// Opens files and pasted text. On failure, it reports the error and keeps the current scenario.
+#[derive(Clone)]
+pub(super) struct Opener {
+    pub dispatch: Dispatch,
+    /// True if a scenario opens in the workspace.
+    pub opens_workspace: bool,
+    /// Shows a Mermaid diagram, or with `None` closes it. Without this, a diagram is an invalid scenario.
+    pub on_diagram: Option<Callback<Option<String>>>,
 }
 
-/// Opens pasted text, if it looks like a scenario.
-pub(crate) fn open_pasted_text(text: String, dispatch: Dispatch) {
-    if text.contains("nodes\":") || text.contains("nodes:") {
-        let source = JsValue::from(&text);
-        spawn_local(
-            async move { decode_and_open("Clipboard", text, &source, false, &dispatch).await },
-        );
+impl Opener {
+    pub(super) fn open_file(self, file: File) {
+        spawn_local(async move {
+            if let Err(problem) = self.read_file(&file).await {
+                report_error(&file.name(), &problem, &self.dispatch);
+            }
+        });
     }
-}
 
-/// Opens `source`, a file or a string, whose `text` was read as UTF-8. Other encodings and YAML need the tools binary.
-async fn decode_and_open(
-    name: &str,
-    text: String,
-    source: &JsValue,
-    opens_workspace: bool,
-    dispatch: &Dispatch,
-) {
-    let decode = async {
-        let text = if text.contains(['\0', char::REPLACEMENT_CHARACTER]) {
-            scripts::call_tools("scenarioText", source).await?
-        } else {
-            text
-        };
-        Ok::<_, String>((to_json(&text).await?, text))
-    };
-    match decode.await {
-        Ok((json, text)) => {
-            let ownership = Ownership { text: Some(text), opens_workspace, version: None };
-            open_own_design(name, &json, ownership, dispatch);
+    /// Ignores text that has no scenario, picture or diagram.
+    pub(super) fn open_pasted_text(self, text: String) {
+        const NAME: &str = "Clipboard";
+        spawn_local(async move {
+            let source = JsValue::from(&text);
+            let result = if is_picture(text.as_bytes()) {
+                self.open_picture(&source).await
+            } else if mentions_nodes(&text) || is_only_mermaid(&text) {
+                self.open_text(NAME, text, &source).await
+            } else {
+                Ok(())
+            };
+            if let Err(problem) = result {
+                report_error(NAME, &problem, &self.dispatch);
+            }
+        });
+    }
+
+    fn close_diagram(&self) {
+        self.on_diagram.as_ref().inspect(|on_diagram| on_diagram.emit(None));
+    }
+
+    async fn read_file(&self, file: &File) -> Result<(), String> {
+        // Check the size first, because a large file might exhaust memory.
+        let bytes = file.size();
+        if is_picture_file(file).await {
+            check_picture_size(bytes as usize)?;
+            return self.open_picture(file).await;
         }
-        Err(problem) => report_error(name, &problem, dispatch),
+        if bytes > LONGEST as f64 {
+            return Err(format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes"));
+        }
+        let text = file.text().await.ok().and_then(|text| text.as_string());
+        self.open_text(&file.name(), text.unwrap_or_default(), file).await
     }
+
+    /// Opens the picture's screen on this site, whatever site its link names.
+    async fn open_picture(&self, source: &JsValue) -> Result<(), String> {
+        self.close_diagram();
+        let link = scripts::call_tools("pictureLink", source).await?;
+        let (query, fragment) = Link::parts(&link);
+        fetch_and_open(
+            query.to_owned(),
+            fragment.to_owned(),
+            HistoryMode::Push,
+            self.dispatch.clone(),
+        );
+        Ok(())
+    }
+
+    /// Opens `source`, a file or a string, whose `text` was read as UTF-8. All but plain JSON needs the tools binary.
+    async fn open_text(&self, name: &str, text: String, source: &JsValue) -> Result<(), String> {
+        if let Some(on_diagram) = self.on_diagram.as_ref().filter(|_| is_only_mermaid(&text)) {
+            self.dispatch.dispatch(Action::ShowDialog(None));
+            on_diagram.emit(Some(text));
+            return Ok(());
+        }
+        self.close_diagram();
+        let needs_tools = is_yaml(&text) || text.contains(['\0', char::REPLACEMENT_CHARACTER]);
+        let text =
+            if needs_tools { scripts::call_tools("scenarioText", source).await? } else { text };
+        let json = to_json(&text).await?;
+        let ownership =
+            Ownership { text: Some(text), opens_workspace: self.opens_workspace, version: None };
+        open_own_design(name, &json, ownership, &self.dispatch);
+        Ok(())
+    }
+}
+
+async fn is_picture_file(file: &Blob) -> bool {
+    let Ok(head) = file.slice_with_i32_and_f64(0, PICTURE_HEAD_BYTES as f64) else { return false };
+    bytes_of(&head).await.is_some_and(|head| is_picture(&head))
 }
 
 /// Converts scenario text to JSON. Loads the tools binary only if the text is YAML.

@@ -1,12 +1,13 @@
-//! Exports the page's drawings as SVG or PNG.
+//! Turns SVG text into files, and finds the charts that are open on the page.
 
-use js_sys::encode_uri_component;
-use js_sys::futures::spawn_local;
+use js_sys::{Array, Promise, Uint8Array, encode_uri_component};
+use netsplit_formats::internal::{png_with_link, svg_with_link};
 use netsplit_picture::theme;
-use wasm_bindgen::prelude::Closure;
+use netsplit_worker::picture::Film;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{
-    Blob, CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement, XmlSerializer,
+    Blob, BlobPropertyBag, CanvasRenderingContext2d, Element, HtmlCanvasElement, HtmlImageElement,
+    XmlSerializer,
 };
 
 use crate::browser;
@@ -14,9 +15,6 @@ use crate::browser::theme::Theme;
 
 /// Image pixels per CSS pixel.
 const PNG_SCALE: f64 = 2.0;
-
-/// The name of the architecture diagram among the pictures.
-pub(crate) const DIAGRAM_TITLE: &str = "Diagram";
 
 /// The file format of an exported picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -26,38 +24,43 @@ pub(crate) enum Format {
     Gif,
 }
 
-/// A picture that is drawn on the page.
+impl Format {
+    pub(super) fn extension(self) -> &'static str {
+        match self {
+            Self::Svg => "svg",
+            Self::Png => "png",
+            Self::Gif => "gif",
+        }
+    }
+
+    fn media_type(self) -> &'static str {
+        match self {
+            Self::Svg => "image/svg+xml",
+            Self::Png => "image/png",
+            Self::Gif => "image/gif",
+        }
+    }
+}
+
+/// A chart that is drawn on the page.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Picture {
     pub name: String,
     svg_element: Element,
 }
 
-impl Picture {
-    /// True for the architecture diagram.
-    pub(crate) fn is_diagram(&self) -> bool {
-        is_diagram(&self.svg_element)
-    }
-}
-
-fn is_diagram(element: &Element) -> bool {
-    element.has_attribute("data-diagram")
-}
-
-/// Resolves a theme to light or dark.
-pub(crate) fn resolve_theme(page_theme: Theme) -> theme::Theme {
-    let is_dark = match page_theme {
+pub(super) fn is_dark(page_theme: Theme) -> bool {
+    match page_theme {
         Theme::Auto => browser::matches_media("(prefers-color-scheme: dark)"),
         Theme::Light => false,
         Theme::Dark => true,
-    };
-    if is_dark { theme::Theme::Dark } else { theme::Theme::Light }
+    }
 }
 
-/// All exportable drawings on the page.
-pub(crate) fn exportable_pictures() -> Vec<Picture> {
+/// The charts that are open on the page.
+pub(crate) fn open_charts() -> Vec<Picture> {
     /// Excludes the figures, which are drawn again for export.
-    const EXPORTABLE_SELECTOR: &str = "svg[data-diagram], :is(.chart, .detail, .study) svg.p-scene";
+    const EXPORTABLE_SELECTOR: &str = ":is(.chart, .detail, .study) svg.p-scene";
     let Ok(list) = browser::document().query_selector_all(EXPORTABLE_SELECTOR) else {
         return Vec::new();
     };
@@ -77,9 +80,6 @@ pub(crate) fn exportable_pictures() -> Vec<Picture> {
 
 /// The picture's heading, or else that of the view around it.
 fn title(element: &Element) -> String {
-    if is_diagram(element) {
-        return DIAGRAM_TITLE.to_owned();
-    }
     let heading = |container| element.closest(container).ok()??.query_selector("h2, h3").ok()?;
     let label = heading("figure").or_else(|| heading(".detail, .study"));
     let text = label.and_then(|label| label.text_content());
@@ -88,53 +88,61 @@ fn title(element: &Element) -> String {
 
 impl Picture {
     /// Serializes the picture as SVG with embedded styles.
-    fn standalone_svg(&self, page_theme: Theme) -> Option<String> {
+    pub(super) fn film(&self, is_dark: bool) -> Option<Film> {
         let text = XmlSerializer::new().ok()?.serialize_to_string(&self.svg_element).ok()?;
         let (head, shapes) = text.split_once('>')?;
-        let colours = resolve_theme(page_theme);
+        let colours = if is_dark { theme::Theme::Dark } else { theme::Theme::Light };
         let background = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
         let style = theme::resolved(colours);
-        Some(format!("{head}><style>{style}</style>{background}{shapes}"))
-    }
-
-    /// Saves the picture as SVG or PNG.
-    pub(crate) fn save(&self, theme: Theme, format: Format) {
         let bounds = self.svg_element.get_bounding_client_rect();
-        if let Some(text) = self.standalone_svg(theme) {
-            save_svg_or_png(&self.name, text, (bounds.width(), bounds.height()), format);
-        }
+        let frames = vec![format!("{head}><style>{style}</style>{background}{shapes}")];
+        Some(Film { size: (bounds.width(), bounds.height()), frames, ..Film::default() })
     }
 }
 
-/// Saves SVG text as it is, or as a PNG.
-pub(crate) fn save_svg_or_png(
-    title: &str,
-    text: String,
+pub(super) fn svg_file(svg: &str, link: Option<&str>) -> Vec<u8> {
+    link.map_or_else(|| svg.to_owned(), |link| svg_with_link(svg, link)).into_bytes()
+}
+
+/// `None` if the browser cannot draw the picture.
+pub(super) async fn png_file(
+    svg: &str,
     (width, height): (f64, f64),
-    format: Format,
-) {
-    let name = file_stem(title);
-    if format == Format::Svg {
-        return browser::save(&format!("{name}.svg"), "image/svg+xml", &text);
-    }
-    spawn_local(async move {
-        let canvas = rasterize(&text, (width * PNG_SCALE, height * PNG_SCALE)).await;
-        let download_png = move |blob: JsValue| {
-            if let Ok(blob) = blob.dyn_into::<Blob>() {
-                browser::download(&format!("{name}.png"), &blob);
-            }
-        };
-        if let Some(canvas) = canvas {
-            let _ = canvas.to_blob(Closure::once_into_js(download_png).unchecked_ref());
+    link: Option<&str>,
+) -> Option<Vec<u8>> {
+    let canvas = rasterize(svg, (width * PNG_SCALE, height * PNG_SCALE)).await?;
+    let encoded = Promise::new(&mut |resolve, reject| {
+        if canvas.to_blob(&resolve).is_err() {
+            let _ = reject.call0(&JsValue::NULL);
         }
     });
+    let png = bytes_of(encoded.await.ok()?.dyn_ref()?).await?;
+    Some(link.map(|link| png_with_link(&png, link)).unwrap_or(png))
 }
 
-/// A title as a file name without its extension: `Raft: Database` gives `raft-database`.
-pub(crate) fn file_stem(title: &str) -> String {
-    let words = title.split(|letter: char| letter.is_ascii() && !letter.is_ascii_alphanumeric());
-    let words: Vec<_> = words.filter(|word| !word.is_empty()).collect();
-    words.join("-").to_ascii_lowercase()
+pub(super) async fn bytes_of(blob: &Blob) -> Option<Vec<u8>> {
+    Some(Uint8Array::new(&blob.array_buffer().await.ok()?).to_vec())
+}
+
+pub(super) fn download(name: &str, format: Format, file: &[u8]) {
+    let options = BlobPropertyBag::new();
+    options.set_type(format.media_type());
+    let parts = Array::of1(&Uint8Array::from(file));
+    if let Ok(blob) = Blob::new_with_u8_array_sequence_and_options(&parts, &options) {
+        browser::download(name, &blob);
+    }
+}
+
+/// A title up to its colon, as a file name without its extension: `Raft election: split votes` gives `raft-election`.
+pub(super) fn file_stem(title: &str) -> String {
+    let name = title.split(':').next().unwrap_or_default().to_lowercase();
+    let words = name.split(|letter: char| !letter.is_alphanumeric());
+    let words: Vec<_> = words.filter(|word| !word.is_empty()).take(8).collect();
+    if words.is_empty() {
+        "scenario".to_owned()
+    } else {
+        words.join("-").chars().take(60).collect()
+    }
 }
 
 /// Encodes SVG text as a data URL.

@@ -1,7 +1,6 @@
 //! Links, files and exported pictures.
 
 pub(crate) mod address_bar;
-pub(crate) mod animation;
 mod code;
 pub(crate) mod dialog;
 mod downloads;
@@ -12,3 +11,5 @@ pub(crate) mod files;
 pub(crate) mod gif;
 mod html_file;
 pub(crate) mod images;
+mod job;
+pub(crate) mod prompt;

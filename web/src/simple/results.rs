@@ -1,7 +1,6 @@
 //! The results on the stage: the metrics, one statement, and a one-line summary of all checks.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
-use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_model::scenario::StepTarget;
 use netsplit_scenario::internal::cause::Harm;
@@ -71,13 +70,9 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
 
 /// True if a failed check bounds the metric, or the metric counts its violations.
 pub(super) fn is_failing(state: &State, summary: &Summary, metric: &Metric) -> bool {
-    checks(summary, &[]).iter().any(|check| {
-        let counts_violations = Harm::metric_of_verdict(check.subject()) == Some(&metric.id)
-            && metric.value > Some(0.0);
-        (check.subject() == metric.id || counts_violations)
-            && check.holds == CheckOutcome::No
-            && !state.is_decided_later(summary, check)
-    })
+    checks(summary, &[])
+        .iter()
+        .any(|check| check.fails_on(metric) && !state.is_decided_later(summary, check))
 }
 
 /// A number, which opens its chart. An embed keeps the pictures that its author chose.
@@ -131,19 +126,10 @@ pub(super) fn check_summary(
     let mut notices = state.findings.caveats(state.runs.shown_id(), caveats);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
-    let mut decided_checks: Vec<_> =
+    let decided_checks: Vec<_> =
         current_checks.iter().filter(|check| !state.is_decided_later(summary, check)).collect();
-    // The failure that the answer speaks of is named first.
-    let is_off_topic = |check: &Check<'_>| {
-        let ids = [Some(check.subject()), Harm::metric_of_verdict(check.subject())];
-        state.screen.topics.iter().all(|id| !ids.contains(&Some(id)))
-    };
-    sort::by_key(&mut decided_checks, |check| is_off_topic(check));
-    let find_outcome = |holds| decided_checks.iter().find(|check| check.holds == holds);
-    let worst = find_outcome(CheckOutcome::No)
-        .or_else(|| find_outcome(CheckOutcome::Undecided))
-        .or_else(|| decided_checks.iter().find(|check| !check.is_plain_pass()));
     let has_later_checks = decided_checks.len() < current_checks.len();
+    let (worst, text) = Check::worst(decided_checks, &state.screen.topics, summary).unzip();
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(CheckOutcome::No) => ("c-failed", Icon::Bad),
         None if has_later_checks => ("c-later", Icon::Unknown),
@@ -151,11 +137,10 @@ pub(super) fn check_summary(
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    let text = Check::failure_headline(&decided_checks, summary).unwrap_or_else(|| match worst {
-        Some(worst) => format!("{}: {}", worst.name, worst.outcome()),
-        None if has_later_checks => "Checks are decided later".to_owned(),
-        None if current_checks.is_empty() => "No checks".to_owned(),
-        None => "All checks passed".to_owned(),
+    let text = text.as_deref().unwrap_or(match current_checks[..] {
+        _ if has_later_checks => "Checks are decided later",
+        [] => "No checks",
+        _ => Check::ALL_PASSED,
     });
     let line = |check: &Check<'_>| {
         html! { <li>{ witness_button(state, check) }{ evidence_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }

@@ -14,9 +14,6 @@ use super::stage::Stage;
 use super::{State, Step, Tab};
 use crate::ui::shared::Shared;
 
-/// The default title of a scenario, and that of the workspace's blank design.
-const PLACEHOLDER_TITLES: [&str; 2] = ["Untitled", "New design"];
-
 impl State {
     /// The current design.
     pub fn design(&self) -> &Shared<Design> {
@@ -30,19 +27,7 @@ impl State {
 
     /// The design's title, or the labels of its nodes if the author has given it none.
     pub(crate) fn heading(&self) -> String {
-        let title = &self.outline().title;
-        if !title.trim().is_empty() && !PLACEHOLDER_TITLES.contains(&title.as_str()) {
-            return title.clone();
-        }
-        match &self.design().nodes[..] {
-            [] => title.clone(),
-            [(_, only)] => only.clone(),
-            [(_, first), (_, second)] => format!("{first} and {second}"),
-            [(_, first), (_, second), (_, third)] => format!("{first}, {second} and {third}"),
-            [(_, first), (_, second), rest @ ..] => {
-                format!("{first}, {second} and {} more nodes", rest.len())
-            }
-        }
+        netsplit_session::internal::heading(self.design())
     }
 
     pub(crate) fn outline(&self) -> &Shared<Outline> {

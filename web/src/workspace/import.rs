@@ -5,6 +5,7 @@ use netsplit_session::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;
+use crate::share::prompt::CopyPrompt;
 use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
@@ -54,13 +55,16 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
     }
 }
 
-/// Renders a paragraph with a button that opens the import dialog.
+/// The two ways to bring in an existing system: the import dialog, and the prompt for an assistant.
 pub(crate) fn import_prompt(dispatch: &Dispatch) -> Html {
     let onclick = dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Import)));
     html! {
-        <p>
-            <button type="button" class="do" {onclick}>{ "Import your system" }</button>
-            { " from its traces and manifests, or drop those files anywhere on the page. Nothing is uploaded." }
-        </p>
+        <>
+            <p>
+                <button type="button" class="do" {onclick}>{ "Import your system" }</button>
+                { " from its traces and manifests, or drop those files anywhere on the page. Nothing is uploaded." }
+            </p>
+            <CopyPrompt />
+        </>
     }
 }

@@ -6,6 +6,7 @@ use std::io::BufReader;
 
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, InputError};
+use netsplit_core::internal::formats;
 use netsplit_core::internal::interop::merge;
 use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::latency_import::{self, LatencyOptions};
@@ -21,6 +22,18 @@ use wasm_bindgen::prelude::wasm_bindgen;
 pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
     let json = input::decode(bytes).and_then(|text| input::scenario_json(&text));
     json.map_err(|refusal| refusal.problem)
+}
+
+/// The scenario in the code blocks of a Markdown text, if it has one.
+#[wasm_bindgen(js_name = fencedScenario, skip_typescript)]
+pub fn fenced_scenario(text: &str) -> Option<String> {
+    formats::fenced_scenario(text).map(|(scenario, _)| scenario)
+}
+
+/// Pasted text without the prose around its scenario.
+#[wasm_bindgen(js_name = pastedScenario, skip_typescript)]
+pub fn pasted_scenario(text: &str) -> String {
+    formats::pasted_scenario(text)
 }
 
 /// The text of a file in any encoding.

@@ -5,6 +5,7 @@ pub mod completion;
 pub mod guidance;
 pub mod histories;
 pub mod inputs;
+pub mod picture;
 pub mod policies;
 pub mod poster;
 pub mod source;

@@ -3,6 +3,7 @@
 
 pub mod experiment;
 pub mod optimization;
+pub mod picture;
 pub mod protocol;
 pub mod sampler;
 pub mod server;

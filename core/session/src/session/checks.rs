@@ -1,7 +1,9 @@
 //! Combines the SLOs and verdicts of a run into one list with display names.
 
 use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, names_verdict, result_id, result_names};
-use netsplit_base::summary::{CheckOutcome, Evidence, Summary, Verdict};
+use netsplit_base::sort;
+use netsplit_base::summary::{CheckOutcome, Evidence, Metric, Summary, Verdict};
+use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::is_accounting;
 
 /// The number of characters that a line of failed checks has room for.
@@ -74,6 +76,34 @@ pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>>
 }
 
 impl Check<'_> {
+    /// The outcome line of a run whose checks have no [worst](Self::worst).
+    pub const ALL_PASSED: &'static str = "All checks passed";
+
+    /// The worst of the checks that are no plain pass, and the outcome line. A failure among the `topics` is named first.
+    pub fn worst<'c>(
+        mut checks: Vec<&'c Self>,
+        topics: &[String],
+        summary: &Summary,
+    ) -> Option<(&'c Self, String)> {
+        sort::by_key(&mut checks, |check| {
+            let ids = [Some(check.subject()), Harm::metric_of_verdict(check.subject())];
+            topics.iter().all(|id| !ids.contains(&Some(id)))
+        });
+        let find_outcome = |holds| checks.iter().find(|check| check.holds == holds);
+        let worst = find_outcome(CheckOutcome::No)
+            .or_else(|| find_outcome(CheckOutcome::Undecided))
+            .or_else(|| checks.iter().find(|check| !check.is_plain_pass()))?;
+        let headline = Self::failure_headline(&checks, summary);
+        Some((worst, headline.unwrap_or_else(|| format!("{}: {}", worst.name, worst.outcome()))))
+    }
+
+    /// True if the check has failed, and it bounds the metric or the metric counts its violations.
+    pub fn fails_on(&self, metric: &Metric) -> bool {
+        let counts_violations =
+            Harm::metric_of_verdict(self.subject()) == Some(&metric.id) && metric.value > Some(0.0);
+        (self.subject() == metric.id || counts_violations) && self.holds == CheckOutcome::No
+    }
+
     /// The id of the metric that this SLO bounds, or the id of the verdict.
     pub fn subject(&self) -> &str {
         let name = split_slo(self.id).0;

@@ -264,36 +264,44 @@ impl Source {
     /// # Errors
     /// Every validation error in the file or the lab.
     pub fn open(&self) -> Result<OpenedLink, Issues> {
-        let link = match self {
-            Self::Link { query, fragment, lab } => match lab {
-                None => Link::open(query, fragment),
-                Some(lookup) => {
-                    let lab_document = match lookup {
-                        Ok(text) => Ok(Document::parse(text)?),
-                        Err(message) => Err(message.clone()),
-                    };
-                    Link::open_with(query, fragment, |_| lab_document)
-                }
-            },
-            Self::LinkWithRevisions { query, fragment, lab, revisions } => {
-                let lab = Document::parse(lab)?;
-                let mut parsed_revisions = Vec::new();
-                for (engine, text) in revisions {
-                    parsed_revisions.push((*engine, Document::parse(text)?));
-                }
-                Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed_revisions)
-            }
-            Self::File { text, .. } => {
-                Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
-            }
-        };
-        OpenedLink::of(&match self {
-            Self::Link { query, .. } | Self::LinkWithRevisions { query, .. } => {
-                retimed_link(link, query)
-            }
-            Self::File { .. } => link,
-        })
+        OpenedLink::of(&source_link(self)?)
     }
+}
+
+/// The link behind [`Source::open`].
+///
+/// # Errors
+/// Every validation error in the file or the lab.
+pub fn source_link(source: &Source) -> Result<Link, Issues> {
+    let link = match source {
+        Source::Link { query, fragment, lab } => match lab {
+            None => Link::open(query, fragment),
+            Some(lookup) => {
+                let lab_document = match lookup {
+                    Ok(text) => Ok(Document::parse(text)?),
+                    Err(message) => Err(message.clone()),
+                };
+                Link::open_with(query, fragment, |_| lab_document)
+            }
+        },
+        Source::LinkWithRevisions { query, fragment, lab, revisions } => {
+            let lab = Document::parse(lab)?;
+            let mut parsed_revisions = Vec::new();
+            for (engine, text) in revisions {
+                parsed_revisions.push((*engine, Document::parse(text)?));
+            }
+            Link::open_with_revisions(query, fragment, |_| Ok(lab), &parsed_revisions)
+        }
+        Source::File { text, .. } => {
+            Link::to(parse_runnable(text).map_err(|issues| located(text, issues))?)
+        }
+    };
+    Ok(match source {
+        Source::Link { query, .. } | Source::LinkWithRevisions { query, .. } => {
+            retimed_link(link, query)
+        }
+        Source::File { .. } => link,
+    })
 }
 
 /// Parses a scenario and checks that it can be planned.

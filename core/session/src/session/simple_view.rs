@@ -24,6 +24,26 @@ pub const SUBJECTS: [(&str, &str); 4] = [
     ("Resilience", "timeouts-and-deadlines"),
 ];
 
+/// The default title of a scenario, and that of the workspace's blank design.
+const PLACEHOLDER_TITLES: [&str; 2] = ["Untitled", "New design"];
+
+/// The design's title, or the labels of its nodes if the author has given it none.
+pub fn heading(design: &Design) -> String {
+    let title = &design.outline.title;
+    if !title.trim().is_empty() && !PLACEHOLDER_TITLES.contains(&title.as_str()) {
+        return title.clone();
+    }
+    match &design.nodes[..] {
+        [] => title.clone(),
+        [(_, only)] => only.clone(),
+        [(_, first), (_, second)] => format!("{first} and {second}"),
+        [(_, first), (_, second), (_, third)] => format!("{first}, {second} and {third}"),
+        [(_, first), (_, second), rest @ ..] => {
+            format!("{first}, {second} and {} more nodes", rest.len())
+        }
+    }
+}
+
 /// The scenario's `question`; empty if it has none.
 pub fn question(design: &Design) -> &str {
     &design.question

@@ -1,0 +1,208 @@
+//! Draws the screen of a link without a browser, for Share, `render --stage` and posters. What it says comes from [`LinkedScreen`].
+//!
+//! | module | job |
+//! |---|---|
+//! | `panel` | finds and runs the sides |
+//! | `picture`, `results`, `value` | draw the title, the statement, the numbers and the sliders' values |
+//! | `drag` | repeats the picture over a slider's range |
+//! | `band`, `compose` | set text, and arrange all parts as one SVG |
+
+pub(crate) mod band;
+pub(crate) mod compose;
+pub(crate) mod drag;
+pub(crate) mod panel;
+pub(crate) mod picture;
+mod results;
+pub(crate) mod value;
+
+use netsplit_base::internal::Caveat;
+use netsplit_base::params::{Issue, Issues};
+use netsplit_model::internal::{Pictures, View};
+use netsplit_model::link::Link;
+use netsplit_replay::internal::Highlight;
+use netsplit_scenario::internal::DIAGRAM;
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::{ControlState, parameters};
+use netsplit_session::internal::{
+    Callout, Clip, RaceKind, Venue, all_controls, design_of, named_controls, opening_controls,
+    raised_part_sliders,
+};
+
+use crate::export::Renderer;
+use crate::linked::{LinkedScreen, Side, available_figure, still_query};
+use crate::scene::Scene;
+use panel::{Entrant, Panel};
+
+/// Runs the design of a link as [`panel::run_link`] does, and may show its progress.
+pub type Runner<'a> = &'a dyn Fn(&Link) -> Result<(Run, Vec<Caveat>), Issues>;
+
+/// The screen of a link, with the runs of its sides.
+pub struct Stage {
+    pub(crate) panels: Vec<Panel>,
+    pub(crate) linked: LinkedScreen,
+    view: View,
+}
+
+/// The simulated times of a picture's frames.
+pub struct Times {
+    instants: Vec<f64>,
+    /// The index of the frame that is shown without motion.
+    pub(crate) still: usize,
+}
+
+impl Stage {
+    /// Runs the sides of a link.
+    ///
+    /// # Errors
+    /// If a design is invalid.
+    pub fn of(link: &Link, venue: Venue, runner: Runner<'_>) -> Result<Self, Issues> {
+        Self::with_sides(link, panel::sides(link)?, venue, runner)
+    }
+
+    pub(crate) fn with_sides(
+        link: &Link,
+        (kind, entrants): (RaceKind, Vec<Entrant>),
+        venue: Venue,
+        runner: Runner<'_>,
+    ) -> Result<Self, Issues> {
+        let mut panels = Vec::new();
+        for (name, document, seed) in entrants {
+            let side = Link { seed, ..Link::to(document.with_limits(link.document.limits())) };
+            let (run, caveats) = runner(&side)?;
+            panels.push(Panel {
+                name,
+                document: side.document,
+                seed,
+                run,
+                caveats,
+                highlight: Highlight::default(),
+            });
+        }
+        let sides = panels.iter().map(|Panel { name, document, seed, run, .. }| Side {
+            name,
+            document,
+            seed: *seed,
+            run,
+        });
+        let linked = LinkedScreen::of(link, &sides.collect::<Vec<_>>(), kind, venue)?;
+        if let [only] = &mut panels[..] {
+            only.highlight = linked.finding.highlight().clone();
+        }
+        Ok(Self { panels, linked, view: View { at: link.at, ..View::read(&link.view) } })
+    }
+
+    /// True if a run has reached a resource limit, and so has no picture.
+    pub fn is_truncated(&self) -> bool {
+        self.panels.iter().any(|panel| panel.run.summary.truncated.is_some())
+    }
+
+    /// Checks that a side has this figure. The others draw their most specific one.
+    ///
+    /// # Errors
+    /// With the ids of the figures.
+    pub fn check_figure(&self, id: &str) -> Result<(), Issue> {
+        let check = |panel: &Panel| {
+            Renderer::new(&panel.document, &panel.run, None, None)?.figure(id, 0.0).map(drop)
+        };
+        self.panels.iter().map(check).reduce(Result::or).unwrap_or(Ok(()))
+    }
+
+    pub(crate) fn is_race(&self) -> bool {
+        self.panels.len() > 1
+    }
+
+    pub(crate) fn clip(&self) -> &Clip {
+        &self.linked.finding.clip
+    }
+
+    /// The link's instant, or else the still frame of its loop.
+    pub fn still(&self) -> Times {
+        Times { instants: vec![self.view.at.unwrap_or(self.clip().still)], still: 0 }
+    }
+
+    /// A time range in `count` frames, at the pace of playback.
+    pub fn playback(&self, range: (f64, f64), count: usize) -> Times {
+        let instants = self.linked.speed.instants(range, count);
+        let still = self.still().instants[0];
+        Times {
+            still: instants.partition_point(|at| *at < still).min(instants.len() - 1),
+            instants,
+        }
+    }
+
+    /// The sliders that the link lists or the design opens with, and all that act on the run. Those that tell the sides apart are in their names.
+    pub fn controls(&self) -> Vec<ControlState> {
+        let design = &self.linked.design;
+        let listed = self.view.controls.as_deref();
+        let chosen = listed
+            .map_or_else(|| opening_controls(design, 1), |names| named_controls(design, names));
+        let mut controls = all_controls(design);
+        controls.retain(|control| {
+            chosen.contains(control) || control.is_changed() || control.standard.is_some()
+        });
+        let mut controls: Vec<_> =
+            controls.into_iter().chain(raised_part_sliders(design)).cloned().collect();
+        for Panel { document, .. } in self.panels.iter().rev().skip(1) {
+            let rival = design_of(document.clone(), document).ok();
+            controls.retain(|control| {
+                rival
+                    .as_ref()
+                    .and_then(|rival| rival.control(&control.name))
+                    .is_some_and(|other| other.text == control.text)
+            });
+        }
+        let document = &self.panels[self.panels.len() - 1].document;
+        for path in listed.into_iter().flatten().filter(|name| design.control(name).is_none()) {
+            let siblings =
+                parameters(document, document, path.rsplit_once('.').unwrap_or_default().0);
+            controls.extend(siblings.into_iter().find(|control| control.name == *path));
+        }
+        controls
+    }
+
+    /// The frames of each side, on one time axis. A picture that has no statement draws the callout that would repeat it.
+    pub(crate) fn figures(
+        &self,
+        (width, height): (f64, Option<f64>),
+        times: &Times,
+        has_statement: bool,
+    ) -> Result<Vec<Vec<Scene>>, Issue> {
+        let (clip, screen) = (self.clip(), &self.linked.screen);
+        let callout = if has_statement || screen.callout == Callout::OnTopic {
+            &screen.callout
+        } else {
+            &Callout::All
+        };
+        let wanted = if self.view.allows_figure() { &screen.figure } else { DIAGRAM };
+        let mut sides = Vec::new();
+        for panel in &self.panels {
+            let mut renderer = Renderer::new(&panel.document, &panel.run, Some(width), height)?;
+            renderer.highlight = panel.highlight.clone();
+            renderer.callout = (!self.is_race()).then_some((clip, callout));
+            sides.push((renderer, available_figure(wanted, &panel.run)));
+        }
+        let query = |id: &str, at| match times.instants.len() {
+            1 => still_query(clip, id, &self.view, at),
+            _ => clip.query(id, at, true),
+        };
+        let mut figures = vec![Vec::new(); sides.len()];
+        for &at in &times.instants {
+            let racing = sides.iter().filter(|_| self.is_race());
+            let axes: Vec<_> =
+                racing.filter_map(|(renderer, id)| renderer.axis(&query(id, at), at)).collect();
+            for (((renderer, id), panel), frames) in
+                sides.iter_mut().zip(&self.panels).zip(&mut figures)
+            {
+                renderer.axes.clone_from(&axes);
+                frames.push(if self.view.pictures == Pictures::Charts {
+                    let first = panel.run.summary.charts.first().map(|chart| chart.id.as_str());
+                    renderer
+                        .chart(self.view.chart.as_deref().or(first).unwrap_or_default(), Some(at))?
+                } else {
+                    renderer.figure_for(&query(id, at), at)?
+                });
+            }
+        }
+        Ok(figures)
+    }
+}

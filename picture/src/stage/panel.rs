@@ -1,0 +1,63 @@
+//! The sides of a screen.
+
+use std::sync::Arc;
+
+use netsplit_base::internal::Caveat;
+use netsplit_base::params::Issues;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_model::internal::{View, reference_run};
+use netsplit_model::link::Link;
+use netsplit_replay::internal::Highlight;
+use netsplit_scenario::internal::{Lesson, evaluate};
+use netsplit_scenario::runner::{self, Run};
+use netsplit_scenario::scenario::Document;
+use netsplit_session::internal::{Differences, RaceKind, step_rival};
+
+/// A side with its run.
+pub(crate) struct Panel {
+    /// Empty outside a race.
+    pub name: String,
+    pub document: Document,
+    pub seed: u32,
+    pub run: Run,
+    pub caveats: Vec<Caveat>,
+    pub highlight: Highlight,
+}
+
+/// Runs the design of a link, and returns the run with its caveats.
+///
+/// # Errors
+/// If the design is invalid.
+pub fn run_link(link: &Link) -> Result<(Run, Vec<Caveat>), Issues> {
+    let plan = Arc::new(runner::plan(&link.document)?);
+    let recording = Arc::new(runner::simulation(&plan, link.seed, None).run());
+    let (summary, caveats) = evaluate(&EvaluationContext::new(&plan, &recording));
+    Ok((Run { plan, recording, summary }, caveats))
+}
+
+/// The name, the scenario and the seed of a side.
+pub(crate) type Entrant = (String, Document, u32);
+
+/// The sides of the link's race or of its step's, or else the one design.
+pub(crate) fn sides(link: &Link) -> Result<(RaceKind, Vec<Entrant>), Issues> {
+    let (design, view) = (&link.document, View::read(&link.view));
+    let of_link = reference_run(link).filter(|_| view.baseline.is_some());
+    let of_link = of_link
+        .map(|rival| (RaceKind::Authors, rival, view.names.iter().flatten().cloned().collect()));
+    let of_step = || {
+        let index = view.step?.index;
+        Some((
+            RaceKind::Step,
+            (step_rival(design, index)?, link.seed),
+            Lesson::of(design, index as usize).sides,
+        ))
+    };
+    let Some((kind, rival, mut names)) = of_link.or_else(of_step) else {
+        return Ok((RaceKind::Authors, vec![(String::new(), design.clone(), link.seed)]));
+    };
+    if names.len() < 2 {
+        names = Differences::of(&[&rival.0, design])?.with_seeds(&[rival.1, link.seed]).names(2);
+    }
+    let sides = names.into_iter().zip([rival, (design.clone(), link.seed)]);
+    Ok((kind, sides.map(|(name, (document, seed))| (name, document, seed)).collect()))
+}
