@@ -29,6 +29,18 @@ impl Curve {
         Self { segments: pieces, samples }
     }
 
+    /// This curve, with an end that lies on the level `from` moved down to `to`.
+    pub(crate) fn lowered(&self, is_start: bool, from: f64, to: f64) -> Self {
+        let mut segments = self.segments.clone();
+        let (index, end) = if is_start { (0, 0) } else { (segments.len() - 1, 3) };
+        if (segments[index][end].y - from).abs() < 0.1 {
+            let mut ends = [segments[index][0], segments[index][3]];
+            ends[usize::from(!is_start)].y = to;
+            segments[index] = straight(ends[0], ends[1]);
+        }
+        Self::new(segments)
+    }
+
     /// The total arc length.
     pub(crate) fn length(&self) -> f64 {
         self.samples.last().map_or(0.0, |sample| sample.0)
@@ -69,6 +81,10 @@ impl Curve {
     pub(crate) fn segments(&self) -> impl DoubleEndedIterator<Item = &[Point; 4]> {
         self.segments.iter().filter(|segment| segment[0].distance(segment[3]) > 0.01)
     }
+}
+
+pub(crate) fn straight(start: Point, end: Point) -> [Point; 4] {
+    [start, start.towards(end, 0.25), start.towards(end, 0.75), end]
 }
 
 /// A segment that leaves and arrives horizontally.

@@ -6,7 +6,9 @@ use netsplit_base::params::{Issue, shorten};
 use netsplit_base::time::Instant;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Highlight, Query, figure_for, on_shared_axis, set_highlight};
+use netsplit_replay::internal::{
+    Blueprint, Highlight, Query, figure_for, on_shared_axis, set_highlight,
+};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
@@ -31,6 +33,7 @@ pub const FOOTER_HEIGHT: f64 = 26.0;
 pub struct Renderer<'a> {
     run: &'a Run,
     replay: Replay,
+    blueprint: Blueprint,
     diagram: OnceLock<Diagram>,
     pub(crate) highlight: Highlight,
     /// The time axes of all sides, if the run is one side of a race.
@@ -61,6 +64,7 @@ impl<'a> Renderer<'a> {
         Ok(Self {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
+            blueprint: Blueprint::of(document, Some(&run.plan)),
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
             axes: Vec::new(),
@@ -87,13 +91,17 @@ impl<'a> Renderer<'a> {
         if query.id == DIAGRAM {
             let diagram = self.diagram.get_or_init(|| {
                 let topology = &self.run.summary.topology;
-                let latencies = netsplit_replay::internal::latencies(&self.run.plan, at);
                 let sliders = netsplit_scenario::internal::raised_sliders(&self.run.plan);
-                let mut diagram = Diagram::new(topology.clone(), latencies);
-                diagram.tags = drawing::Tag::all(sliders, topology);
-                diagram
+                Diagram::of_design(
+                    topology.clone(),
+                    self.blueprint.clone(),
+                    drawing::Tag::all(sliders, topology),
+                )
             });
-            let frame = self.replay.frame(at);
+            let mut frame = self.replay.frame(at);
+            if !query.is_playing {
+                frame.messages.clear();
+            }
             return Ok(diagram
                 .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight, &|_| {})
                 .scene);

@@ -27,9 +27,7 @@ pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Draw
 
 /// The diagram of a design, with its labels and the values of its parts' sliders.
 pub fn design_diagram(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Diagram {
-    let mut diagram = Diagram::new(topology, { blueprint }.latency_texts());
-    diagram.tags = tags;
-    diagram
+    Diagram::of_design(topology, blueprint, tags)
 }
 
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. The class colours HTML text

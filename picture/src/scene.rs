@@ -247,6 +247,7 @@ impl Element {
                 "data-value",
                 "data-column",
                 "data-zone",
+                "data-link",
                 "role",
                 "aria-label",
                 "tabindex",

@@ -3,6 +3,7 @@
 mod agreement;
 mod causes;
 mod clock;
+mod design_labels;
 mod drawings;
 mod geometry;
 mod messages;

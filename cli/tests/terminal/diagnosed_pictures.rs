@@ -105,5 +105,5 @@ fn the_diagram_marks_an_instance_of_a_service_that_is_cut_off() {
     let design =
         design(&json!([{ "fault": "cut", "from": ["app/2"], "at": "4s", "duration": "2s" }]));
     let svg = render(&design, &["--figure", "diagram"]);
-    assert!(red_texts(&svg).contains(&"1 of 3 cut off"), "{svg}");
+    assert!(red_texts(&svg).windows(2).any(|row| row == ["cut off", "app/2"]), "{svg}");
 }

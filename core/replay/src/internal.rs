@@ -11,7 +11,7 @@ use netsplit_engine::recording::Recording;
 use crate::figures::Figure;
 
 pub use crate::figures::architecture::blueprint::{
-    Blueprint, DesignPart, LabelChange, PHRASE_SEPARATOR, StepId, label_text,
+    Blueprint, DesignPart, LabelChange, PHRASE_SEPARATOR, label_text,
 };
 pub use crate::figures::architecture::highlight::{DiagnosedFault, Highlight};
 pub use crate::figures::architecture::latencies;

@@ -1,4 +1,4 @@
-//! The parts of the diagram that a user can select: calls, nodes, processes and zones.
+//! The parts of the diagram that a user can select: calls, nodes, processes, the links between those, and zones.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
@@ -13,7 +13,7 @@ pub(super) struct Buttons<'a> {
     pub marks: &'a Marks,
 }
 
-/// The shapes of all targets that stand for one part, such as the cards of a node in several regions.
+/// The shapes of all targets that stand for one part.
 fn shapes_of(targets: &mut [ClickTarget], is_part: impl Fn(&ClickTarget) -> bool) -> Vec<Element> {
     let parts = targets.iter_mut().filter(|target| is_part(target));
     parts.flat_map(|target| std::mem::take(&mut target.shapes)).collect()
@@ -21,7 +21,7 @@ fn shapes_of(targets: &mut [ClickTarget], is_part: impl Fn(&ClickTarget) -> bool
 
 impl Buttons<'_> {
     /// A group for each kind of part, from back to front.
-    pub(super) fn layers(&self, mut targets: ClickTargets) -> [Element; 4] {
+    pub(super) fn layers(&self, mut targets: ClickTargets) -> [Element; 5] {
         let Self { topology, frame, .. } = *self;
         let calls = topology.routes.iter().enumerate().filter_map(|(index, route)| {
             let shapes = shapes_of(&mut targets.connections, |wire| {
@@ -75,7 +75,15 @@ impl Buttons<'_> {
             };
             Element::group("", group)
         });
-        [calls, nodes, processes.collect(), zones.collect()]
+        let links = targets.inner_links.into_iter().filter_map(|link| {
+            self.button(
+                ("data-link", link.id.clone()),
+                &Selected::Route(link.id),
+                link.label,
+                link.shapes,
+            )
+        });
+        [calls, nodes, links.collect(), processes.collect(), zones.collect()]
             .map(|layer| Element::group("", Group::of(layer)))
     }
 

@@ -1,11 +1,13 @@
 //! The diagram's legend.
 
-use netsplit_replay::internal::drawing::{Label, Style, Wire};
+use netsplit_replay::internal::drawing::{Style, Wire};
 
 use crate::curve::{Curve, s_curve};
 use crate::figure::canvas::Canvas;
+use crate::figure::design::rows::{row_paint, strike_out};
+use crate::figure::symbols;
+use crate::figure::text::color_class;
 use crate::figure::wires::Strokes;
-use crate::figure::{replicas, rows, symbols};
 use crate::geometry::{Point, Rect};
 use crate::scene::{Anchor, Scene};
 
@@ -22,10 +24,9 @@ enum Symbol {
     Partition,
     Message(Style),
     Replica(Style),
-    Leader,
 }
 
-const ROWS: [(Symbol, &str); 12] = [
+const ROWS: [(Symbol, &str); 11] = [
     (Symbol::Call, "call"),
     (Symbol::Event, "events to or from a broker"),
     (Symbol::Partition, "network partition"),
@@ -34,10 +35,9 @@ const ROWS: [(Symbol, &str); 12] = [
     (Symbol::Message(Style::Network), "message of a protocol"),
     (Symbol::Message(Style::Good), "successful response"),
     (Symbol::Message(Style::Bad), "error response"),
-    (Symbol::Replica(Style::Good), "healthy replica"),
-    (Symbol::Leader, "leader"),
-    (Symbol::Replica(Style::Waiting), "paused, slow or starting"),
-    (Symbol::Replica(Style::Bad), "down, or returning errors"),
+    (Symbol::Replica(Style::Plain), "healthy replica"),
+    (Symbol::Replica(Style::Waiting), "degraded: errors, slow or paused"),
+    (Symbol::Replica(Style::Bad), "down"),
 ];
 
 /// Draws a legend of every diagram symbol, one per row.
@@ -46,18 +46,21 @@ pub fn key() -> Scene {
     let mut strokes = Strokes::default();
     for ((symbol, text), row) in ROWS.into_iter().zip(0..) {
         let at = Point::new(ROW_SIZE.1 / 2.0, ROW_SIZE.0 * (f64::from(row) + 0.5));
-        let chip = |style| Label { style, text: "1".to_owned() };
         match symbol {
             Symbol::Message(style) => symbols::draw_status_disc(&mut canvas, style, at, 7.0),
             Symbol::Replica(style) => {
-                rows::draw_chip(&mut canvas, &chip(style), Rect::around(at, 17.0, 17.0));
-            }
-            Symbol::Leader => {
-                replicas::draw_leader(
-                    &mut canvas,
-                    &chip(Style::Good),
-                    Rect::around(at, 17.0, 17.0),
+                canvas.draw_rect(row_paint(style), Rect::around(at, 32.0, 20.0), 5.0);
+                let line = canvas.texts.len();
+                canvas.draw_text(
+                    canvas.label_font(Style::Plain),
+                    color_class(style),
+                    (at, Anchor::Middle),
+                    32.0,
+                    "1",
                 );
+                if style == Style::Bad {
+                    strike_out(&mut canvas, line, style);
+                }
             }
             Symbol::Call | Symbol::Event | Symbol::Partition => {
                 let wire = Wire {

@@ -1,4 +1,4 @@
-//! The architecture at one moment: every node and call, in the cards and wires of the system figure.
+//! The architecture at one moment: every node with its role, and every call with its policies.
 
 mod buttons;
 mod icon;
@@ -12,7 +12,7 @@ pub use key::key;
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_replay::internal::drawing::{Drawing, Tag};
-use netsplit_replay::internal::{Architecture, Highlight};
+use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
 
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};
@@ -55,7 +55,6 @@ pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) 
 pub struct Diagram {
     topology: Topology,
     latencies: Vec<String>,
-    pub(crate) tags: Vec<Tag>,
     architecture: Architecture,
 }
 
@@ -74,7 +73,16 @@ pub struct Drawn {
 impl Diagram {
     /// Arranges a topology. `latencies` describes the network between its regions.
     pub fn new(topology: Topology, latencies: Vec<String>) -> Self {
-        Self { architecture: Architecture::of(&topology), topology, latencies, tags: Vec::new() }
+        Self { latencies, ..Self::of_design(topology, Blueprint::default(), Vec::new()) }
+    }
+
+    /// Arranges a topology with the labels of its design and the values of its parts' sliders.
+    pub(crate) fn of_design(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Self {
+        Self {
+            architecture: Architecture::of(&topology, blueprint, tags),
+            topology,
+            latencies: Vec::new(),
+        }
     }
 
     /// Draws a frame on a sheet.
@@ -100,8 +108,7 @@ impl Diagram {
             _ => None,
         };
         let mut drawing = self.architecture.drawing(topology, frame, selected_node, highlight);
-        drawing.latencies.clone_from(&self.latencies);
-        drawing.tags.clone_from(&self.tags);
+        drawing.latencies.extend_from_slice(&self.latencies);
         adjust(&mut drawing);
         let Painting { mut canvas, subject, nodes, .. } = paint_cards(&drawing, None, sheet);
         canvas.layer = Layer::Labels;
@@ -114,7 +121,8 @@ impl Diagram {
             let rect = canvas.targets.replica_box(&process.name, node).unwrap_or(node);
             canvas.draw_rect(Paint::Class("p-evidence"), rect.grown(3.0), 6.0);
         }
-        let (mut scene, targets) = canvas.finish(describe(topology, frame));
+        let (mut scene, targets) =
+            canvas.finish(describe(topology, frame) + &drawing.describe_design());
         scene.interactive = marks.interactive;
         if marks.interactive || marks.selected.is_some() {
             scene.elements.extend(buttons::Buttons { topology, frame, marks }.layers(targets));

@@ -50,7 +50,7 @@ impl Canvas {
 }
 
 /// True if a segment meets a rectangle: their bounds overlap, and the corners are not all on one side of the segment.
-fn crosses([from, to]: [Point; 2], rect: Rect) -> bool {
+pub(super) fn crosses([from, to]: [Point; 2], rect: Rect) -> bool {
     if from.x.max(to.x) <= rect.x
         || from.x.min(to.x) >= rect.right()
         || from.y.max(to.y) <= rect.y

@@ -32,29 +32,11 @@ pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet)
     let mut canvas = Canvas::new(placement.size.0, placement.size.1, placement.em);
     canvas.is_vertical = placement.is_vertical;
     canvas.token_ems = placement.token_radius;
-    canvas.max_words += WORDS_PER_CARD
-        * drawing.cards.len().saturating_sub(USUAL_CARDS)
-        * usize::from(drawing.is_dense);
-    canvas.draw_latencies(drawing);
     places::draw_frames(&mut canvas, drawing, &placement);
-    let cards = drawing.cards.iter().zip(&placement.cards);
-    let cards: Vec<_> = cards.map(|(card, rect)| CardLayout::new(&canvas, card, *rect)).collect();
-    let tracks = drawing.wires.iter().map(|wire| {
-        let [from, to] = wire.ends.map(|card| &cards[card as usize]);
-        let ports = [
-            from.stop_position(Stop::Exit, 0, Some(wire.ends[1])),
-            to.stop_position(Stop::Entrance, 0, None),
-        ];
-        placement.track(drawing, wire, ports)
-    });
-    let tracks: Vec<_> = tracks.collect();
-    wires::draw(&mut canvas, drawing, &cards, &tracks);
-    canvas.layer = Layer::Shapes;
-    places::draw_zone_names(&mut canvas, drawing, &placement);
-    // The words so far never change, so they do not count as clutter.
-    canvas.reserve_callout_area(&drawing.callout);
-    draw_cards(&mut canvas, (drawing, ring), &placement, &cards, &tracks);
-    draw_tokens(&mut canvas, drawing, &cards, &tracks);
+    let tracks = match &placement.design {
+        Some(plan) => super::design::draw(&mut canvas, drawing, &placement, plan),
+        None => draw_mechanism(&mut canvas, drawing, ring, &placement),
+    };
     canvas.taken.extend(&placement.cards);
     let frames =
         placement.frames.iter().map(|(zone, frame)| (drawing.zones[*zone].text.clone(), *frame));
@@ -71,6 +53,38 @@ pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet)
         tracks,
         frames: frames.collect(),
     }
+}
+
+/// Draws cards that show their queues, threads and logs. Returns the track of each wire.
+fn draw_mechanism(
+    canvas: &mut Canvas,
+    drawing: &Drawing,
+    ring: Option<&Ring>,
+    placement: &Placement,
+) -> Vec<Track> {
+    canvas.max_words += WORDS_PER_CARD
+        * drawing.cards.len().saturating_sub(USUAL_CARDS)
+        * usize::from(drawing.is_dense);
+    canvas.draw_latencies(drawing);
+    let cards = drawing.cards.iter().zip(&placement.cards);
+    let cards: Vec<_> = cards.map(|(card, rect)| CardLayout::new(canvas, card, *rect)).collect();
+    let tracks = drawing.wires.iter().map(|wire| {
+        let [from, to] = wire.ends.map(|card| &cards[card as usize]);
+        let ports = [
+            from.stop_position(Stop::Exit, 0, Some(wire.ends[1])),
+            to.stop_position(Stop::Entrance, 0, None),
+        ];
+        placement.track(drawing, wire, ports)
+    });
+    let tracks: Vec<_> = tracks.collect();
+    wires::draw(canvas, drawing, &cards, &tracks);
+    canvas.layer = Layer::Shapes;
+    places::draw_zone_names(canvas, drawing, placement);
+    // The words so far never change, so they do not count as clutter.
+    canvas.reserve_callout_area(&drawing.callout);
+    draw_cards(canvas, (drawing, ring), placement, &cards, &tracks);
+    draw_tokens(canvas, drawing, &cards, &tracks);
+    tracks
 }
 
 /// Draws the cards and gates, and then the labels in order of importance.
@@ -161,7 +175,7 @@ fn draw_tokens(
     markers::draw_labels(canvas, &markers);
 }
 
-fn position_on_wire(
+pub(super) fn position_on_wire(
     canvas: &Canvas,
     (wire, track): (&Wire, &Track),
     token: &Token,

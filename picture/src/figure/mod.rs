@@ -6,6 +6,7 @@ pub(crate) mod canvas;
 pub(crate) mod card;
 mod clearance;
 mod cluster;
+pub(crate) mod design;
 mod flow;
 mod gate;
 mod keys;
@@ -36,6 +37,10 @@ pub const SMALLEST: (f64, f64) = (320.0, 220.0);
 /// Width beside the callout that the page uses for stepping to other requests.
 const STEPPER_WIDTH: f64 = 100.0;
 
+/// The least height of a transaction's lane, and the height of the callout and axis around the lanes, in ems.
+const TRANSACTION_LANE: f64 = 1.8;
+const TRANSACTION_MARGIN: f64 = 6.0;
+
 /// Draws a figure into a box of this size, or of [`SMALLEST`] if that is larger. The figure of a system that does not fit legibly is larger.
 pub fn draw(figure: &Figure, width: f64, height: f64) -> Scene {
     draw_on(figure, &Sheet::fixed((width, height), &[]), false).0
@@ -53,7 +58,8 @@ pub(crate) fn draw_on(
     sheet: &Sheet,
     is_interactive: bool,
 ) -> (Scene, Option<Rect>) {
-    let drawing = drawing::of(figure);
+    let still = without_traffic(figure, is_interactive);
+    let drawing = still.as_ref().unwrap_or(drawing::of(figure));
     let heights = (sheet.heights.0.max(SMALLEST.1), sheet.heights.1.max(SMALLEST.1));
     let sheet = Sheet { width: sheet.width.max(SMALLEST.0), heights, ..sheet.clone() };
     let title = &figure.name.title;
@@ -61,6 +67,7 @@ pub(crate) fn draw_on(
     let mut label = format!("{title}. {description}");
     let mut margin = 0.0;
     let mut ring = None;
+    let mut height = heights.0;
     match &figure.body {
         Body::Request(trace) => {
             let headline = &trace.caption.headline;
@@ -68,11 +75,16 @@ pub(crate) fn draw_on(
             (label, margin) =
                 (format!("{title}. {headline}. {reason} {description}"), STEPPER_WIDTH);
         }
+        // A saga without one of its steps would mislead, so the figure grows instead.
+        Body::Transaction(_) => {
+            let ems = TRANSACTION_MARGIN + TRANSACTION_LANE * drawing.lanes.len() as f64;
+            height = height.max((ems * font_size(sheet.width, heights.0)).round());
+        }
         Body::Ring(state) => ring = Some(state),
         _ => {}
     }
     let (mut canvas, subject) = if drawing.cells.is_empty() {
-        let mut canvas = Canvas::new(sheet.width, heights.0, font_size(sheet.width, heights.0));
+        let mut canvas = Canvas::new(sheet.width, height, font_size(sheet.width, heights.0));
         let area = canvas.reserve_callout_area(&drawing.callout);
         let area = Rect { height: area.height - canvas.draw_latencies(drawing), ..area };
         let draw = if drawing.is_cluster { cluster::draw } else { lanes::draw };
@@ -91,10 +103,24 @@ pub(crate) fn draw_on(
     (scene, subject)
 }
 
+/// The drawing of a paused design; `None` for any other. Its messages stay only while the reader steps through them.
+fn without_traffic(figure: &Figure, is_interactive: bool) -> Option<drawing::Drawing> {
+    let drawing = drawing::of(figure);
+    let mut still = drawing.design?.is_still.then(|| drawing.clone())?;
+    let is_stepping = drawing.current_message(figure.at).is_some();
+    still.tokens.retain(|token| is_interactive && is_stepping && token.message.is_some());
+    Some(still)
+}
+
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. Longer names come first.
 pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     let drawing = drawing::of(figure);
-    let cards = drawing.cards.iter().map(|card| card.name.clone());
+    let replicas = drawing.cards.iter().flat_map(|card| &card.design.replicas);
+    let replicas =
+        replicas.map(|replica| drawing::Label { text: replica.name.clone(), ..replica.state });
+    // The card of a design keeps its name in ink unless it is down.
+    let cards = drawing.cards.iter().filter(|card| drawing.design.is_none() || card.is_down);
+    let cards = cards.map(|card| card.name.clone()).chain(replicas);
     let names = cards.chain(drawing.lanes.iter().map(|lane| lane.name.clone()));
     let colored = names.filter(|name| name.style != Style::Plain && !name.text.is_empty());
     let mut classes: Vec<_> =

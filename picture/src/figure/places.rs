@@ -1,6 +1,6 @@
 //! Draws where cards are: in regions and zones, and on the sides of a network partition.
 
-use netsplit_replay::internal::drawing::{Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Drawing, Label, Style, region_title};
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols;
@@ -17,7 +17,17 @@ pub(super) fn zone_paint(zone: &Label) -> Paint {
 pub(super) fn draw_frames(canvas: &mut Canvas, drawing: &Drawing, placement: &Placement) {
     canvas.layer = Layer::Wires;
     for &(zone, frame) in &placement.frames {
-        canvas.draw_rect(zone_paint(&drawing.zones[zone]), frame, canvas.em * 0.8);
+        let zone = &drawing.zones[zone];
+        let band = Paint::Class(if zone.style == Style::Bad {
+            "f-zone is-down is-band"
+        } else {
+            "f-zone is-band"
+        });
+        canvas.draw_rect(
+            if drawing.design.is_some() { band } else { zone_paint(zone) },
+            frame,
+            canvas.em * 0.8,
+        );
     }
 }
 
@@ -26,14 +36,20 @@ pub(super) fn draw_zone_names(canvas: &mut Canvas, drawing: &Drawing, placement:
     let em = canvas.em;
     for &(zone, frame) in &placement.frames {
         let zone = &drawing.zones[zone];
-        let line =
+        let mut line =
             Rect::new(frame.x + em * 0.6, frame.y + em * 0.15, frame.width - em * 1.2, em * 1.3);
         let font = canvas.label_font(zone.style);
-        let with_state = format!("{} is down", zone.text);
+        let mut title = zone.text.as_str();
+        if drawing.design.is_some() {
+            title = region_title(title);
+            let spanning = placement.cards.iter().filter(|card| card.overlaps(&line));
+            line.width = spanning.map(|card| card.x - line.x - 1.0).fold(line.width, f64::min);
+        }
+        let with_state = format!("{title} is down");
         let text = if zone.style == Style::Bad && font.width(&with_state) <= line.width {
             with_state
         } else {
-            zone.text.clone()
+            title.to_owned()
         };
         let width = font.width(&text).min(line.width);
         let steps = 0..=((line.width - width) / em) as u32;

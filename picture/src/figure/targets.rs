@@ -19,6 +19,8 @@ pub(crate) struct ClickTargets {
     pub processes: Vec<ClickTarget>,
     pub replicas: Vec<ClickTarget>,
     pub connections: Vec<ClickTarget>,
+    /// The connections between the replicas of one card.
+    pub inner_links: Vec<ClickTarget>,
     /// The name of each region or zone, and the box of that name.
     pub zones: Vec<(String, Rect)>,
     messages: Vec<ClickTarget>,
@@ -26,7 +28,7 @@ pub(crate) struct ClickTargets {
 
 pub(crate) struct ClickTarget {
     pub id: String,
-    label: String,
+    pub label: String,
     pub shapes: Vec<Element>,
 }
 
@@ -79,11 +81,30 @@ impl ClickTargets {
         to: IdAndLabel<'_>,
         path: String,
     ) {
+        self.add_connection_shape(from, to, Element::path("f-link", path));
+    }
+
+    /// Makes a label part of its connection's button.
+    pub(crate) fn add_connection_label(
+        &mut self,
+        from: IdAndLabel<'_>,
+        to: IdAndLabel<'_>,
+        rect: Rect,
+    ) {
+        self.add_connection_shape(from, to, Element::rect("f-target", rect, 8.0));
+    }
+
+    fn add_connection_shape(&mut self, from: IdAndLabel<'_>, to: IdAndLabel<'_>, shape: Element) {
         if from.0 != to.0 {
             let id = format!("{}->{}", from.0, to.0);
             let label = format!("{} \u{2194} {}", from.1, to.1);
-            add_target_shape(&mut self.connections, id, label, Element::path("f-link", path));
+            add_target_shape(&mut self.connections, id, label, shape);
         }
+    }
+
+    /// Moves the last connection in front of the cards, because it runs inside one.
+    pub(crate) fn raise_last_connection(&mut self) {
+        self.inner_links.extend(self.connections.pop());
     }
 
     /// Adds a message that the figure draws as a disc.
@@ -107,6 +128,7 @@ impl ClickTargets {
     /// Separate groups keep a virtual DOM from moving a button when the drawing changes, which would drop its focus.
     pub(crate) fn stack_layers(mut self, drawing: Vec<Element>) -> Vec<Element> {
         self.replicas.retain(|chip| self.processes.iter().all(|card| card.id != chip.id));
+        self.processes.append(&mut self.inner_links);
         self.processes.append(&mut self.replicas);
         let layers = [
             drawing,

@@ -97,6 +97,13 @@ pub(crate) fn latency_lines(drawing: &Drawing, width: f64, em: f64) -> Vec<Strin
     lines
 }
 
+/// Names the regions and zones that are down and have no frame.
+pub(super) fn failed_zones_text(drawing: &Drawing) -> Option<String> {
+    let zones = &drawing.failed_zones;
+    let verb = if zones.len() > 1 { "are" } else { "is" };
+    (!zones.is_empty()).then(|| capitalize(&format!("{} {verb} down", zones.join(", "))))
+}
+
 impl Canvas {
     /// The font of a name.
     pub(crate) fn name_font(&self) -> Font {
@@ -317,9 +324,7 @@ impl Canvas {
         let height = self.em * 1.3 * lines.len() as f64;
         let rect =
             Rect::new(6.0, self.sheet.height - height - 2.0, self.sheet.width - 12.0, height);
-        if !drawing.failed_zones.is_empty() {
-            let verb = if drawing.failed_zones.len() > 1 { "are" } else { "is" };
-            let text = capitalize(&format!("{} {verb} down", drawing.failed_zones.join(", ")));
+        if let Some(text) = failed_zones_text(drawing) {
             let height = height.max(self.em * 1.3);
             let line = Rect { y: rect.bottom() - height, height, ..rect };
             let font = Font { is_bold: true, ..font };

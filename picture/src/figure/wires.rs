@@ -17,6 +17,10 @@ const MAX_THICK_WIRES: usize = 12;
 const DARK_CALL: &str = "f-call is-on-path";
 const DARK_EVENT: &str = "f-call f-event is-on-path";
 
+/// The classes of a design's call that differs from the design beside it, and of one whose link has a raised slider.
+const CHANGED_CALL: &str = "f-call is-changed";
+const DEGRADED_CALL: &str = "f-call is-degraded";
+
 /// The wires that share a look, and their arrowheads. One path draws all of them.
 #[derive(Default)]
 pub(crate) struct Strokes(Vec<(&'static str, f64, Path, Path)>);
@@ -32,6 +36,8 @@ impl Strokes {
     ) {
         let (class, width) = match (wire.is_event, wire.emphasis == Emphasis::OnPath) {
             _ if wire.is_cut => ("f-cut", 1.5),
+            _ if wire.design.is_changed => (CHANGED_CALL, width),
+            (false, _) if !wire.design.condition.is_empty() => (DEGRADED_CALL, width),
             _ if !is_directed || wire.emphasis == Emphasis::Idle => {
                 ("f-call f-peer", width.min(em * 0.18))
             }
@@ -56,14 +62,26 @@ impl Strokes {
 
     pub(crate) fn draw(mut self, canvas: &mut Canvas) {
         // Wires overlap at a junction, where a dark path must stay on top.
-        sort::by_key(&mut self.0, |(class, ..)| [DARK_CALL, DARK_EVENT].contains(class));
+        sort::by_key(&mut self.0, |(class, ..)| {
+            [DARK_CALL, DARK_EVENT, CHANGED_CALL, DEGRADED_CALL].contains(class)
+        });
         let mut all_heads = Path::default();
         for (class, width, lines, heads) in self.0 {
             canvas.stroke(Paint::Class(class), lines, width);
-            all_heads.0.push_str(&heads.0);
+            match class {
+                CHANGED_CALL => canvas.draw_path(Paint::Solid(Style::Active), heads),
+                DEGRADED_CALL => canvas.draw_path(Paint::Solid(Style::Waiting), heads),
+                _ => all_heads.0.push_str(&heads.0),
+            }
         }
         canvas.draw_path(Paint::Class("f-head"), all_heads);
     }
+}
+
+pub(super) fn curve_path(curve: &Curve) -> Path {
+    let mut path = Path::default();
+    add_curve(&mut path, curve);
+    path
 }
 
 fn add_curve(path: &mut Path, curve: &Curve) {
@@ -102,12 +120,10 @@ pub(super) fn draw(
         );
         if !is_migration {
             canvas.segments.extend(track.curve.chords());
-            let mut path = Path::default();
-            add_curve(&mut path, &track.curve);
             canvas.targets.add_connection(
                 (&from.card.id, &from.card.name.text),
                 (&to.card.id, &to.card.name.text),
-                path.0,
+                curve_path(&track.curve).0,
             );
         }
     }

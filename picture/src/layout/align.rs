@@ -18,6 +18,9 @@ use crate::steps;
 /// The number of passes over all layers.
 const SWEEPS: usize = 10;
 
+/// The straight wires of a design show the smallest misalignment.
+const DESIGN_SWEEPS: usize = 40;
+
 /// A cell has at most this many times its preferred breadth.
 const MAX_STRETCH: f64 = 1.5;
 
@@ -180,10 +183,17 @@ impl Grid {
     }
 
     /// Gives each vertex its breadth and its centre.
-    fn align(&mut self, drawing: &Drawing, bands: &[(f64, f64)], em: f64) {
+    pub(super) fn align(&mut self, drawing: &Drawing, bands: &[(f64, f64)], em: f64) {
         let layers = 0..self.layers.len();
         let segments: Vec<_> =
             layers.flat_map(|layer| self.segments(layer)).map(<[usize]>::to_vec).collect();
+        // The ports of a design start in a line, which a chain of cards then keeps exactly.
+        let mut reaches = vec![[0.0_f64; 2]; bands.len()];
+        for vertex in &self.vertices {
+            let [before, after] = &mut reaches[vertex.band];
+            *before = before.max(vertex.demand.min / 2.0 + vertex.port);
+            *after = after.max(vertex.demand.min / 2.0 - vertex.port);
+        }
         for segment in &segments {
             let (start, end) = bands[self.vertices[segment[0]].band];
             let demands: Vec<_> =
@@ -192,12 +202,22 @@ impl Grid {
                 let vertex = &mut self.vertices[*vertex];
                 vertex.breadth = breadth.min(vertex.demand.preferred * MAX_STRETCH) * em;
                 vertex.center = f64::midpoint(start, end);
+                if drawing.design.is_some() {
+                    let [before, after] = reaches[vertex.band];
+                    vertex.center += ((before - after) / 2.0 - vertex.port) * em;
+                }
             }
         }
         let neighbours = self.neighbours(drawing);
+        let sweeps = if drawing.design.is_some() { DESIGN_SWEEPS } else { SWEEPS };
         let down_and_up = segments.iter().chain(segments.iter().rev());
-        for segment in down_and_up.cycle().take(SWEEPS * segments.len()) {
-            self.center_on_neighbours(segment, &neighbours, bands[self.vertices[segment[0]].band]);
+        for segment in down_and_up.cycle().take(sweeps * segments.len()) {
+            self.center_on_neighbours(
+                segment,
+                &neighbours,
+                bands[self.vertices[segment[0]].band],
+                em,
+            );
         }
         for (segment, side) in
             segments.iter().zip(repeat(0)).chain(segments.iter().rev().zip(repeat(1)))
@@ -252,6 +272,7 @@ impl Grid {
         segment: &[usize],
         neighbours: &[Vec<usize>],
         (start, end): (f64, f64),
+        em: f64,
     ) {
         let mut offsets = Vec::new();
         let mut targets = Vec::new();
@@ -264,8 +285,9 @@ impl Grid {
                 .iter()
                 .map(|other| &self.vertices[*other])
                 .filter(|other| other.band == vertex.band);
-            let (sum, count) =
-                linked.fold((0.0, 0.0), |(sum, count), other| (sum + other.center, count + 1.0));
+            let (sum, count) = linked.fold((0.0, 0.0), |(sum, count), other| {
+                (sum + other.center + (other.port - vertex.port) * em, count + 1.0)
+            });
             let offset = length + vertex.breadth / 2.0;
             offsets.push(offset);
             let target = if count > 0.0 { sum / count } else { vertex.center };

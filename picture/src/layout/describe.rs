@@ -2,7 +2,7 @@
 
 use netsplit_base::frame::Frame;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_replay::internal::{Architecture, Highlight};
+use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
 
 use super::{
     Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, SCREEN_WIDTH, Sheet,
@@ -14,12 +14,16 @@ use crate::typography;
 
 impl Layout {
     pub(super) fn on_sheet(topology: &Topology, mut sheet: Sheet) -> Self {
-        let drawing =
-            Architecture::of(topology).drawing(topology, &Frame::default(), None, Highlight::NONE);
+        let drawing = Architecture::of(topology, Blueprint::default(), Vec::new()).drawing(
+            topology,
+            &Frame::default(),
+            None,
+            Highlight::NONE,
+        );
         let placement = sheet.place(&drawing);
         let direction = sheet.direction.unwrap_or(Direction::Across);
         // `Self::sheet` must find the same geometry again from the layout's own fields.
-        if placement.grid.is_some() {
+        if placement.design.is_some_and(|plan| !plan.is_placed) {
             (sheet.width, sheet.heights) = (placement.size.0, (placement.size.1, placement.size.1));
         } else {
             sheet.width = SCREEN_WIDTH;
@@ -67,7 +71,8 @@ fn node_box(topology: &Topology, (node, rect): (&NodeShape, Rect), painting: &Pa
     let processes =
         node.processes().zip(1..).zip(topology.processes.iter().skip(node.first as usize));
     for ((process, number), shape) in processes {
-        crowd.seats.extend(targets.replica_box(&shape.name, rect).map(|chip| ProcessPosition {
+        let row = targets.replica_box(&shape.name, rect).or((node.replicas == 1).then_some(rect));
+        crowd.seats.extend(row.map(|chip| ProcessPosition {
             process,
             number,
             center: chip.center(),

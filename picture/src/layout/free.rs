@@ -45,7 +45,7 @@ pub(super) fn place(drawing: &Drawing, sheet: &Sheet) -> Option<Placement> {
         return None;
     }
     let em = sheet.min_em();
-    let mut blocks = positioned_blocks(drawing, sheet, em)?;
+    let mut blocks = positioned_blocks(drawing, sheet, em, &[])?;
     let margin =
         em * if drawing.zones.len() > 1 { BAND_HEADING + BAND_PADDING } else { BAND_PADDING };
     let room = sheet.inner(drawing, em, (sheet.width, sheet.heights.1)).grown(-margin);
@@ -74,11 +74,43 @@ pub(super) fn place(drawing: &Drawing, sheet: &Sheet) -> Option<Placement> {
         *card = card.shifted(center.x - extent.center().x, center.y - extent.center().y);
     }
     let frames = frames(drawing, &cards, em);
-    Some(Placement { size, em, is_vertical: false, token_radius: 0.7, cards, frames, grid: None })
+    Some(Placement {
+        size,
+        em,
+        is_vertical: false,
+        token_radius: 0.7,
+        cards,
+        frames,
+        grid: None,
+        design: None,
+    })
 }
 
-/// The blocks of all nodes. A node without a position goes next to a neighbour.
-fn positioned_blocks(drawing: &Drawing, sheet: &Sheet, em: f64) -> Option<Vec<Block>> {
+/// The centres of cards that have fixed sizes, with one card per node.
+pub(super) fn centers(
+    drawing: &Drawing,
+    sheet: &Sheet,
+    sizes: &[Point],
+    room: Rect,
+) -> Option<Vec<Point>> {
+    let mut blocks = positioned_blocks(drawing, sheet, sheet.min_em(), sizes)?;
+    if !sheet.is_canvas {
+        scale_to_room(&mut blocks, room, sheet.min_em())?;
+    }
+    let mut centers = vec![Point::default(); sizes.len()];
+    for block in blocks {
+        centers[block.cards[0]] = block.center;
+    }
+    Some(centers)
+}
+
+/// The blocks of all nodes, with the `sizes` of their cards if those are fixed. A node without a position goes next to a neighbour.
+fn positioned_blocks(
+    drawing: &Drawing,
+    sheet: &Sheet,
+    em: f64,
+    sizes: &[Point],
+) -> Option<Vec<Block>> {
     let node_of = |card: usize| drawing.cards[card].node;
     let mut placed = Vec::new();
     let mut unplaced = Vec::new();
@@ -99,7 +131,7 @@ fn positioned_blocks(drawing: &Drawing, sheet: &Sheet, em: f64) -> Option<Vec<Bl
         let position = sheet.positions.iter().find(|(other, at)| {
             Some(other.as_str()) == name && at.iter().all(|value| value.is_finite())
         });
-        let block = Block {
+        let mut block = Block {
             center: position.map_or_else(Point::default, |(_, [x, y])| Point::new(*x, *y)),
             min: Point::new(min_width, stack(SMALL_HEIGHT - 0.3)),
             wanted: Point::new(width * em, stack(height)),
@@ -107,6 +139,9 @@ fn positioned_blocks(drawing: &Drawing, sheet: &Sheet, em: f64) -> Option<Vec<Bl
             gap,
             cards,
         };
+        if let Some(&size) = sizes.get(first) {
+            [block.min, block.wanted, block.max] = [size; 3];
+        }
         if position.is_some() { &mut placed } else { &mut unplaced }.push(block);
     }
     let origin = placed.first()?.center;

@@ -28,6 +28,8 @@ pub(super) struct Vertex {
     /// The centre and the size in the cross direction, in pixels.
     pub center: f64,
     pub breadth: f64,
+    /// The distance from the centre to the point that lines up with its neighbours, in ems.
+    pub port: f64,
 }
 
 #[derive(Clone, Default)]
@@ -123,6 +125,43 @@ impl Grid {
             let gap = &mut grid.layers[span.first - 1].gap;
             *gap = gap.max(Flex::new(grid.margins[0] + grid.margins[1] + 0.4, 0.0, 0.0));
         }
+        grid
+    }
+
+    /// The layers for cards of fixed sizes, one per cell. `extents` has the room that each needs before and after its port, in ems.
+    pub(super) fn with_extents(
+        drawing: &Drawing,
+        is_vertical: bool,
+        extents: &[[f64; 2]],
+        room: f64,
+    ) -> Self {
+        let mut claims = passage_claims(drawing);
+        for (index, (card, [before, after])) in drawing.cards.iter().zip(extents).enumerate() {
+            let claim = &mut claims[card.cell as usize];
+            *claim = Claim {
+                cards: index..index + 1,
+                cross: Flex::new(before + after, 0.0, 0.0),
+                is_linked: [false; 2],
+                ..*claim
+            };
+        }
+        mark_links(drawing, &mut claims);
+        let mut grid = Self {
+            is_vertical,
+            bands: vec![Default::default(); drawing.zones.len() + 1],
+            ..Self::default()
+        };
+        let rooms = vec![room; grid.bands.len()];
+        let mut first = 0;
+        for cells in drawing.cells.chunk_by(|cell, next| cell.column == next.column) {
+            grid.add_column(&claims[first..first + cells.len()], &rooms);
+            first += cells.len();
+        }
+        for vertex in grid.vertices.iter_mut().filter(|vertex| !vertex.cards.is_empty()) {
+            let [before, after] = extents[vertex.cards.start];
+            vertex.port = (before - after) / 2.0;
+        }
+        grid.measure_bands();
         grid
     }
 
@@ -255,8 +294,9 @@ impl Grid {
     }
 }
 
-fn claims(drawing: &Drawing, is_vertical: bool) -> Vec<Claim> {
-    let mut claims: Vec<_> = drawing
+/// The claims of the cells before they have cards.
+fn passage_claims(drawing: &Drawing) -> Vec<Claim> {
+    drawing
         .cells
         .iter()
         .map(|cell| Claim {
@@ -266,7 +306,11 @@ fn claims(drawing: &Drawing, is_vertical: bool) -> Vec<Claim> {
             cross: PASSAGE,
             is_linked: [true; 2],
         })
-        .collect();
+        .collect()
+}
+
+fn claims(drawing: &Drawing, is_vertical: bool) -> Vec<Claim> {
+    let mut claims = passage_claims(drawing);
     let mut first = 0;
     for cards in super::kept::cards_by_cell(drawing) {
         let range = first..first + cards.len();
@@ -295,13 +339,17 @@ fn claims(drawing: &Drawing, is_vertical: bool) -> Vec<Claim> {
         first = range.end;
         *claim = Claim { cards: range, along, cross, is_linked: [false; 2], ..*claim };
     }
+    mark_links(drawing, &mut claims);
+    claims
+}
+
+fn mark_links(drawing: &Drawing, claims: &mut [Claim]) {
     for wire in &drawing.wires {
         for [end, other] in [wire.ends, [wire.ends[1], wire.ends[0]]] {
             let side = usize::from(drawing.column_of(other) >= drawing.column_of(end));
             claims[drawing.cards[end as usize].cell as usize].is_linked[side] = true;
         }
     }
-    claims
 }
 
 /// The layer of each cell of a band within its column. The cells take turns among the fewest layers that fit the room.

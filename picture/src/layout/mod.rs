@@ -7,6 +7,7 @@
 //! align:  the places within layers, and the sizes of the cards
 //! tracks: the curves of the wires
 //! free:   all of these for nodes that have explicit positions
+//! design: the room for the labels of a design, on that grid or at those positions
 //! kept:   the places of an earlier drawing, after a change of the settings
 //! ```
 //!
@@ -15,6 +16,7 @@
 mod align;
 mod demand;
 mod describe;
+pub(crate) mod design;
 mod free;
 mod grid;
 #[cfg(test)]

@@ -4,7 +4,7 @@ use netsplit_base::topology::Topology;
 use netsplit_replay::internal::drawing::Drawing;
 
 use super::grid::Grid;
-use super::{Direction, free};
+use super::{Direction, design, free};
 use crate::figure::canvas::{NARROW_WIDTH, font_size};
 use crate::figure::text::{callout_height, latency_lines};
 use crate::geometry::Rect;
@@ -43,8 +43,9 @@ pub(crate) struct Placement {
     pub cards: Vec<Rect>,
     /// The frames of the regions or zones, each with its index.
     pub frames: Vec<(usize, Rect)>,
-    /// `None` if the author has placed the nodes.
+    /// `None` if the author has placed the nodes, and for a design.
     pub(super) grid: Option<Grid>,
+    pub design: Option<design::DesignPlan>,
 }
 
 impl Sheet {
@@ -79,6 +80,9 @@ impl Sheet {
     }
 
     pub(crate) fn place(&self, drawing: &Drawing) -> Placement {
+        if drawing.design.is_some() {
+            return design::place(drawing.layout.as_deref().unwrap_or(drawing), self);
+        }
         let fresh = || self.place_afresh(drawing);
         match &drawing.layout {
             Some(earlier) => self.place_afresh(earlier).adapted(earlier, drawing, &fresh),
@@ -145,6 +149,7 @@ impl Sheet {
             cards,
             frames,
             grid: Some(grid),
+            design: None,
         }
     }
 }

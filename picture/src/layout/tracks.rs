@@ -5,7 +5,7 @@ use netsplit_replay::internal::drawing::{Drawing, Wire};
 use super::grid::Grid;
 use super::kept::cards_by_cell;
 use super::{Placement, free};
-use crate::curve::{Curve, s_curve};
+use crate::curve::{Curve, s_curve, straight};
 use crate::geometry::{Point, Rect};
 
 /// The curve of a wire.
@@ -18,6 +18,38 @@ pub(crate) struct Track {
 }
 
 impl Track {
+    /// A track along straight lines with rounded corners. A step that is neither level nor upright becomes an S-curve along the flow.
+    pub(crate) fn through(corners: &[Point], is_vertical: bool) -> Self {
+        const RADIUS: f64 = 9.0;
+        let is_straight =
+            |from: Point, to: Point| (from.x - to.x).abs().min((from.y - to.y).abs()) < 0.02;
+        let mut segments = Vec::new();
+        let mut start = corners[0];
+        for (index, pair) in corners.windows(2).enumerate() {
+            let [from, to] = [pair[0], pair[1]];
+            let next = corners
+                .get(index + 2)
+                .filter(|next| is_straight(to, **next) && !is_straight(from, **next));
+            if !is_straight(from, to) {
+                let curve = s_curve(orient(from, is_vertical), orient(to, is_vertical));
+                segments.push(curve.map(|point| orient(point, is_vertical)));
+            } else if let Some(&next) = next {
+                let radius = RADIUS.min(from.distance(to) / 2.0).min(to.distance(next) / 2.0);
+                let [enter, leave] =
+                    [from, next].map(|end| to.towards(end, radius / to.distance(end).max(1e-9)));
+                segments.extend([
+                    straight(start, enter),
+                    [enter, enter.towards(to, 0.55), leave.towards(to, 0.55), leave],
+                ]);
+            } else {
+                segments.push(straight(start, to));
+            }
+            start = segments[segments.len() - 1][3];
+        }
+        let last = segments.len() - 1;
+        Self::new(segments, last, false)
+    }
+
     /// A track whose middle is that of one of its segments.
     pub(super) fn new(segments: Vec<[Point; 4]>, middle: usize, is_transposed: bool) -> Self {
         let gap = (segments[middle][3].x - segments[middle][0].x).abs();

@@ -87,6 +87,6 @@ fn small_cards_keep_their_names_and_only_failing_calls_have_labels() {
     let layout = layout(&system, Direction::Across, &[]);
     let scene = diagram::draw(&system.topology, &layout, &system.frame, &Marks::default());
     let text = svg::to_text(&scene);
-    assert_eq!(text.matches("-service</text>").count(), 15);
+    assert_eq!(text.matches("service</text>").count(), 15);
     assert_eq!((text.matches("failed</text>").count(), text.matches("/s</text>").count()), (1, 0));
 }

@@ -241,7 +241,9 @@ fn a_diagram_has_the_geometry_of_its_layout() {
         assert_eq!((scene.width, scene.height), (layout.width, layout.height), "{case}");
         let mut card_count = 0;
         visit_elements(&scene.elements, &mut |element| {
-            if let (Shape::Rect { rect, .. }, "f-card") = (&element.shape, &*element.class) {
+            if let (Shape::Rect { rect, .. }, "f-card is-design") =
+                (&element.shape, &*element.class)
+            {
                 assert!(
                     layout
                         .boxes

@@ -163,8 +163,13 @@ fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
     scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "8s" }]);
     let frames = render_frames(&scenario, "system");
     assert!(frames.contains("The bulkhead for target is full") && frames.contains("bulkhead full"));
-    // The gate itself is labelled.
-    assert!(!frames.replace("Circuit breaker", "").contains(" breaker"));
+    // The gate itself is labelled, and so is the call.
+    assert!(
+        !frames
+            .replace("Circuit breaker", "")
+            .replace("target: breaker \u{b7} bulkhead 2", "")
+            .contains(" breaker")
+    );
     assert!(!frames.contains("breaker open"));
 }
 

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
+use netsplit_core::internal::replay::Blueprint;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Stop, Style};
 use netsplit_core::internal::replay::{Query, figure_for, opening_figure};
 use netsplit_core::presets;
@@ -10,7 +11,7 @@ use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Document, changed};
 use netsplit_core::time::Instant;
 use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Diagram, Sheet};
+use netsplit_picture::internal::{Sheet, design_diagram};
 use netsplit_tests::labs;
 use serde_json::json;
 
@@ -148,13 +149,15 @@ fn five_nodes_fit_a_blog_column_and_a_phone() {
     let frame = Replay::first_frame(&run.plan, &run.recording, Instant::from_secs(5.0));
     let topology = &run.summary.topology;
     for size in [(624.0, 300.0), (360.0, 340.0)] {
-        let diagram = Diagram::new(topology.clone(), Vec::new());
+        let diagram =
+            design_diagram(topology.clone(), Blueprint::of(&five_node_design(), None), Vec::new());
         let scene = diagram.draw(&Sheet::fixed(size, &[]), &frame, &Marks::default()).scene;
         assert_eq!((scene.width, scene.height), size);
         let texts = super::text_boxes(&scene.elements);
         for node in &topology.nodes {
-            let (_, rect) = texts.iter().find(|text| text.0 == node.label).expect("a whole name");
-            assert!(rect.height >= 11.0, "{size:?}: {}", node.label);
+            let is_written =
+                |word| texts.iter().any(|(text, rect)| text.contains(word) && rect.height >= 12.0);
+            assert!(node.label.split(' ').all(is_written), "{size:?}: {}", node.label);
         }
     }
 }

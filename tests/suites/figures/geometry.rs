@@ -2,14 +2,15 @@
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::analysis::measure_causes;
-use netsplit_core::internal::replay::{SYSTEM, figure_for, latencies};
+use netsplit_core::internal::replay::{Blueprint, SYSTEM, figure_for};
+use netsplit_core::internal::scenario::as_lab;
 use netsplit_core::presets;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Diagram, Sheet, draw_figure};
+use netsplit_picture::internal::{Sheet, design_diagram, draw_figure};
 use netsplit_picture::scene::Scene;
 use netsplit_tests::dice::Dice;
 use netsplit_tests::{labs, seeds};
@@ -18,6 +19,8 @@ use serde_json::{Value, json};
 
 use super::drawings::playback_query;
 use super::{shapes, text_boxes};
+
+const DESIGN_HEIGHT_PER_NODE: f64 = 140.0;
 
 const NAMES: [&str; 10] = [
     "api",
@@ -33,7 +36,7 @@ const NAMES: [&str; 10] = [
 ];
 
 /// A design of `count` nodes in which each calls a few later ones. Every third has two regions, and one of its services crashes.
-fn seeded_design(seed: u32, count: u32) -> Value {
+pub(super) fn seeded_design(seed: u32, count: u32) -> Value {
     let mut dice = Dice::new(seed.into());
     let name = |node: u32| {
         format!(
@@ -80,6 +83,7 @@ fn seeded_design(seed: u32, count: u32) -> Value {
 struct Pictures {
     run: Run,
     replay: Replay,
+    blueprint: Blueprint,
     positions: Vec<(String, [f64; 2])>,
 }
 
@@ -88,7 +92,17 @@ impl Pictures {
         let run = labs::run(document, 1);
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         measure_causes(&replay, &run);
-        Self { run, replay, positions: document.positions() }
+        Self {
+            blueprint: Blueprint::of(document, Some(&run.plan)),
+            run,
+            replay,
+            positions: document.positions(),
+        }
+    }
+
+    /// The system figure then shows queues and threads.
+    fn of_lab(scenario: Value) -> Self {
+        Self::of(&as_lab(labs::document(scenario)))
     }
 
     fn sheet(&self, width: f64) -> Sheet {
@@ -101,7 +115,7 @@ impl Pictures {
         let topology = &self.run.summary.topology;
         let sheet = self.sheet(width);
         let figure = self.replay.figure(SYSTEM, at).expect("the design has a client");
-        let diagram = Diagram::new(topology.clone(), latencies(&self.run.plan, at));
+        let diagram = design_diagram(topology.clone(), self.blueprint.clone(), Vec::new());
         let marks = Marks { interactive: true, ..Marks::default() };
         [
             draw_figure(&figure, &sheet, true).scene,
@@ -122,6 +136,10 @@ impl Pictures {
             let scenes = ["figure", "diagram"].into_iter().zip(self.at(seconds, width));
             for (kind, scene) in scenes.chain([("playback", frame)]) {
                 let mut found = shapes::problems(&scene);
+                // A design has a row for each replica and drops no label, so its height follows its size.
+                let max_height = max_height.max(
+                    DESIGN_HEIGHT_PER_NODE * nodes as f64 * f64::from(shapes::is_design(&scene)),
+                );
                 if nodes <= 20 && (scene.width > width || scene.height > max_height) {
                     found.push(format!("it is {} by {}", scene.width, scene.height));
                 }
@@ -170,7 +188,8 @@ fn every_lab_fits_its_column() {
 fn seeded_designs_fit_their_column() {
     let check = |seed: u32| {
         let count = [3, 5, 5, 7, 9, 12, 16, 20, 20, 32][seed as usize % 10];
-        Pictures::of(&labs::document(seeded_design(seed, count)))
+        let document = labs::document(seeded_design(seed, count));
+        Pictures::of(&if seed % 7 < 2 { document } else { as_lab(document) })
             .problems(&format!("seed {seed}"), 2.0)
     };
     let problems: Vec<_> = (0..seeds(60)).into_par_iter().flat_map(check).collect();
@@ -216,19 +235,20 @@ fn long_references_graphviz_has_at_most_two_crossings_fewer() {
 }
 
 #[test]
-fn nodes_keep_their_places_through_a_fault_and_in_both_pictures() {
+fn nodes_keep_their_places_through_a_fault_in_both_pictures() {
     let mut design = seeded_design(1, 14);
-    let with_fault = Pictures::of(&labs::document(design.clone()));
+    let with_fault = Pictures::of_lab(design.clone());
+    let broken_design = Pictures::of(&labs::document(design.clone())).at(2.0, 840.0);
     design["faults"] = json!([]);
     design["workload"]["users"]["rate"] = json!("40/s");
-    let [healthy, diagram] = Pictures::of(&labs::document(design)).at(2.0, 840.0);
+    let [healthy, _] = Pictures::of_lab(design.clone()).at(2.0, 840.0);
     let [broken, _] = with_fault.at(2.0, 840.0);
     assert!(
         shapes::boxes(&healthy, "f-card") != shapes::boxes(&broken, "f-card"),
         "the fault opens a card"
     );
     let names = with_fault.run.summary.topology.nodes.iter().map(|node| &node.label);
-    for name in names.clone() {
+    for name in names {
         let place = card_center(&healthy, name);
         let cards = shapes::boxes(&broken, "f-card");
         assert!(
@@ -237,15 +257,11 @@ fn nodes_keep_their_places_through_a_fault_and_in_both_pictures() {
             "{name}"
         );
     }
-    let order = |scene: &Scene| {
-        let mut names: Vec<_> = names.clone().collect();
-        names.sort_by_key(|name| {
-            [card_center(scene, name).y, card_center(scene, name).x]
-                .map(|at| (at / 4.0).round() as i64)
-        });
-        names
+    let corners = |scene: Scene| -> Vec<_> {
+        shapes::boxes(&scene, "f-card").iter().map(|card| (card.x, card.y)).collect()
     };
-    assert_eq!(order(&healthy), order(&diagram));
+    let healthy_design = Pictures::of(&labs::document(design)).at(2.0, 840.0);
+    assert_eq!(healthy_design.map(corners), broken_design.map(corners));
 }
 
 fn three_regions(faults: &Value) -> Document {
@@ -263,10 +279,11 @@ fn three_regions(faults: &Value) -> Document {
 
 #[test]
 fn regions_enclose_their_replicas_and_a_failed_one_is_shaded() {
-    let pictures = Pictures::of(&three_regions(
+    let pictures = Pictures::of(&as_lab(three_regions(
         &json!([{ "fault": "crash", "target": "region:lima", "at": "1s" }]),
-    ));
-    for scene in pictures.at(2.0, 840.0) {
+    )));
+    let texts = [["lima \u{2194} oslo 90 ms", "raft", "leader"], ["90 ms", "Raft", "leader"]];
+    for (scene, texts) in pictures.at(2.0, 840.0).into_iter().zip(texts) {
         let frames = shapes::boxes(&scene, "f-zone");
         let frame_of = |wanted: &str| -> Rect {
             let (_, text) = *text_boxes(&scene.elements)
@@ -281,11 +298,7 @@ fn regions_enclose_their_replicas_and_a_failed_one_is_shaded() {
             assert_eq!(frame_of(card), frame_of(region));
         }
         assert_eq!(frames.len(), 3);
-        assert!(
-            ["lima \u{2194} oslo 90 ms", "raft", "leader"]
-                .iter()
-                .all(|text| has_text(&scene, text))
-        );
+        assert!(texts.iter().all(|text| has_text(&scene, text)));
     }
     let figure = pictures.replay.figure("consensus", Instant::from_secs(2.0)).expect("offered");
     let cluster = netsplit_picture::figure::draw(&figure, 840.0, 380.0);
@@ -307,7 +320,7 @@ fn an_authors_positions_win() {
 
 #[test]
 fn a_large_system_opens_only_the_path_to_its_problem() {
-    let pictures = Pictures::of(&labs::document(seeded_design(1, 32)));
+    let pictures = Pictures::of_lab(seeded_design(1, 32));
     let figure = pictures.replay.figure(SYSTEM, Instant::from_secs(2.0)).expect("offered");
     let cards = &netsplit_core::internal::replay::drawing::of(&figure).cards;
     let open: Vec<_> = cards.iter().filter(|card| !card.is_small).collect();
@@ -324,11 +337,11 @@ fn a_large_system_opens_only_the_path_to_its_problem() {
 
 /// Users call `app`, and it calls a store.
 fn service_and_store(app: &Value, store: &Value, faults: &Value) -> Pictures {
-    Pictures::of(&labs::document(json!({
+    Pictures::of_lab(json!({
         "v": 1, "duration": "40s", "faults": faults,
         "nodes": { "users": { "kind": "client" }, "app": app, "db": store },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "60/s" } },
-    })))
+    }))
 }
 
 #[test]

@@ -106,10 +106,20 @@ pub(super) fn crossings(lines: &[Line]) -> usize {
     pairs.len()
 }
 
+/// True if the cards state a design, rather than the inside of a lab's mechanism.
+pub(super) fn is_design(scene: &Scene) -> bool {
+    all_elements(&scene.elements).iter().any(|element| element.class == "f-card is-design")
+}
+
 /// Text that is clipped, too small or on other text, cards that overlap or are clipped, wires through cards or text, and misplaced requests.
 pub(super) fn problems(scene: &Scene) -> Vec<String> {
     let sheet = Rect::new(0.0, 0.0, scene.width, scene.height);
-    let min_size = if scene.width < 480.0 { 11.0 } else { 13.0 };
+    let is_design = is_design(scene);
+    let min_size = match scene.width {
+        _ if is_design => 12.0,
+        ..480.0 => 11.0,
+        _ => 13.0,
+    };
     let texts = text_boxes(&scene.elements);
     let cards = boxes(scene, "f-card");
     let mut problems = Vec::new();
@@ -126,7 +136,8 @@ pub(super) fn problems(scene: &Scene) -> Vec<String> {
             problems.push(format!("a card is clipped or overlaps another: {card:?}"));
         }
     }
-    for line in lines(scene) {
+    // The links between the replicas of a design stay inside their card.
+    for line in lines(scene).iter().filter(|line| !is_design || line.ends[0] != line.ends[1]) {
         if cards.iter().any(|card| line.points.iter().any(|point| card.grown(-1.5).holds(*point))) {
             problems.push(format!("{:?} runs through a card", line.ends));
         }

@@ -4,6 +4,7 @@ use netsplit_core::experiment::{self, Run};
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::replay::drawing::{Card, Content, Drawing, Style};
 use netsplit_core::internal::replay::{Query, figure_for};
+use netsplit_core::internal::scenario::as_lab;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
@@ -33,7 +34,7 @@ fn run_with_policies(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
     if let Some(fault) = fault {
         document.intervene(fault);
     }
-    let run = labs::run(&document, 1);
+    let run = labs::run(&as_lab(document), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     (run, replay)
 }

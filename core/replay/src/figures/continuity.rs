@@ -56,11 +56,16 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
         }
         let mut steady = Figure::clone(figure);
         let layout = self.layout.get_or_insert_with(|| figure.clone());
-        if layout.name == figure.name {
+        if layout.name == figure.name && figure.drawing.design.or(layout.drawing.design).is_none() {
             steady.drawing.keep_cards(&layout.drawing);
             steady.drawing.keep_lanes(&layout.drawing);
         }
         let before = self.before_gesture.as_ref().filter(|before| before.name == figure.name);
+        if let Some(before) = before.filter(|before| {
+            gesture.is_active && before.drawing.has_design_cards_of(&figure.drawing)
+        }) {
+            steady.drawing.layout = Some(Box::new(before.drawing.clone()));
+        }
         if let Some(map) = before.and_then(|before| before.drawing.time_map.as_ref()) {
             steady.drawing.compare_with(map, gesture.is_active);
         }
@@ -164,6 +169,17 @@ impl Drawing {
         self.zones.len() == other.zones.len()
             && self.cells.iter().map(place).eq(other.cells.iter().map(place))
             && self.placed_nodes().eq(other.placed_nodes())
+    }
+
+    /// True for two designs that differ only in their state, their values and their calls' policies.
+    fn has_design_cards_of(&self, other: &Self) -> bool {
+        let has_same_room = |(card, other): (&Card, &Card)| {
+            card.name.text == other.name.text && card.design.needs_room_of(&other.design)
+        };
+        self.design.and(other.design).is_some()
+            && self.has_cells_of(other)
+            && self.wires.iter().map(|wire| wire.ends).eq(other.wires.iter().map(|wire| wire.ends))
+            && self.cards.iter().zip(&other.cards).all(has_same_room)
     }
 
     fn keep_cards(&mut self, layout: &Self) {

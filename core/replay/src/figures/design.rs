@@ -6,8 +6,8 @@ use netsplit_scenario::internal::Phrase;
 use serde::{Deserialize, Serialize};
 
 use super::Figure;
-use super::architecture::blueprint::{DesignPart, LabelChange, StepId};
-use super::drawing::{Drawing, Label};
+use super::architecture::blueprint::{DesignPart, LabelChange, label_text};
+use super::drawing::{Card, Drawing, Label, Wire};
 
 /// A node with more replicas than this has a chip for each, and a row only for the exceptions.
 pub const MAX_REPLICA_ROWS: usize = 5;
@@ -42,14 +42,30 @@ pub struct NodeDesign {
     pub is_changed: bool,
 }
 
+impl NodeDesign {
+    /// True if the two cards have the same rows, and labels of the same size.
+    pub(super) fn needs_room_of(&self, other: &Self) -> bool {
+        let counts = |design: &Self| [design.role.len(), design.replicas.len(), design.links.len()];
+        let mut roles = self.role.iter().zip(&other.role);
+        counts(self) == counts(other)
+            && self.steps == other.steps
+            && roles.all(|(phrase, other)| {
+                phrase.long.placeholder.len() == other.long.placeholder.len()
+            })
+    }
+}
+
 /// A saga step on the card of the node that runs it.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct StepRow {
-    pub id: StepId,
+    /// The position in its saga, from 1.
+    pub number: u32,
     pub action: String,
     /// Such as `undo: refund` or `no undo`.
     pub undo: String,
     pub has_undo: bool,
+    /// True if the compensation differs from that of the design beside it.
+    pub is_changed: bool,
 }
 
 /// Whether a replica runs.
@@ -118,15 +134,49 @@ pub fn region_title(name: &str) -> &str {
 }
 
 impl Drawing {
+    /// A text alternative to the labels of a design. Each sentence starts with a space.
+    pub fn describe_design(&self) -> String {
+        let mut sentences = Vec::new();
+        for Card { name, design, .. } in &self.cards {
+            sentences.extend(
+                (!design.role.is_empty())
+                    .then(|| format!(" {}: {}.", name.text, label_text(&design.role))),
+            );
+            sentences.extend(
+                design
+                    .steps
+                    .iter()
+                    .map(|step| format!(" Step {}: {}, {}.", step.number, name.text, step.undo)),
+            );
+        }
+        for wire in self.wires.iter().filter(|wire| !wire.design.policies.is_empty()) {
+            sentences.push(format!(
+                " {}: {}.",
+                self.call_name(wire),
+                label_text(&wire.design.policies)
+            ));
+        }
+        sentences.concat()
+    }
+
+    /// The name of a wire's call, such as `App → Cache`.
+    pub fn call_name(&self, wire: &Wire) -> String {
+        wire.ends.map(|card| self.cards[card as usize].name.text.as_str()).join(" \u{2192} ")
+    }
+
     /// Highlights the labels of the parts that have changed.
     pub fn mark_changes(&mut self, changes: &[LabelChange]) {
-        let has_changed = |part: DesignPart| changes.iter().any(|change| change.part == part);
+        let change_of = |part: DesignPart| changes.iter().find(|change| change.part == part);
         for card in &mut self.cards {
-            card.design.is_changed = has_changed(DesignPart::Node(card.id.clone()));
+            let change = change_of(DesignPart::Node(card.id.clone()));
+            card.design.is_changed = change.is_some();
+            for step in &mut card.design.steps {
+                step.is_changed = change.is_some_and(|change| change.added.contains(&step.undo));
+            }
         }
         for wire in &mut self.wires {
             let [from, to] = wire.ends.map(|card| &self.cards[card as usize].id);
-            wire.design.is_changed = has_changed(DesignPart::Call(format!("{from}->{to}")));
+            wire.design.is_changed = change_of(DesignPart::Call(format!("{from}->{to}"))).is_some();
         }
     }
 }

@@ -521,6 +521,11 @@ impl Drawing {
                 ),
             );
         }
+        for card in self.cards.iter().filter(|_| self.design.is_some()) {
+            for replica in &card.design.replicas {
+                add(&Style::Plain.label(&replica.name), &mut [&replica.state].into_iter());
+            }
+        }
         for gate in self.wires.iter().filter_map(|wire| wire.gate.as_ref()) {
             let current = gate.states.iter().filter(|state| state.style != Style::Idle);
             add(
@@ -531,6 +536,6 @@ impl Drawing {
         for lane in &self.lanes {
             add(&lane.name, &mut lane.bars.iter().map(|bar| &bar.label));
         }
-        text
+        text + &self.describe_design()
     }
 }

@@ -320,7 +320,7 @@ fn add_regions(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     for (region, field) in located.into_iter().filter(|_| has_regions) {
         region.clone_into(field);
     }
-    if has_regions || !drawing.cells.is_empty() {
+    if has_regions || !drawing.cells.is_empty() && drawing.design.is_none() {
         drawing.latencies = architecture::latencies(moment.plan, moment.at);
     }
 }

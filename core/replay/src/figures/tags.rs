@@ -7,7 +7,7 @@ use netsplit_engine::observer::RunSnapshot;
 use netsplit_scenario::internal::{PartSetting, PartSlider, raised_sliders};
 use serde::{Deserialize, Serialize};
 
-use super::drawing::{Card, Drawing, Style};
+use super::drawing::{Card, Drawing, Emphasis, Style, Wire};
 
 /// The values of one part's sliders.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -18,6 +18,8 @@ pub struct Tag {
     pub part: String,
     /// The values, such as "+40 ms, 5 % loss".
     pub text: String,
+    /// True if an error rate is among the values.
+    pub has_errors: bool,
     /// In a figure with lanes, the indexes of the arrows that travel on the link.
     pub arrows: Vec<u32>,
 }
@@ -40,12 +42,17 @@ impl Tag {
                 PartSetting::Loss => format!("{percent} % loss"),
             };
             let ends: Vec<_> = slider.ends().map(str::to_owned).collect();
+            let has_errors = slider.setting == PartSetting::Errors;
             match tags.iter_mut().find(|tag| tag.ends == ends) {
-                Some(tag) => tag.text = format!("{}, {text}", tag.text),
+                Some(tag) => {
+                    tag.text = format!("{}, {text}", tag.text);
+                    tag.has_errors |= has_errors;
+                }
                 None => tags.push(Self {
                     ends,
                     part: slider.part_label(topology),
                     text,
+                    has_errors,
                     arrows: Vec::new(),
                 }),
             }
@@ -66,6 +73,11 @@ impl Tag {
     /// True if the values apply to at least one process or link of the card or wire with these ids.
     pub fn touches(&self, ids: &[&str]) -> bool {
         self.matches(ids, |id, end| is_within(id, end) || is_within(end, id))
+    }
+
+    /// True if the values apply to a link of the wire with these ids, or to one of its ends.
+    pub(super) fn affects_wire(&self, ids: &[&str]) -> bool {
+        self.touches(ids) || ids.chunks(1).any(|id| self.touches(id))
     }
 
     /// True if the node or instance `id` has a process at either end.
@@ -124,12 +136,23 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
             && (fault.from > Instant::ZERO || fault.to < Instant::NEVER)
             && (fault.from..fault.to).contains(&moment.at)
     });
-    for wire in drawing.wires.iter_mut().filter(|wire| wire.label.style == Style::Waiting) {
+    let states_link = |wire: &Wire| match wire.label.style {
+        Style::Waiting => {
+            wire.gate.as_ref().is_none_or(|gate| gate.style != Style::Waiting)
+                || drawing.design.is_none()
+        }
+        // An idle wire's label is a harmless partition.
+        Style::Idle => wire.emphasis != Emphasis::Idle,
+        _ => false,
+    };
+    for wire in drawing.wires.iter_mut().filter(|wire| states_link(wire)) {
         let ids = wire.ends.map(|card| drawing.cards[card as usize].id.as_str());
-        let is_tagged = |tag: &Tag| tag.touches(&ids) || ids.chunks(1).any(|id| tag.touches(id));
-        if !has_other_cause && tags.iter().any(is_tagged) {
+        if !has_other_cause && tags.iter().any(|tag| tag.affects_wire(&ids)) {
             wire.label.text.clear();
         }
     }
-    drawing.tags = tags;
+    // A design has the values in its own labels.
+    if drawing.design.is_none() {
+        drawing.tags = tags;
+    }
 }

@@ -6,9 +6,9 @@ use std::sync::Arc;
 use netsplit_core::figures::Figure;
 use netsplit_core::internal::replay::drawing::Drawing;
 use netsplit_core::internal::replay::{Continuity, Gesture, Highlight};
+use netsplit_core::internal::scenario::{Phrase, as_lab};
 use netsplit_core::internal::session::FindingOptions;
 use netsplit_core::replay::Replay;
-use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::internal::{Diagram, Sheet, draw_adjusted};
@@ -33,7 +33,7 @@ fn chain(length: usize) -> Opening {
     }
     design["nodes"]["s0"]["concurrency"] = json!(10);
     let options = FindingOptions { figure: Some("system".to_owned()), ..FindingOptions::default() };
-    Opening::of_design(Document::parse(&design.to_string()).expect("valid"), &options)
+    Opening::of_design(as_lab(labs::document(design)), &options)
 }
 
 fn before_and_after(opening: &Opening, control: &str, value: &str) -> [Screen; 2] {
@@ -84,7 +84,7 @@ fn a_kept_layout_draws_more_or_fewer_replicas() {
 }
 
 #[test]
-fn the_diagram_keeps_a_relieved_card_open() {
+fn the_diagram_keeps_its_cards_while_a_drag_relieves_one_and_lengthens_a_label() {
     let opening = chain(8);
     let relieved = labs::run(&opening.with("faults.0.factor", "1"), 1);
     let continuity = RefCell::new(Continuity::<Arc<Figure>>::default());
@@ -92,11 +92,12 @@ fn the_diagram_keeps_a_relieved_card_open() {
         let frame =
             Replay::new(run.plan.clone(), run.recording.clone()).frame(Instant::from_secs(2.0));
         let keep_cards = |drawing: &mut Drawing| {
-            assert_eq!(drawing.cards[1].is_small, count == 1);
+            assert_eq!(drawing.cards[1].notes.is_empty(), count == 1);
+            drawing.wires[0].design.policies =
+                vec![Phrase::new("outlier detection"); 3 * count as usize];
             continuity
                 .borrow_mut()
-                .steady_diagram(drawing, Gesture { count, ..Gesture::default() });
-            assert!(drawing.cards[1].rows.iter().any(|row| row.places == 20));
+                .steady_diagram(drawing, Gesture { count, is_active: true, ..Gesture::default() });
         };
         let diagram = Diagram::new(run.summary.topology.clone(), Vec::new());
         draw_adjusted(

@@ -5,8 +5,9 @@ use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 
 use super::bands::{self, Part};
+use super::blueprint::Blueprint;
 use super::order::{self, Item};
-use super::rank;
+use super::{rank, spans};
 
 /// A call that skips columns needs a dummy node, or passage, in each. This limit per node and call keeps the layout's cost linear.
 const PASSAGE_BUDGET: usize = 8;
@@ -27,15 +28,15 @@ pub(super) struct Arrangement {
 }
 
 impl Arrangement {
-    /// The arrangement with the fewest crossings among a few assignments of columns.
-    pub(super) fn of(topology: &Topology) -> Self {
+    /// The arrangement with the fewest crossings among a few assignments of columns. A `design` has one part per node.
+    pub(super) fn of(topology: &Topology, design: Option<&Blueprint>) -> Self {
         let calls = rank::call_edges(topology);
         let mut tried = vec![rank::ranks(topology, &calls, 1)];
-        let mut best = Self::with_ranks(topology, &calls, &tried[0]);
+        let mut best = Self::with_ranks(topology, design, &calls, tried[0].clone());
         for surplus in [0, isize::MIN, isize::MAX] {
             let ranks = rank::ranks(topology, &calls, surplus);
             if best.crossings > 1 && ranks.len() <= MAX_NODES_TO_RERANK && !tried.contains(&ranks) {
-                let other = Self::with_ranks(topology, &calls, &ranks);
+                let other = Self::with_ranks(topology, design, &calls, ranks.clone());
                 best = if other.crossings < best.crossings { other } else { best };
                 tried.push(ranks);
             }
@@ -43,23 +44,47 @@ impl Arrangement {
         best
     }
 
-    fn with_ranks(topology: &Topology, calls: &[(usize, usize)], ranks: &[usize]) -> Self {
-        let (zones, mut parts) = bands::divide(topology, ranks);
+    fn with_ranks(
+        topology: &Topology,
+        design: Option<&Blueprint>,
+        calls: &[(usize, usize)],
+        mut ranks: Vec<usize>,
+    ) -> Self {
+        let spanning = design.and_then(|_| spans::divide(topology, &mut ranks));
+        let has_spans = spanning.is_some();
+        let (zones, mut parts) =
+            spanning.unwrap_or_else(|| bands::divide(topology, &ranks, design.is_none()));
+        let steps: Vec<_> = design
+            .iter()
+            .flat_map(|design| &design.parts)
+            .flat_map(|part| &part.role.steps)
+            .collect();
         sort::by_key(&mut parts, |part| &topology.nodes[part.node].label);
         let mut parts_of = vec![Vec::new(); ranks.len()];
         let mut items = Vec::new();
         for part in &parts {
             parts_of[part.node].push(items.len());
-            let row = topology.nodes[part.node].place.map(|place| place.1);
+            let node = &topology.nodes[part.node];
+            let step = steps.iter().position(|step| step.node == node.name);
+            let row = node.place.map(|place| place.1).or(step.map(|index| index as f64));
             items.push(Item { column: ranks[part.node], band: part.band, row, ..Item::default() });
         }
-        let max_span = max_span_in_budget(ranks, calls);
+        let max_span = max_span_in_budget(&ranks, calls);
         let mut passages = SortedMap::new();
         for &(from, to) in calls {
             if (1..=max_span).contains(&ranks[from].abs_diff(ranks[to])) {
                 for &caller in &parts_of[from] {
                     passages.insert((caller, to), add_call(&mut items, caller, &parts_of[to]));
                 }
+            }
+        }
+        for passage in items[parts.len()..].iter_mut().filter(|_| zones.len() > 1) {
+            let mut column = parts.iter().filter(|part| ranks[part.node] == passage.column);
+            let is_unbanded = passage.band == zones.len();
+            if has_spans && (is_unbanded || column.any(|part| part.spans(passage.band))) {
+                passage.band = spans::OUTER_BAND;
+            } else if is_unbanded {
+                passage.band = column.map(|part| part.band).max().unwrap_or(passage.band);
             }
         }
         let (crossings, columns) = order::reduce_crossings(&items);

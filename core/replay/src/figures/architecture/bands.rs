@@ -12,7 +12,7 @@ use netsplit_engine::plan::{Distance, Plan};
 use serde::{Deserialize, Serialize};
 
 /// The maximum number of zones, and of the latencies that are listed.
-const MAX_ZONES: usize = 6;
+pub(super) const MAX_ZONES: usize = 6;
 
 /// The maximum number of parts for which a node gets one in each of its regions, or zones. Beyond that, its card groups its replicas.
 const MAX_REGION_PARTS: usize = 16;
@@ -24,6 +24,8 @@ pub(super) struct Part {
     pub node: usize,
     pub zone: usize,
     pub band: usize,
+    /// The number of further bands that the card of a design spans.
+    pub extra_bands: usize,
     pub processes: Vec<u32>,
 }
 
@@ -31,15 +33,19 @@ pub(in crate::figures) fn region(zone: &str) -> &str {
     zone.split('/').next().unwrap_or_default()
 }
 
-fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
+pub(super) fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
     let mut names: Vec<_> = names.collect();
     sort::ascending(&mut names);
     names.dedup();
     names
 }
 
-/// The names of the zones, and the parts by node. Nodes without a frame are in a zone with an empty name.
-pub(super) fn divide(topology: &Topology, ranks: &[usize]) -> (Vec<String>, Vec<Part>) {
+/// The names of the zones, and the parts by node. Nodes without a frame are in a zone with an empty name. Unless it `may_split`, each node is one part.
+pub(super) fn divide(
+    topology: &Topology,
+    ranks: &[usize],
+    may_split: bool,
+) -> (Vec<String>, Vec<Part>) {
     let zones = || topology.processes.iter().map(|process| process.zone.as_str());
     let has_regions = distinct(zones().map(region)).len() > 1;
     let place_of = |process: u32| {
@@ -60,7 +66,11 @@ pub(super) fn divide(topology: &Topology, ranks: &[usize]) -> (Vec<String>, Vec<
     for (names, node) in places.iter_mut().zip(&topology.nodes) {
         // Users are in a region, but in no availability zone.
         let is_outside = node.kind == "client" && !has_regions;
-        if !has_frames || is_outside || names.is_empty() || names.len() > 1 && !can_spread {
+        if !has_frames
+            || is_outside
+            || names.is_empty()
+            || names.len() > 1 && !(can_spread && may_split)
+        {
             *names = vec![""];
         }
     }
@@ -73,6 +83,7 @@ pub(super) fn divide(topology: &Topology, ranks: &[usize]) -> (Vec<String>, Vec<
                 node,
                 zone,
                 band: zone,
+                extra_bands: 0,
                 processes: processes_of(node).filter(is_inside).collect(),
             });
         }
@@ -122,7 +133,7 @@ fn ordered_zones<'a>(topology: &Topology, places: &[Vec<&'a str>]) -> Vec<&'a st
 
 /// The mean one-way latency between two regions, or between the zones of the only region.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(super) struct Latency {
+pub(in crate::figures) struct Latency {
     pub regions: Option<[String; 2]>,
     /// Such as `40 ms`.
     pub value: String,
@@ -143,7 +154,7 @@ pub fn latencies(plan: &Plan, at: Instant) -> Vec<String> {
 }
 
 /// Pairs that are far closer than the others are left out.
-pub(super) fn mean_latencies(plan: &Plan, at: Instant) -> Vec<Latency> {
+pub(in crate::figures) fn mean_latencies(plan: &Plan, at: Instant) -> Vec<Latency> {
     let profiles = plan.shape.distances.iter().zip(&settings_at(plan, at).profiles);
     let tenths = profiles.filter_map(|((_, distance), profile)| {
         Some((

@@ -1,7 +1,5 @@
 //! What the architecture diagram says about a design: the roles of its nodes and the policies of its calls. It needs no run.
 
-use std::fmt;
-
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::{Phrase, Role, policy_phrases};
@@ -53,29 +51,6 @@ pub struct LabelChange {
     pub removed: Vec<String>,
 }
 
-/// A step of a saga. Its text is its path in the scenario.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-pub struct StepId {
-    /// The name of the orchestrator.
-    pub saga: String,
-    /// The step's position, from 0.
-    pub index: u32,
-}
-
-impl fmt::Display for StepId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "nodes.{}.steps.{}", self.saga, self.index)
-    }
-}
-
-impl StepId {
-    /// Reads a step's path, as the attribute `data-step` holds it.
-    pub fn parse(path: &str) -> Option<Self> {
-        let (saga, index) = path.strip_prefix("nodes.")?.split_once(".steps.")?;
-        Some(Self { saga: saga.to_owned(), index: index.parse().ok()? })
-    }
-}
-
 /// A label on one line.
 pub fn label_text(phrases: &[Phrase]) -> String {
     let texts: Vec<_> = phrases.iter().map(|phrase| phrase.long.text.as_str()).collect();
@@ -110,11 +85,6 @@ impl Blueprint {
         }
     }
 
-    /// The latencies between regions, each as a line of text.
-    pub fn latency_texts(&self) -> Vec<String> {
-        self.latencies.iter().map(Latency::text).collect()
-    }
-
     pub(super) fn part(&self, name: &str) -> Option<&LabelledPart> {
         self.parts.iter().find(|part| part.name == name)
     }
@@ -126,16 +96,6 @@ impl Blueprint {
     /// The label of a node or call, such as `500 ms · 2 attempts`.
     pub fn label(&self, name: &str) -> String {
         label_text(self.facts(name))
-    }
-
-    /// The saga steps that a node runs.
-    pub fn steps_at(&self, node: &str) -> Vec<StepId> {
-        let mut ids = Vec::new();
-        for part in &self.parts {
-            let steps = (0..).zip(&part.role.steps).filter(|(_, step)| step.node == node);
-            ids.extend(steps.map(|(index, _)| StepId { saga: part.name.clone(), index }));
-        }
-        ids
     }
 
     /// The phrases of a part, and the compensations of the steps that it runs.

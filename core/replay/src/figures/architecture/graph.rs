@@ -5,6 +5,7 @@ use netsplit_base::topology::{RouteShape, Topology};
 
 use super::arrangement::Arrangement;
 use super::bands::Part;
+use super::blueprint::Blueprint;
 use super::replicas::{Health, failed_zones, zone_style};
 use crate::figures::drawing::{Card, Cell, Drawing, Emphasis, Style, Wire};
 
@@ -75,7 +76,21 @@ pub(in crate::figures) struct Graph {
 
 impl Graph {
     pub(in crate::figures) fn new(topology: &Topology, selection: &Selection<'_>) -> Self {
-        let arrangement = Arrangement::of(topology);
+        Self::arranged(topology, &Arrangement::of(topology, None), selection)
+    }
+
+    /// One card for every node of a design, and one wire for every call.
+    pub(in crate::figures) fn of_design(topology: &Topology, design: &Blueprint) -> Self {
+        let everything = Selection {
+            has_node: &|_| true,
+            is_replica: &|_| false,
+            is_split: &|_| false,
+            has_link: &|_| true,
+        };
+        Self::arranged(topology, &Arrangement::of(topology, Some(design)), &everything)
+    }
+
+    fn arranged(topology: &Topology, arrangement: &Arrangement, selection: &Selection<'_>) -> Self {
         let node_count =
             (0..topology.nodes.len()).filter(|node| (selection.has_node)(*node)).count();
         let mut graph = Self {
@@ -87,7 +102,7 @@ impl Graph {
             has_zones: topology.processes.windows(2).any(|pair| pair[0].zone != pair[1].zone),
             ..Self::default()
         };
-        let cell_of = graph.add_cells(topology, &arrangement, selection);
+        let cell_of = graph.add_cells(topology, arrangement, selection);
         let mut passages = SortedMap::new();
         for ((part, callee), items) in &arrangement.passages {
             let cells: Vec<_> = items.iter().filter_map(|item| cell_of[*item]).collect();
@@ -148,6 +163,7 @@ impl Graph {
                 let mut cell = Cell { column, band: items[item].band as u32, ..Cell::default() };
                 if let Some(part) = parts.get(item) {
                     cell.zone = part.zone as u32;
+                    cell.extra_bands = part.extra_bands as u32;
                     self.add_part(topology, (part, &mut cell), selection, has_room);
                 }
                 self.cells.push(cell);

@@ -2,18 +2,24 @@
 //!
 //! ```text
 //! bands:       the regions or zones, and each node's part in them
+//! spans:       the same for a design, whose cards span their regions
 //! rank:        the column of each node
 //! order:       the order within columns, with few crossings
-//! arrangement: these three, from the topology alone
+//! arrangement: all of these, from the topology alone
 //! graph:       the cards and wires of the nodes that a figure shows
+//! blueprint:   the roles and policies of a design
+//! annotate:    those labels, and a row for each replica, on the cards and wires
+//! conditions:  the faults and sliders, each at its own part
 //! snapshot:    the diagram: the state of a `Frame` on those cards
 //! ```
 //!
 //! The method follows Sugiyama, Tagawa and Toda, "Methods for Visual Understanding of Hierarchical System Structures", 1981.
 
+pub(super) mod annotate;
 mod arrangement;
 mod bands;
 pub(crate) mod blueprint;
+mod conditions;
 mod detail;
 pub(super) mod graph;
 pub(crate) mod highlight;
@@ -22,6 +28,7 @@ pub(super) mod partition;
 mod rank;
 pub(super) mod replicas;
 pub(crate) mod snapshot;
+mod spans;
 
 pub use bands::latencies;
-pub(super) use bands::region;
+pub(super) use bands::{mean_latencies, region};

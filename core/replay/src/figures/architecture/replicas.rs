@@ -156,7 +156,9 @@ impl Graph {
                 row.leader = Some(row.chips.len() as u32);
             }
             let name = &topology.processes[*process as usize].name;
-            let style = if health.is_cut_off { Style::Bad } else { health.style };
+            // A red chip is struck out, which is only for a replica that is down.
+            let style =
+                if health.is_cut_off && !health.is_down { Style::Waiting } else { health.style };
             row.chips.push(style.label(name.rsplit_once('/').map_or("1", |(_, number)| number)));
         }
         let total = replicas.len();

@@ -4,43 +4,44 @@ use netsplit_base::frame::{Frame, Impairment, InFlightMessage, Kind, ProcessFram
 use netsplit_base::panel::{Mark, Tone};
 use netsplit_base::sort;
 use netsplit_base::topology::Topology;
-use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_scenario::internal::Badge;
 
-use super::graph::{Edge, Graph, Selection, Vertex};
+use super::annotate::{Annotator, ReplicaState};
+use super::blueprint::Blueprint;
+use super::graph::{Edge, Graph, Vertex};
 use super::highlight::Highlight;
 use super::partition::Partition;
 use super::replicas::Health;
-use crate::figures::drawing::{Card, Content, Drawing, Gate, Label, Row, Stop, Style, Token, Wire};
+use crate::figures::drawing::{Card, Drawing, Label, Stop, Style, Tag, Token, Wire};
 
 /// The maximum number of messages that are drawn.
 const MAX_MESSAGES: usize = 60;
 
-/// A card shows its queue and threads from this utilisation on, or if it has at most [`FEW_THREADS`].
-const HIGH_UTILISATION: f64 = 0.7;
-const FEW_THREADS: u32 = 8;
+/// A card states its utilisation from this ratio on.
+const HIGH_UTILISATION: f64 = 0.9;
+
+/// A wire states its failures from this ratio on. A lower one would flicker, because a frame counts few requests.
+const NOTABLE_FAILURES: f64 = 0.25;
 
 /// A queue longer than this is a problem.
 const SHORT_QUEUE: u32 = 4;
 
 /// The cards and wires of a topology, which draw any frame of its runs.
 #[derive(Debug)]
-pub struct Architecture(Graph);
+pub struct Architecture {
+    graph: Graph,
+    blueprint: Blueprint,
+    tags: Vec<Tag>,
+}
 
 impl Architecture {
-    /// Arranges every node and call.
-    pub fn of(topology: &Topology) -> Self {
-        let everything = Selection {
-            has_node: &|_| true,
-            is_replica: &|_| false,
-            is_split: &|_| false,
-            has_link: &|_| true,
-        };
-        Self(Graph::new(topology, &everything))
+    /// Arranges every node and call, with the labels of their design and the values of their sliders.
+    pub fn of(topology: &Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Self {
+        Self { graph: Graph::of_design(topology, &blueprint), blueprint, tags }
     }
 
-    /// The drawing of a frame. The node with the index `selected` is open.
+    /// The drawing of a frame. The node with the index `selected` is its subject.
     pub fn drawing(
         &self,
         topology: &Topology,
@@ -48,21 +49,19 @@ impl Architecture {
         selected: Option<usize>,
         highlight: &Highlight,
     ) -> Drawing {
-        let graph = &self.0;
+        let graph = &self.graph;
         let state = FrameState::new(topology, frame, highlight);
         let mut drawing = graph.blank_drawing(topology, &|process| state.health(process));
         let mut notable = Vec::new();
         for (index, vertex) in (0..).zip(&graph.vertices) {
             let is_selected = selected == Some(vertex.node);
-            let card = self.card(topology, &state, vertex, is_selected);
-            let has_problem = card.name.style != Style::Plain
-                || card.notes.iter().any(|note| note.style == Style::Bad);
+            let card = state.card(topology, vertex);
+            let has_problem = card.name.style != Style::Plain;
             notable.extend((is_selected || has_problem).then_some(index));
             drawing.cards.push(card);
         }
-        for edges in graph.edges.chunk_by(|edge, next| edge.route == next.route) {
-            drawing.wires.extend(self.route_wires(topology, &state, edges, &drawing.cards));
-        }
+        drawing.wires =
+            graph.edges.iter().map(|edge| self.wire(&state, edge, &drawing.cards)).collect();
         let failing = drawing.wires.iter().filter(|wire| wire.label.style == Style::Bad);
         notable.extend(failing.map(|wire| wire.ends[1]));
         let chain = graph.mark_causes(&mut drawing, highlight, frame.at);
@@ -72,149 +71,60 @@ impl Architecture {
         let rank = |card: &u32| (!is_selected(card), chain.first() != Some(card), !has_fault(card));
         let subject = notable.iter().copied().min_by_key(rank);
         drawing.subject = subject.or((!drawing.cards.is_empty()).then_some(0));
-        graph.close_other_cards(&mut drawing, notable);
         graph.darken_path(&mut drawing, highlight, &chain);
         let mut flights: Vec<_> = frame.messages.iter().collect();
         // The sample keeps the messages of a request together, whatever their outcome.
         sort::by_key(&mut flights, |flight| flight.request.wrapping_mul(0x9e37_79b9));
         let tokens = flights.into_iter().filter_map(|flight| self.token(topology, flight));
         drawing.tokens = tokens.take(MAX_MESSAGES).collect();
+        let annotator = Annotator {
+            graph,
+            topology,
+            blueprint: &self.blueprint,
+            latencies: &self.blueprint.latencies,
+            tags: &self.tags,
+            state_of: &|process| state.replica(process),
+            are_separated: &|processes| state.partition.divides(processes),
+        };
+        annotator.annotate(&mut drawing, false);
         drawing
     }
 
-    /// The wires of one route. The middle one has its label.
-    fn route_wires(
-        &self,
-        topology: &Topology,
-        state: &FrameState<'_>,
-        edges: &[Edge],
-        cards: &[Card],
-    ) -> Vec<Wire> {
-        let frame = state.frame;
-        let mut route = frame.routes.get(edges[0].route).cloned().unwrap_or_default();
-        let is_call = !topology.routes[edges[0].route].is_between_peers();
-        // A frame has only the ratio of a call's links that are cut. It matches those that cross to the side that is cut off, or else all others.
-        let crosses = |edge: &Edge| {
-            cards[edge.caller_card() as usize].is_cut_off
-                != cards[edge.callee_card() as usize].is_cut_off
-        };
-        let link_count = |is_crossing| {
-            edges
-                .iter()
-                .filter(|edge| crosses(edge) == is_crossing)
-                .map(|edge| edge.links.len() as f64)
-                .sum::<f64>()
-        };
-        let cut_side = [true, false].into_iter().find(|side| {
-            let ratio = link_count(*side) / (link_count(true) + link_count(false));
-            is_call && route.cut > 0.0 && route.cut < 1.0 && (ratio - route.cut).abs() < 1e-9
-        });
-        let mut callees =
-            edges.iter().flat_map(|edge| &self.0.vertices[edge.callee_card() as usize].processes);
-        // The cut wires or the callee's chips then show the partition.
-        if cut_side.is_some()
-            || route.cut < 1.0 && callees.any(|callee| state.partition.cuts_off(*callee))
+    /// A wire with the most notable state of its call.
+    fn wire(&self, state: &FrameState<'_>, edge: &Edge, cards: &[Card]) -> Wire {
+        let mut route = state.frame.routes.get(edge.route).cloned().unwrap_or_default();
+        let callee = &self.graph.vertices[edge.callee_card() as usize];
+        // The callee's rows then show the partition.
+        if route.cut < 1.0
+            && callee.processes.iter().any(|callee| state.partition.cuts_off(*callee))
         {
             route.cut = 0.0;
         }
-        let links: Vec<_> = edges.iter().flat_map(|edge| &edge.links).copied().collect();
-        let is_muted = state.highlight.mutes_links(&links, frame.at);
-        let wire = |(index, edge): (usize, &Edge)| {
-            // A client's card has its rate.
-            let is_client = cards[edge.caller_card() as usize].kind == "client";
-            let mut wire = call_wire(edge, frame, &route, !self.0.is_dense && !is_client);
-            wire.is_cut |= cut_side == Some(crosses(edge));
-            let is_of_cause =
-                state.highlight.nodes.contains(&cards[edge.callee_card() as usize].node);
-            let mut callees = self.0.vertices[edge.callee_card() as usize].processes.iter();
-            if is_muted && (wire.is_cut || route.failed == 0.0)
-                || !is_of_cause
-                    && callees.all(|callee| {
-                        state
-                            .health(*callee)
-                            .is_some_and(|health| health.is_down && !health.has_failed())
-                    })
-            {
-                wire.mute();
-            }
-            if index != edges.len() / 2 || !is_call {
-                wire.label = Label::default();
-                wire.gate = None;
-            }
-            wire
+        let ids = edge.wire.ends.map(|card| cards[card as usize].id.as_str());
+        if self.tags.iter().any(|tag| tag.affects_wire(&ids)) {
+            route.impairments.clear();
+        }
+        let mut wire =
+            Wire { is_cut: route.cut >= 1.0, label: call_state(&route), ..edge.wire.clone() };
+        let is_harmlessly_down = |process: &u32| {
+            state.health(*process).is_some_and(|health| health.is_down && !health.has_failed())
         };
-        edges.iter().enumerate().map(wire).collect()
-    }
-
-    fn card(
-        &self,
-        topology: &Topology,
-        state: &FrameState<'_>,
-        vertex: &Vertex,
-        is_selected: bool,
-    ) -> Card {
-        let frame = state.frame;
-        let node = &topology.nodes[vertex.node];
-        let mut card = Graph::blank_card(topology, vertex);
-        let states =
-            || vertex.processes.iter().filter_map(|process| frame.processes.get(*process as usize));
-        let faults = vertex.processes.iter().filter_map(|process| state.fault(*process));
-        card.status = faults.min_by_key(|fault| fault.style == Style::Idle).unwrap_or_default();
-        if node.kind == "client" {
-            let routes = topology.routes.iter().zip(&frame.routes);
-            let rates = routes.filter(|(route, _)| route.from as usize == vertex.node);
-            card.tag = rate_label(rates.map(|(_, state)| state.rate).sum());
-            return card;
+        if state.highlight.mutes_links(&edge.links, state.frame.at)
+            && (wire.is_cut || route.failed == 0.0)
+            || !state.highlight.nodes.contains(&(callee.node as u32))
+                && callee.processes.iter().all(is_harmlessly_down)
+        {
+            wire.mute();
         }
-        self.0.show_replicas(topology, (vertex, &mut card), &|process| state.health(process));
-        let running = states().filter(|state| status_of(state) == Status::Up);
-        let count = running.clone().count() as u32;
-        let utilisation =
-            running.map(|state| state.utilisation).sum::<f64>() / f64::from(count.max(1));
-        let [busy, queued] = states().fold([0_u32; 2], |sums, state| {
-            [sums[0].saturating_add(state.busy), sums[1].saturating_add(state.queued)]
-        });
-        if card.status.style != Style::Idle {
-            card.name.style = card.status.style;
-        }
-        if queued > SHORT_QUEUE {
-            card.notes.push(Style::Waiting.label(format!("{queued} queued")));
-            card.name.style = card.name.style.or(Style::Waiting);
-        }
-        if let Some(threads) = node.concurrency.filter(|_| count > 0) {
-            let is_noteworthy = utilisation
-                >= if self.0.is_dense || !card.tag.text.is_empty() {
-                    HIGH_UTILISATION
-                } else {
-                    0.005
-                };
-            card.notes.extend(
-                is_noteworthy
-                    .then(|| Style::Plain.label(format!("{:.0} % busy", utilisation * 100.0))),
-            );
-            let is_open = is_selected
-                || threads <= FEW_THREADS
-                || utilisation >= HIGH_UTILISATION
-                || queued > SHORT_QUEUE;
-            let rows = if is_open { &mut card.rows } else { &mut card.hidden_rows };
-            rows.push(thread_row(threads.saturating_mul(count), busy, queued));
-        }
-        card.notes.extend(state.partition.inner_cut_note(&vertex.processes));
-        let marks = states().filter_map(|state| state.mark.as_ref());
-        card.notes.extend(
-            marks
-                .filter(|mark| Badge::NewVersion.is_in(mark))
-                .take(1)
-                .map(|mark| Style::Network.label(&mark.says)),
-        );
-        card
+        wire
     }
 
     fn token(&self, topology: &Topology, flight: &InFlightMessage) -> Option<Token> {
         let link = topology.links.get(flight.link as usize)?;
-        let opposite = || self.0.edge_of.get(flight.link as usize ^ 1)?.as_ref();
-        let (edge, _) = self.0.edge_of.get(flight.link as usize)?.as_ref().or_else(opposite)?;
-        let is_forward = self.0.vertex_of(link.from)? == self.0.edges[*edge as usize].caller_card();
+        let opposite = || self.graph.edge_of.get(flight.link as usize ^ 1)?.as_ref();
+        let (edge, _) = self.graph.edge_of.get(flight.link as usize)?.as_ref().or_else(opposite)?;
+        let is_forward =
+            self.graph.vertex_of(link.from)? == self.graph.edges[*edge as usize].caller_card();
         let style = match kind_of(flight) {
             Some(MessageKind::Success | MessageKind::Acted | MessageKind::Compensated) => {
                 Style::Good
@@ -233,6 +143,7 @@ impl Architecture {
                 [Stop::Entrance, Stop::Exit]
             },
             progress: if flight.progress.is_finite() { flight.progress } else { 0.0 },
+            band: self.graph.band_of(topology, if is_forward { link.to } else { link.from }),
             label: style.label(""),
             ..Token::default()
         })
@@ -256,6 +167,48 @@ impl<'a> FrameState<'a> {
                 && !highlight.mutes_links(&[link], frame.at)
         };
         Self { frame, highlight, partition: Partition::of(topology, &is_cut) }
+    }
+
+    /// A card with its worst fault and its load.
+    fn card(&self, topology: &Topology, vertex: &Vertex) -> Card {
+        let mut card = Graph::blank_card(topology, vertex);
+        let faults = vertex.processes.iter().filter_map(|process| self.fault(*process));
+        card.status = faults.min_by_key(|fault| fault.style == Style::Idle).unwrap_or_default();
+        if card.status.style != Style::Idle {
+            card.name.style = card.status.style;
+        }
+        let states = vertex
+            .processes
+            .iter()
+            .filter_map(|process| self.frame.processes.get(*process as usize));
+        let running = states.clone().filter(|state| status_of(state) == Status::Up);
+        let utilisation = running.clone().map(|state| state.utilisation).sum::<f64>()
+            / running.count().max(1) as f64;
+        let queued = states.clone().map(|state| state.queued).fold(0, u32::saturating_add);
+        if queued > SHORT_QUEUE {
+            card.notes.push(Style::Waiting.label(format!("{queued} queued")));
+            card.name.style = card.name.style.or(Style::Waiting);
+        } else if utilisation >= HIGH_UTILISATION {
+            card.notes.push(Style::Waiting.label(format!("{:.0} % busy", utilisation * 100.0)));
+        }
+        card.notes.extend(self.partition.inner_cut_note(&vertex.processes));
+        card
+    }
+
+    fn replica(&self, process: u32) -> Option<ReplicaState> {
+        let state = self.frame.processes.get(process as usize);
+        let running = state.filter(|state| status_of(state) == Status::Up);
+        let mark = state.and_then(|state| state.mark.as_ref());
+        let version = mark
+            .filter(|mark| Badge::NewVersion.is_in(mark))
+            .map(|_| Style::Network.label("new version"));
+        Some(ReplicaState {
+            health: self.health(process)?,
+            fault: self.fault(process).or(version).unwrap_or_default(),
+            is_flaky: running
+                .and_then(|state| state.impairments.first())
+                .is_some_and(|first| first.kind == Kind::Faulty),
+        })
     }
 
     /// The health of a process; `None` if it does not exist at the moment.
@@ -302,58 +255,31 @@ fn kind_of(message: &InFlightMessage) -> Option<MessageKind> {
 fn impairment_label(impairments: &[Impairment]) -> Option<Label> {
     Some(match impairments.first()?.kind {
         Kind::Slow => Style::Waiting.label("slow"),
-        Kind::Faulty => Style::Bad.label("errors"),
+        Kind::Faulty => Style::Waiting.label("errors"),
         Kind::Clock => Style::Waiting.label("clock skew"),
         Kind::Lossy => Style::Waiting.label("packet loss"),
     })
 }
 
-fn rate_label(rate: f64) -> Label {
-    let decimals = usize::from(rate < 9.95);
-    Style::Plain.label(if rate >= 0.05 { format!("{rate:.decimals$}/s") } else { String::new() })
-}
-
-fn thread_row(threads: u32, busy: u32, queued: u32) -> Row {
-    let mut row = Row {
-        content: Content::Pool,
-        places: threads,
-        slots: vec![(busy.min(threads), Style::Active)],
-        ..Row::default()
-    };
-    row.captions[1] = Style::Plain.label(netsplit_base::params::counted(threads, "thread"));
-    if queued > SHORT_QUEUE {
-        row.queue = vec![(queued, Style::Waiting)];
-        row.queue_scale = queued.max(16);
-    }
-    row
-}
-
-/// A wire with the most notable state of its call.
-fn call_wire(edge: &Edge, frame: &Frame, state: &RouteFrame, shows_rate: bool) -> Wire {
+fn call_state(state: &RouteFrame) -> Label {
     let tripped_breaker = state
         .mark
         .as_ref()
         .filter(|mark| Badge::BreakerOpen.is_in(mark) || Badge::BreakerHalfOpen.is_in(mark));
     let hides_failures = |mark: &Mark| Badge::Retrying.is_in(mark) && mark.tone == Tone::Busy;
-    let failed = Unit::Share.print(state.failed);
-    let label = match tripped_breaker {
+    let failed = format!("{:.0} %", state.failed * 100.0);
+    let is_failing = state.failed >= NOTABLE_FAILURES;
+    match tripped_breaker {
         Some(mark) if Badge::BreakerHalfOpen.is_in(mark) => {
             Style::Waiting.label("breaker half-open")
         }
         Some(_) => Style::Bad.label("breaker open"),
         None if state.cut >= 1.0 => Style::Bad.label(""),
         None if state.cut > 0.0 => Style::Bad.label("partly partitioned"),
-        None if state.mark.as_ref().is_some_and(hides_failures) => {
+        None if is_failing && state.mark.as_ref().is_some_and(hides_failures) => {
             Style::Repeat.label(format!("{failed} retried"))
         }
-        None if state.failed > 0.0 => Style::Bad.label(format!("{failed} failed")),
-        None => impairment_label(&state.impairments)
-            .unwrap_or_else(|| rate_label(state.rate * f64::from(shows_rate))),
-    };
-    Wire {
-        is_cut: state.cut >= 1.0 || edge.links.iter().any(|link| frame.cut.contains(link)),
-        gate: tripped_breaker.map(|_| Gate { style: label.style, ..Gate::default() }),
-        label,
-        ..edge.wire.clone()
+        None if is_failing => Style::Bad.label(format!("{failed} failed")),
+        None => impairment_label(&state.impairments).unwrap_or_default(),
     }
 }

@@ -40,6 +40,11 @@ pub(in crate::figures) enum Symptom {
 pub(super) type LocatedSymptom = (Symptom, Place, u32);
 
 impl Symptom {
+    /// The colour of a process that has the symptom. One that returns some errors is degraded, not down.
+    pub(super) fn part_style(self) -> Style {
+        if self == Self::Errors { Style::Waiting } else { self.label().style }
+    }
+
     /// The mechanism that a statement would name for this symptom.
     fn mechanism(self) -> Option<Mechanism> {
         Some(match self {

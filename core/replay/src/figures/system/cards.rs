@@ -68,7 +68,7 @@ pub(super) fn build_card(
     for (symptom, place) in builder.symptoms {
         // Only the side that is cut off is to blame for a partition, and it is marked already.
         if builder.card.name.style != Style::Bad && symptom != Symptom::Partition {
-            builder.card.name.style = symptom.label().style;
+            builder.card.name.style = symptom.part_style();
         }
         symptoms.push((symptom, place, index));
     }
@@ -105,11 +105,11 @@ pub(in crate::figures) fn fault_status(
         }
         Status::Up => return (Label::default(), None),
     };
-    (symptom.label().style.label(text), Some(symptom))
+    (symptom.part_style().label(text), Some(symptom))
 }
 
 /// Like [`fault_status`], but a harmless fault is quiet, and no symptom.
-fn diagnosed_status(cursor: &Cursor<'_>, process: u32) -> (Label, Option<Symptom>) {
+pub(super) fn diagnosed_status(cursor: &Cursor<'_>, process: u32) -> (Label, Option<Symptom>) {
     match fault_status(cursor, process) {
         (label, Some(_)) if cursor.highlight().mutes_process(process, cursor.at.as_secs()) => {
             (Style::Idle.label(label.text), None)
@@ -216,7 +216,7 @@ impl CardBuilder<'_> {
         {
             self.record_symptom(Symptom::Partition);
         }
-        if unready > 0 {
+        if unready > 0 && self.system.blueprint.is_none() {
             let total = processes
                 .iter()
                 .filter(|process| shown_status(moment, **process) != Status::Absent)
@@ -248,7 +248,7 @@ impl CardBuilder<'_> {
             self.card.rows.push(std::mem::take(&mut self.row));
         }
         let health = |process| system.health(moment, self.partition, process);
-        if has_chips {
+        if has_chips && system.blueprint.is_none() {
             system.graph.show_replicas(
                 &moment.plan.shape.topology,
                 (self.vertex, &mut self.card),
@@ -333,7 +333,7 @@ impl CardBuilder<'_> {
                 .filter(|release| release.errors > 0.0 && state.status == Status::Up)
             {
                 self.card.status =
-                    Style::Bad.label(format!("{} errors", Unit::Share.print(release.errors)));
+                    Style::Waiting.label(format!("{} errors", Unit::Share.print(release.errors)));
                 self.record_symptom(Symptom::Errors);
             }
         } else if !releases.is_empty() {

@@ -1,12 +1,13 @@
 //! The system figure: real requests on their way through all nodes. Other families show a part of it, and add their own state.
 //!
 //! `selection` chooses the cards, `requests` picks a fair sample of requests, and `script` turns each into moves. `tokens`, `cards`
-//! and `wires` add the state at the cursor, and `callout` sums it up.
+//! and `wires` add the state at the cursor, and `callout` sums it up. For the user's own design, `design` adds the diagram's labels.
 
 mod bulkheads;
 mod callout;
 pub(super) mod cards;
 mod clients;
+mod design;
 mod gates;
 mod partition;
 mod reason;
@@ -25,7 +26,9 @@ use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{ConnectionChange, Observed};
+use netsplit_scenario::internal::custom_document;
 
+use super::architecture::blueprint::Blueprint;
 use super::architecture::graph::Graph;
 use super::architecture::partition::Partition;
 use super::cursor::playback_second;
@@ -68,6 +71,8 @@ pub(super) struct SystemSource {
     pub caches: Vec<CacheIndex>,
     pub history: History,
     pub graph: Graph,
+    /// Set if the figure shows the whole of a user's design.
+    blueprint: Option<Blueprint>,
     requests: RequestIndex,
     /// By request: the range of `attempts` that holds all of its attempts.
     attempt_ranges: Vec<Range<u32>>,
@@ -97,7 +102,9 @@ impl SystemSource {
     ) -> Self {
         let attempts = Attempts::of(plan, recording);
         let history = History::of(plan, recording);
-        let graph = selection::graph(plan, &history, subject, extra);
+        let document = custom_document(plan).filter(|_| subject.is_none());
+        let blueprint = document.map(|document| Blueprint::of(document, None));
+        let graph = selection::graph(plan, &history, blueprint.as_ref(), subject, extra);
         let mut nodes: Vec<_> = graph.vertices.iter().map(|vertex| vertex.node).collect();
         sort::ascending(&mut nodes);
         nodes.dedup();
@@ -128,21 +135,17 @@ impl SystemSource {
                 || plan.settings[0].routes[route].has_pool
                 || breaker_count <= MAX_IDLE_BREAKERS && plan.has_breaker(route)
         };
-        let mut attempt_ranges = vec![0..0; recording.operations.len()];
-        for (index, attempt) in (0..).zip(&attempts.all) {
-            if let Some(range) = attempt_ranges.get_mut(attempt.request as usize) {
-                *range = if range.end == 0 { index } else { range.start }..index + 1;
-            }
-        }
         let mut system = Self {
-            attempt_ranges,
+            attempt_ranges: attempt_ranges(recording, &attempts),
             requests: RequestIndex::of(plan, recording, &attempts, &nodes),
             gates: GateHistory::new(recording),
             gated: (0..recording.routes.len()).map(is_gated).collect(),
             legs: Vec::new(),
             misdirected_requests: misdirected,
             outages: OnceLock::new(),
-            bulkheads: Bulkheads::of((plan, recording), &graph, &attempts),
+            bulkheads: Bulkheads::of((plan, recording), &graph, &attempts)
+                .filter(|_| blueprint.is_none()),
+            blueprint,
             attempts,
             caches,
             history,
@@ -199,13 +202,26 @@ impl SystemSource {
             .chain(chain.iter().copied())
             .chain(subject_cards.iter().copied())
             .collect();
-        self.graph.close_other_cards(&mut drawing, notable);
+        match &self.blueprint {
+            Some(blueprint) => self.show_design(moment, blueprint, &partition, &mut drawing),
+            None => self.graph.close_other_cards(&mut drawing, notable),
+        }
         self.graph.darken_path(&mut drawing, highlight, &chain);
         if let Some(bulkheads) = &self.bulkheads {
             bulkheads.color_names(&mut drawing);
         }
         drawing
     }
+}
+
+fn attempt_ranges(recording: &Recording, attempts: &Attempts) -> Vec<Range<u32>> {
+    let mut ranges = vec![0..0; recording.operations.len()];
+    for (index, attempt) in (0..).zip(&attempts.all) {
+        if let Some(range) = ranges.get_mut(attempt.request as usize) {
+            *range = if range.end == 0 { index } else { range.start }..index + 1;
+        }
+    }
+    ranges
 }
 
 impl Source for SystemSource {

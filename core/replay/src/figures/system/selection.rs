@@ -3,6 +3,7 @@
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{Plan, PlannedFault};
 
+use crate::figures::architecture::blueprint::Blueprint;
 use crate::figures::architecture::graph::{Graph, Selection};
 use crate::figures::history::History;
 
@@ -13,10 +14,14 @@ const MAX_NODES_TO_SPLIT: usize = 4;
 pub(super) fn graph(
     plan: &Plan,
     history: &History,
+    design: Option<&Blueprint>,
     subject: Option<usize>,
     extra: &[usize],
 ) -> Graph {
     let shape = &plan.shape;
+    if let Some(design) = design {
+        return Graph::of_design(&shape.topology, design);
+    }
     let mut nodes = reachable_nodes(plan, subject);
     nodes.extend(extra);
     let has_node = |node: usize| nodes.contains(&node);

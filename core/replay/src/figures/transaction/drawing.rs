@@ -34,6 +34,8 @@ pub(super) fn of(
         let wait = own_wait.as_ref().filter(|wait| wait.prepare.to == process);
         lane.bars.extend(wait.map(|wait| wait.participant_bar(&axis)));
         add_states(&mut lane, index, record, process, &axis);
+        let error = record.errors.iter().find(|(sender, _)| *sender == process);
+        lane.bars.extend(error.map(|(_, at)| Style::Bad.label("error").marker_at(axis.x_at(*at))));
         lane.add_outages(&index.status_history[process as usize], &axis);
         drawing.lanes.push(lane);
     }

@@ -61,6 +61,8 @@ pub(super) struct TransactionRecord {
     pub(super) participants: Vec<u32>,
     pub(super) changes: Vec<StateChange>,
     pub(super) messages: Vec<Message>,
+    /// The sender and the time of each error response to a saga.
+    pub(super) errors: Vec<(u32, Instant)>,
     /// The participant whose step breaks the saga's atomicity.
     pub(super) torn: Option<(u32, StepDefect)>,
     /// The incarnation of the coordinator that started the transaction.
@@ -343,12 +345,18 @@ impl TransactionIndex {
                 && !transit.is_delivered
                 && let Some(position) = requests.get(&transit.request.into())
             {
+                if self.protocol == Protocol::Orchestration {
+                    self.records[*position].note_callee(plan, transit);
+                }
                 self.records[*position].record_message(plan, transit, self.protocol);
             }
         }
         for record in &mut self.records {
             // An inquiry goes to every replica of the coordinator, but only one that responds has a lane.
             record.messages.retain(|message| record.lane_processes.contains(&message.to));
+            if self.protocol == Protocol::Orchestration {
+                record.group_lanes(plan);
+            }
             sort::by_key(&mut record.changes, |change| change.at);
             let arrivals = record.messages.iter().map(|message| message.arrives);
             record.ended = arrivals.fold(record.ended, Instant::max);

@@ -8,6 +8,7 @@ mod caption;
 mod contention;
 mod drawing;
 mod index;
+mod replicas;
 mod state;
 mod torn;
 
