@@ -2,9 +2,6 @@
 
 use pulldown_cmark::{Event, Parser, Tag, TagEnd};
 
-/// The keys with which a scenario usually starts.
-const FIRST_KEYS: [&str; 5] = ["v", "title", "duration", "nodes", "requests"];
-
 /// A line with this many words, and a capital first, is a sentence and not a misspelt key.
 const SENTENCE_WORDS: usize = 4;
 
@@ -76,16 +73,13 @@ pub fn pasted_scenario(text: &str) -> String {
 /// Drops the prose before and after a scenario. Any doubtful line stays, so that the parser reports it.
 fn between_prose(text: &str) -> Option<String> {
     let lines: Vec<_> = text.split_inclusive('\n').collect();
-    let is_first = |line: &&str| {
-        line.starts_with('{') || key_of(line).is_some_and(|key| FIRST_KEYS.contains(&key))
-    };
-    let mut start = if starts_as_scenario(text) { 0 } else { lines.iter().position(is_first)? };
+    let is_first = |line: &&str| line.starts_with('{') || key_of(line).is_some();
+    let start = if starts_as_scenario(text) { 0 } else { lines.iter().position(is_first)? };
     let is_code = |line: &&str| {
         is_blank_or_comment(line)
             || line.starts_with([' ', '\t', '-', '{', '}', ']'])
             || key_of(line).is_some()
     };
-    start -= lines[..start].iter().rev().take_while(|line| key_of(line).is_some()).count();
     let lines = &lines[start..];
     let (code, rest) = lines.split_at(lines.iter().take_while(|line| is_code(line)).count());
     let is_sentence = |line: &&str| {
@@ -96,7 +90,7 @@ fn between_prose(text: &str) -> Option<String> {
     };
     let mut before_sentence = rest.iter().take_while(|line| !is_sentence(line));
     let ends = rest.iter().any(is_sentence)
-        && has_key(&code.concat(), "workload")
+        && !rest.iter().any(is_first)
         && before_sentence.all(|line| {
             !line.contains(['{', '[']) && key_of(line.trim_start_matches([' ', '-'])).is_none()
         });
@@ -170,12 +164,15 @@ mod tests {
         for rest in [
             "Faults:\n  - fault: crash\nThat is all of it.",
             "faults [a]\n",
+            "This comment lacks its sign\nfaults: []\n",
             "Duration: 5s\n",
             "question: |\n  ```\n  nodes: 1\n  ```\n",
         ] {
             let text = format!("# Mine\n{YAML}{rest}");
             assert_eq!(pasted_scenario(&text), text);
         }
+        let reordered = format!("faults:\n  - fault: crash\n{YAML}");
+        assert_eq!(pasted_scenario(&format!("Here it is:\n{reordered}")), reordered);
     }
 
     #[test]
