@@ -7,7 +7,7 @@ use netsplit_base::time::Instant;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{self, TimeMap};
 use netsplit_replay::internal::{
-    Blueprint, Highlight, Query, figure_for, on_shared_axis, set_highlight,
+    Blueprint, Highlight, LabelChange, Query, figure_for, on_shared_axis, set_highlight,
 };
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
@@ -33,7 +33,11 @@ pub const FOOTER_HEIGHT: f64 = 26.0;
 pub struct Renderer<'a> {
     run: &'a Run,
     replay: Replay,
-    blueprint: Blueprint,
+    pub(crate) blueprint: Blueprint,
+    /// The labels that a fix has changed.
+    pub(crate) changes: Vec<LabelChange>,
+    /// True if a design is only as tall as its cards need.
+    pub(crate) crops_design: bool,
     diagram: OnceLock<Diagram>,
     pub(crate) highlight: Highlight,
     /// The time axes of all sides, if the run is one side of a race.
@@ -65,6 +69,8 @@ impl<'a> Renderer<'a> {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
             blueprint: Blueprint::of(document, Some(&run.plan)),
+            changes: Vec::new(),
+            crops_design: false,
             diagram: OnceLock::new(),
             highlight: Highlight::default(),
             axes: Vec::new(),
@@ -103,7 +109,13 @@ impl<'a> Renderer<'a> {
                 frame.messages.clear();
             }
             return Ok(diagram
-                .draw_highlighted(&self.sheet, &frame, &Marks::default(), &self.highlight, &|_| {})
+                .draw_highlighted(
+                    &self.sheet(true),
+                    &frame,
+                    &Marks::default(),
+                    &self.highlight,
+                    &|drawing| drawing.mark_changes(&self.changes),
+                )
                 .scene);
         }
         let snapshot = self.snapshot(query, seconds).ok_or_else(|| {
@@ -111,7 +123,13 @@ impl<'a> Renderer<'a> {
             not_found("figure", &query.id, [DIAGRAM.to_owned()].into_iter().chain(ids))
         })?;
         let snapshot = on_shared_axis(&snapshot, &self.axes).unwrap_or(snapshot);
-        let (mut scene, _) = figure::draw_on(&snapshot, &self.sheet, false);
+        let snapshot = if self.changes.is_empty() {
+            snapshot
+        } else {
+            drawing::with_changes(&snapshot, &self.changes)
+        };
+        let sheet = self.sheet(drawing::of(&snapshot).design.is_some());
+        let (mut scene, _) = figure::draw_on(&snapshot, &sheet, false);
         let is_playing = query.is_playing;
         if self.callout.is_some_and(|(clip, callout)| {
             callout.is_hidden(clip, Some(&snapshot), snapshot.at, is_playing)
@@ -119,6 +137,14 @@ impl<'a> Renderer<'a> {
             scene.elements.retain(|layer| layer.class != "f-callout");
         }
         Ok(scene)
+    }
+
+    fn sheet(&self, is_design: bool) -> Sheet {
+        let (min, max) = self.sheet.heights;
+        Sheet {
+            heights: (if is_design && self.crops_design { 0.0 } else { min }, max),
+            ..self.sheet.clone()
+        }
     }
 
     /// The content of a figure other than the diagram.

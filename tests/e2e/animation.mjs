@@ -13,9 +13,9 @@ const EXPORT_MS = 300_000;
  */
 export async function recordAnimation(browser, home, file) {
   const page = await browser.newPage({ reducedMotion: "reduce", serviceWorkers: "block" });
-  await page.goto(`${home}?lab=quorum&r=3&baseline=`);
+  await page.goto(`${home}?lab=quorum&r=3&baseline=&tiles=stale_reads,mean`);
   await settled(page);
-  await page.locator(".because:not(.is-pending)").waitFor();
+  await page.locator(".because:not(.is-pending)").first().waitFor();
   await share(page, "Picture");
   await dialog(page).getByRole("combobox", { name: "Animation" }).selectOption("latency");
   const [download] = await Promise.all([page.waitForEvent("download", { timeout: EXPORT_MS }), button(dialog(page), "GIF").click()]);

@@ -40,7 +40,9 @@ enum Format {
 
 fn format_of(file: &[u8]) -> Option<Format> {
     let head = String::from_utf8_lossy(&file[..file.len().min(PICTURE_HEAD_BYTES)]);
-    let is_markup = head.trim_start_matches('\u{feff}').trim_start().starts_with('<');
+    // PowerShell's `>` writes UTF-16.
+    let head = head.replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "");
+    let is_markup = head.trim_start().starts_with('<');
     match file {
         _ if file.starts_with(PNG_SIGNATURE) => Some(Format::Png),
         [0xff, 0xd8, 0xff, ..] => Some(Format::Other("JPEG")),
@@ -48,7 +50,9 @@ fn format_of(file: &[u8]) -> Option<Format> {
         [b'R', b'I', b'F', b'F', _, _, _, _, b'W', b'E', b'B', b'P', ..] => {
             Some(Format::Other("WebP"))
         }
-        _ => (is_markup && head.contains("<svg")).then_some(Format::Svg),
+        _ => {
+            (is_markup && (head.contains("<svg") || head.contains(":svg "))).then_some(Format::Svg)
+        }
     }
 }
 
@@ -116,7 +120,8 @@ pub fn link_in_picture(file: &[u8]) -> Result<String, String> {
 
 /// An editor may have put the picture inside another one, so every element counts.
 fn link_in_svg(file: &[u8]) -> Result<String, &'static str> {
-    let mut reader = Reader::from_reader(file);
+    let text = crate::input::decode(file).or(Err(DAMAGED))?;
+    let mut reader = Reader::from_str(&text);
     loop {
         match reader.read_event().or(Err(DAMAGED))? {
             Event::Start(element) | Event::Empty(element) => {
@@ -198,6 +203,8 @@ mod tests {
                 svg.replace("&amp;", "&#38;")
             )
             .into_bytes(),
+            format!("\u{feff}{svg}").encode_utf16().flat_map(u16::to_le_bytes).collect(),
+            svg.replace("svg", "ns0:svg").into_bytes(),
             svg.into_bytes(),
             png_with_link(&blank_png(), LINK),
             compressed(*b"zTXt", b"\0", LINK),

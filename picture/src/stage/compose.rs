@@ -85,11 +85,7 @@ impl Composition {
                 let figure = svg::render_root(&scenes[still], scale, |out| {
                     svg::write_frames(out, scenes, still);
                 });
-                place(
-                    x + (cell.0 - width * scale) / 2.0,
-                    y + top + (cell.1 - height * scale) / 2.0,
-                    &figure,
-                );
+                place(x + (cell.0 - width * scale) / 2.0, y + top, &figure);
             }
             place(0.0, height - self.footer.height, self.footer.markup());
         })

@@ -177,9 +177,13 @@ impl Stage {
         let mut sides = Vec::new();
         for panel in &self.panels {
             let mut renderer = Renderer::new(&panel.document, &panel.run, Some(width), height)?;
+            renderer.crops_design = height.is_none() && times.instants.len() == 1;
             renderer.highlight = panel.highlight.clone();
             renderer.callout = (!self.is_race()).then_some((clip, callout));
             sides.push((renderer, available_figure(wanted, &panel.run)));
+        }
+        if let ([(design, _), (fixed, _)], Some(_)) = (&mut sides[..], &self.view.fix) {
+            fixed.changes = fixed.blueprint.changes_from(&design.blueprint);
         }
         let query = |id: &str, at| match times.instants.len() {
             1 => still_query(clip, id, &self.view, at),

@@ -4,7 +4,7 @@ use netsplit_base::params::{Issue, Kind};
 use netsplit_base::time::Span;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget};
-use netsplit_session::internal::{Statement, Words, heading};
+use netsplit_session::internal::{Statement, Words, heading, question};
 
 use super::band::{Band, Font, LEADING, Line};
 use super::compose::Composition;
@@ -21,7 +21,7 @@ use crate::typography::display_text;
 const MARGIN: f64 = 24.0;
 
 /// The space beside a figure, which has a margin of its own.
-const FIGURE_MARGIN: f64 = 12.0;
+const FIGURE_MARGIN: f64 = 16.0;
 
 /// The default widths of a picture of one run, and of each side of a race.
 const WIDTH: f64 = 840.0;
@@ -127,12 +127,21 @@ impl Stage {
         )
     }
 
+    /// As on the page, a design with a question goes by the part of its title before the colon.
+    fn title(&self) -> String {
+        let mut title = heading(&self.linked.design);
+        let colon = title.find(':').filter(|_| !question(&self.linked.design).is_empty());
+        title.truncate(colon.unwrap_or(title.len()));
+        self.view.title.clone().unwrap_or(title)
+    }
+
     fn heading(&self, width: f64, statement: &Statement, track: Option<&Track<'_>>) -> Band {
         let mut band = Band::of_height(20.0);
         let only = self.panels.first().filter(|_| !self.is_race());
-        let title = self.view.title.clone().unwrap_or_else(|| heading(&self.linked.design));
-        let outcome = only.and_then(|panel| Badge::outcome(panel, &self.linked.screen.topics));
-        title_row(&mut band, width, (Font::bold(20.0), &title), outcome);
+        // An introduction shows how a system works, and judges nothing yet.
+        let judged = only.filter(|_| self.view.page_index().is_none());
+        let outcome = judged.and_then(|panel| Badge::outcome(panel, &self.linked.screen.topics));
+        title_row(&mut band, width, (Font::bold(20.0), &self.title()), outcome);
         let top = band.height;
         let (mut left, right) = (MARGIN, width - MARGIN);
         if let Some(numbers) =
