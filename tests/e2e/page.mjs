@@ -200,7 +200,7 @@ async function addAndRemove(edits) {
     if (adds) document.querySelector('[data-node="s0"]').dispatchEvent(new MouseEvent("click", { bubbles: true }));
     await painted();
     const [before, start] = [root.dataset.run, performance.now()];
-    [...document.querySelectorAll("#editor button")].find((one) => one.textContent === (adds ? "Service" : "Remove")).click();
+    document.querySelector(adds ? ".palette [data-kind=service]" : ".design-menu [aria-label=Remove]").click();
     while (root.dataset.run === before) await painted();
     times.push(performance.now() - start);
   }
@@ -265,7 +265,7 @@ export async function explore(page, name = "Settings", press = click) {
 
 /** Opens the workspace. */
 export async function startEditing(page, press = click) {
-  await explore(page, "Settings", press);
+  if (!(await page.locator(".open-editor").count())) await explore(page, "Settings", press);
   await press(button(page, "Edit the design"));
   await page.locator("#editor").waitFor();
 }
@@ -290,14 +290,20 @@ export async function inspect(page, name, press = click) {
   await inspector(page).getByText(name, { exact: true }).first().waitFor();
 }
 
+/** The popover of the part that is selected on the canvas. */
+export const popover = (page) => page.locator(".design-menu[open]");
+
 const isEditing = (page) => page.locator("#editor").count();
 
 export const diagram = (page) => page.locator("svg[data-diagram]").first();
 export const node = (page, name) => page.locator(`svg[data-diagram] [data-node="${name}"]`).first();
 export const nodes = (page) => page.locator("svg[data-diagram] [data-node]");
 /** Opens a node's inspector. On the canvas, clicks the name on its first card, because its middle may be a replica. */
-export const selectNode = async (page, name) =>
-  (await isEditing(page)) ? node(page, name).locator(".f-target").first().click({ position: { x: 20, y: 10 } }) : inspect(page, name);
+export async function selectNode(page, name) {
+  if (!(await isEditing(page))) return inspect(page, name);
+  await node(page, name).locator(".f-target").first().click({ position: { x: 20, y: 10 } });
+  return button(popover(page), "All settings").click();
+}
 export const calls = (page) => page.locator("svg[data-diagram] [data-call]");
 
 export const timeline = (page) => page.locator('[data-timeline=""]');

@@ -154,6 +154,12 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
     assert!(text.starts_with("Orders 2 error rate is 20.0 %. Without that"), "{text}");
     let fix = answer.fix.expect("a retry hides the errors");
     assert_eq!(fix.trigger_setting.as_deref(), Some("errors@api/2"));
+    let statement = &fix.statement;
+    assert!(
+        statement.contains("users \u{2192} Orders") && !statement.contains("api"),
+        "{statement}"
+    );
+    assert!(statement.ends_with("% more calls to Orders."), "{statement}");
     // The fix also survives three times the error rate.
     let mut settings: Vec<_> =
         fix.set.iter().filter_map(|setting| setting.split_once('=')).collect();

@@ -1,6 +1,8 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
+pub use crate::editor::adjustment::Adjustment;
 pub use crate::editor::controls::apply_fix;
+pub use crate::editor::form::{FormButton, FormField, PartForm};
 pub use crate::editor::operations::{OperationChoice, operation_choices};
 pub use crate::editor::workspace_edit::WorkspaceEdit;
 pub use crate::editor::zones::fault_domains;
@@ -12,7 +14,7 @@ pub use crate::finding::statement::StatementTopic;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
-pub use crate::message_fault::{MessageTiming, is_message_fault};
+pub use crate::message_fault::{MessageTiming, is_message_fault, seen_with_faults};
 pub use crate::race::differences::{Difference, Differences};
 pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition, design_of};
 pub use crate::race::numbers::{DOES_NOT_APPLY, is_noticeable, race_metrics};

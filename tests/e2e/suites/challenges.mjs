@@ -1,7 +1,7 @@
 // Finding, solving, sharing and writing a challenge.
 
 import assert from "node:assert/strict";
-import { afterRun, button, dialog, openGallery, selectNode, settled, shared, shows, slider, typed, violations } from "../page.mjs";
+import { afterRun, button, dialog, openGallery, node, settled, shared, shows, slider, typed, violations } from "../page.mjs";
 import { replaceText, text } from "../workspace.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
@@ -54,7 +54,7 @@ export const tests = {
 
   "a challenge offers only the moves that it allows, and a phone shows all its goals": async (world) => {
     const page = await world.open("?lab=challenge-region-outage");
-    await selectNode(page, "db");
+    await node(page, "db").click({ position: { x: 20, y: 12 } });
     await page.locator("button:disabled", { hasText: "west/a" }).waitFor();
     assert.equal(await page.getByLabel("Connect to").or(button(page, "Add zone")).count(), 0);
     await afterRun(page, () => button(page, /^north\/a$/).click());
@@ -85,7 +85,7 @@ export const tests = {
 
   "the workspace refuses a challenge's shortcuts, and an edited copy opens locked": async (world) => {
     const page = await world.open("?lab=challenge-dual-write");
-    await selectNode(page, "orders");
+    await node(page, "orders").click({ position: { x: 20, y: 12 } });
     assert.ok(await button(page, /^duplicate$/i).isDisabled());
     await page.getByLabel("Connect to").selectOption("shipping");
     await shows(page.locator(".messages"), "this challenge does not allow");

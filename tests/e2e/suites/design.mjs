@@ -2,11 +2,11 @@
 
 import assert from "node:assert/strict";
 import { replaceText, text } from "../workspace.mjs";
-import { afterRun, button, end, fromHeader, metrics, settled, shows, small, startEditing, typed } from "../page.mjs";
+import { afterRun, button, end, fromHeader, metrics, popover, selectNode, settled, shows, small, startEditing, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
-const editor = (page) => page.getByRole("region", { name: "Edit the design" });
+const editor = (page) => page.locator("#editor, .design-menu, .slo-menu, .explore");
 const node = (page, name) => page.locator(`[data-node="${name}"]`);
 const add = (page, title) => editor(page).getByRole("button", { name: title, exact: true });
 const told = (page) => editor(page).getByRole("status").and(page.locator(":not(.because)"));
@@ -95,7 +95,7 @@ export const tests = {
     const page = await world.open("?lab=own-architecture");
     await startEditing(page);
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
-    await afterRun(page, () => editor(page).getByLabel("Name", { exact: true }).fill("Purchases"));
+    await afterRun(page, () => popover(page).getByLabel("Name", { exact: true }).fill("Purchases"));
     await page.keyboard.press("Tab");
     await page.waitForFunction(() => document.querySelector('[data-node="orders"]').textContent.includes("Purchases"));
     await afterRun(page, () => add(page, "Duplicate").click());
@@ -113,7 +113,7 @@ export const tests = {
     const select = (name) => node(page, name).click({ position: { x: 20, y: 12 } });
     const deselect = () => editor(page).getByRole("group", { name: "Canvas" }).click({ position: { x: 4, y: 4 } });
     await select("service");
-    await afterRun(page, () => editor(page).getByLabel("Name", { exact: true }).fill("Chat"));
+    await afterRun(page, () => popover(page).getByLabel("Name", { exact: true }).fill("Chat"));
     // The click that ends the edit still names the old key.
     await add(page, "Database").click();
     await node(page, "store").waitFor();
@@ -125,20 +125,23 @@ export const tests = {
       await page.locator(`[data-call="${call}"]`).first().dispatchEvent("click");
       await afterRun(page, () => add(page, choice).click());
     }
+    await add(page, "All settings").click();
+    await page.locator(".inspector").waitFor();
     assert.ok("backlog" in (await metrics(page)));
     await page.getByText("No effect unless attempts is above 1.").first().waitFor({ state: "attached" });
     await select("users");
     await page.locator('.primary-fields [data-control="workload.users.mix.reads"]').getByText("Read ratio").waitFor();
-    await select("chat");
+    await selectNode(page, "chat");
     await typed(page, "nodes.chat.replicas").fill("2");
     await afterRun(page, () => page.keyboard.press("Enter"));
     await afterRun(page, () => add(page, "Add zone").click());
     await deselect();
-    await editor(page).getByLabel("New SLO").fill("consumer_lag < soon");
-    await add(page, "Add SLO").click();
+    await button(page, "Add an SLO").click();
+    await editor(page).getByRole("textbox", { name: "New SLO" }).fill("consumer_lag < soon");
+    await add(page, "Add").click();
     await told(page).getByText("expected a threshold").waitFor();
-    await editor(page).getByLabel("New SLO").fill("Peak consumer lag < 100");
-    await afterRun(page, () => add(page, "Add SLO").click());
+    await editor(page).getByRole("textbox", { name: "New SLO" }).fill("Peak consumer lag < 100");
+    await afterRun(page, () => add(page, "Add").click());
     const track = page.locator(".c-course");
     const { width, height } = await track.boundingBox();
     await track.click({ position: { x: (width * 20) / (await end(page)), y: height / 2 }, force: true });

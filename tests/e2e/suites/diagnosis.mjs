@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
 import { PREFIX } from "../harness.mjs";
-import { BUTTON, button, dialog, settled, shows, startEditing, violations } from "../page.mjs";
+import { BUTTON, button, dialog, settled, shows, violations } from "../page.mjs";
 import { text, write } from "../workspace.mjs";
 
 const OUTAGE = {
@@ -60,7 +60,7 @@ const repairs = (query) => async (world) => {
   const control = await firstControl(page);
 
   await button(page, "Find a fix").click();
-  await page.getByText(`${fix.text.split(". ")[0]}.`).first().waitFor();
+  await page.getByText(`${fix.text.split(". ")[0].replaceAll("->", " → ")}.`).first().waitFor();
   await page.locator(".c-design").nth(1).waitFor();
   await page.locator('.c-controls [data-control="faults.outage.duration"]').waitFor();
   assert.deepEqual(await violations(page), []);
@@ -70,7 +70,7 @@ const repairs = (query) => async (world) => {
   assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
 
   await button(page, BUTTON.undo).click();
-  await button(page, "Stop comparing").click();
+  await button(page, "Discard").click();
   await button(page, "Find a fix").waitFor();
   await settled(page);
   assert.equal(await firstControl(page), control);
@@ -86,7 +86,6 @@ export const tests = {
     const page = await write(await world.open(fragment({ ...OUTAGE, faults: [] })), `# As deployed.\n${entries.join("")}`);
     await shows(sentence(page), /Trigger:.*Cause:/);
     await applyFix(page);
-    await startEditing(page);
     assert.match(await text(page), /^# As deployed\.[^]*controls:/);
     assert.equal(await page.locator(".find-fix").count(), 0);
   },

@@ -125,8 +125,6 @@ export const tests = {
     await alert(page).getByText("the text has an error").waitFor();
     assert.equal(await text(page), invalid);
     await replaceText(page, SHOP);
-    // The refused change has opened Settings.
-    await explore(page, "Metrics");
     await page.locator(".verdict.ok").first().waitFor();
     assert.deepEqual(await violations(page), []);
   },

@@ -17,6 +17,8 @@ pub(crate) struct HeaderProps {
     pub changed: Option<bool>,
     pub theme: Theme,
     pub is_exploring: bool,
+    /// True if the stage shows the user's own design, outside the workspace.
+    pub offers_editing: bool,
     /// True if the less common buttons must move into the menu.
     pub is_narrow: bool,
     /// The Compare button.
@@ -50,6 +52,9 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
             if can_undo || can_redo {
                 <button type="button" class="quiet undo" disabled={!can_undo} onclick={dispatch.callback(|_| Action::Undo)}>{ Icon::Undo.draw() }<span>{ "Undo" }</span></button>
                 if !props.is_narrow { { icon_button(Icon::Redo, "Redo", !can_redo, dispatch.callback(|_| Action::Redo)) } }
+            }
+            if props.offers_editing {
+                <button type="button" class="open-editor" aria-label="Edit the design" onclick={dispatch.callback(|_| crate::workspace::open())}>{ Icon::Pencil.draw() }<span>{ "Edit" }</span></button>
             }
             { props.compare.clone() }
             <button type="button" class="view-switch" title="All settings, metrics, events and analyses" aria-expanded={is_exploring.to_string()}

@@ -55,7 +55,8 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Your own design" }</h3>
             <p>
-                { "New design, or Edit the design in Settings, opens the workspace. Drag a node to move it, or onto another node to connect the two. \
+                { "New design, or Edit, opens the workspace; for a lab, use Edit the design in Settings. \
+                   Click a node, call or step for its main settings, and an SLO to change it. Drag a node to move it, or onto another node to connect the two. \
                    Drag the background to pan, and pinch or use Ctrl and the wheel to zoom. Text shows the design as YAML or JSON; \
                    Ctrl + Space lists the keys. Every change is saved in this browser, under My designs in the menu." }
             </p>

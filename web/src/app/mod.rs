@@ -149,7 +149,7 @@ fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
         <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.layout.theme()}
             changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
-            is_exploring={state.layout.section().is_some()} {is_narrow} compare={simple::race::buttons::compare(state)}
+            is_exploring={state.layout.section().is_some()} offers_editing={state.shows_own_design() && !state.workspace.is_open()} {is_narrow} compare={simple::race::buttons::compare(state)}
             status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }

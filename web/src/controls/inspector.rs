@@ -36,6 +36,8 @@ pub(crate) struct InspectorProps {
     pub original: Shared<Design>,
     /// True while the workspace is open.
     pub editing: bool,
+    /// Further controls, below the primary parameters.
+    pub children: Html,
     /// Field values that are pending or were rejected.
     pub entries: Shared<Vec<FieldInput>>,
     pub dispatch: Dispatch,
@@ -63,7 +65,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let (label, rows) = match &props.selection {
         Selection::Node(_) => node_rows(props),
         Selection::Process(_) => process_rows(props),
-        Selection::Call(_) => call_rows(props),
+        Selection::Call(_) | Selection::Link { .. } => call_rows(props),
     };
     html! {
         <section class="inspector" aria-labelledby="selected" ref={node_ref}>
@@ -79,6 +81,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
             if !props.editing { { for sliders.clone() } }
             <Parameters key={name.to_owned()} paths={props.selection.paths()} design={props.design.clone()} original={props.original.clone()}
                 entries={props.entries.clone()} editing={props.editing && !is_challenge} {presets} calls={selected_node_calls(props)} dispatch={props.dispatch.clone()}>
+                { props.children.clone() }
                 { fault_injection_buttons(props, &fault_options, &duration) }
                 if props.editing { { for sliders } }
                 if rows.is_empty() {

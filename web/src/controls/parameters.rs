@@ -125,7 +125,7 @@ struct FormContext<'a> {
 
 /// Retains accepted inputs until the listing is refreshed, so that a slider does not jump back.
 #[hook]
-fn use_entries(entries: &[FieldInput], is_listing_current: bool) -> Vec<FieldInput> {
+pub(crate) fn use_entries(entries: &[FieldInput], is_listing_current: bool) -> Vec<FieldInput> {
     let retained_inputs = use_mut_ref(Vec::<FieldInput>::new);
     let mut retained_inputs = retained_inputs.borrow_mut();
     retained_inputs.retain(|old| {

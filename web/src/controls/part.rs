@@ -52,9 +52,12 @@ pub(crate) fn sliders_of(
 }
 
 /// The label of a slider below the name of its part.
-pub(crate) fn caption(control: &ControlState) -> Option<&'static str> {
+pub(crate) fn caption(control: &ControlState, is_brief: bool) -> Option<&'static str> {
     let slider = PartSlider::parse(&control.name)?;
     Some(match (slider.setting, slider.ends().count()) {
+        (PartSetting::Latency, _) if is_brief => "Latency",
+        (PartSetting::Errors, _) if is_brief => "Errors",
+        (PartSetting::Loss, _) if is_brief => "Packet loss",
         (PartSetting::Latency, 1) => "Node latency",
         (PartSetting::Latency, _) => "Link latency",
         (PartSetting::Errors, _) => "Node errors",
@@ -65,6 +68,9 @@ pub(crate) fn caption(control: &ControlState) -> Option<&'static str> {
 #[derive(Properties, PartialEq)]
 pub(crate) struct PartSlidersProps {
     pub controls: Vec<ControlState>,
+    /// True below a heading that says what the sliders act on.
+    #[prop_or_default]
+    pub is_brief: bool,
     pub design: Shared<Design>,
     pub entries: Shared<Vec<FieldInput>>,
     pub dispatch: Dispatch,
@@ -83,14 +89,18 @@ pub(crate) fn PartSliders(props: &PartSlidersProps) -> Html {
         return Html::default();
     }
     let field = |control: &ControlState| {
-        let track = html! { <div class="c-curve"><div class="c-track" /></div> };
-        let curve = coarse_scale(&props.design, control).map(|(_, scale)| (scale, track));
+        let curve = coarse_scale(&props.design, control).map(|(_, scale)| (scale, bare_track()));
         html! {
-            <Control key={control.name.clone()} control={control.clone()} caption={caption(control).map(str::to_owned)} {curve}
+            <Control key={control.name.clone()} control={control.clone()} caption={caption(control, props.is_brief).map(str::to_owned)} {curve}
                 entry={FieldInput::find(&props.entries, &control.name)} dispatch={props.dispatch.clone()} />
         }
     };
     html! { <div class="part-sliders">{ for props.controls.iter().map(field) }</div> }
+}
+
+/// The track of a slider without a curve.
+pub(crate) fn bare_track() -> Html {
+    html! { <div class="c-curve"><div class="c-track" /></div> }
 }
 
 /// A button for each fault.

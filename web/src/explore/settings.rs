@@ -16,6 +16,7 @@ use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
+use crate::workspace::zones::{Outages, ZonePicker};
 use netsplit_session::internal::{clicked_part, find_control, scripted_faults, step_settings};
 
 pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
@@ -51,23 +52,23 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
             </section>
             <h2>{ "Design" }</h2>
             { parts(state).unwrap_or_default() }
-            if !state.workspace.is_open() { { edit_row(state, is_sheet) } }
+            if !state.workspace.is_open() && !state.shows_own_design() { { edit_row(state, is_sheet) } }
             <h2>{ "Run" }</h2>
             { faults(state).unwrap_or_default() }
+            if state.workspace.is_open() && !is_locked { <Outages design={design.clone()} dispatch={dispatch.clone()} /> }
             <p class="item seed"><span>{ "Seed" }</span><b>{ state.seed() }</b>{ icon_button(Icon::Dice, "New seed", false, dispatch.callback(|_| Action::Seed(browser::new_seed()))) }</p>
         </ContextProvider<PinnedSettings>>
     }
 }
 
-/// Opens the workspace. A sheet closes, because it would leave the canvas little room.
+/// Opens a lab in the workspace. A sheet closes, because it would leave the canvas little room.
 fn edit_row(state: &StateHandle, is_sheet: bool) -> Html {
     let dispatch = state.dispatcher();
     let onclick = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Editor(true));
         if is_sheet {
             dispatch.dispatch(super::toggle(false));
         }
-        focus_after_render(".workspace .viewport");
+        dispatch.dispatch(crate::workspace::open());
     };
     rows::tool("Edit the design", "", None, onclick.into())
 }
@@ -162,7 +163,11 @@ fn inspector(state: &StateHandle) -> Option<Html> {
         let state_tables = state.inspector.state_tables(&state.runs).cloned().unwrap_or_default();
         html! {
             <Inspector selection={selection.clone()} summary={summary.clone()} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()}
-                original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()} />
+                original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} dispatch={state.dispatcher()}>
+                if state.workspace.is_open() && !state.settings.is_challenge() && !selection.is_call() {
+                    <ZonePicker design={state.design().clone()} node={selection.node_or_call().to_owned()} dispatch={state.dispatcher()} />
+                }
+            </Inspector>
         }
     }))
 }

@@ -10,7 +10,7 @@ use netsplit_picture::diagram::{Marks, Selected};
 use netsplit_picture::internal::{Diagram as Arranged, Sheet, design_diagram, draw_adjusted};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::Drawing;
-use netsplit_replay::internal::{Continuity, Gesture, Highlight};
+use netsplit_replay::internal::{Continuity, Gesture, Highlight, LabelChange};
 use netsplit_session::internal::blueprint;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -39,6 +39,9 @@ pub(crate) struct DiagramProps {
     pub selection: Option<Selection>,
     #[prop_or_default]
     pub gesture: Gesture,
+    /// The labels that differ from those of the design beside this one.
+    #[prop_or_default]
+    pub changes: Vec<LabelChange>,
     pub class: Classes,
     /// Receives a click, or the key that stands for one; `None` if the diagram is a mere picture.
     #[prop_or_default]
@@ -64,8 +67,10 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
             props.selection.clone(),
             |_| RefCell::new(Continuity::<Shared<Figure>>::default()),
         );
-    let keep_cards =
-        |drawing: &mut Drawing| continuity.borrow_mut().steady_diagram(drawing, props.gesture);
+    let keep_cards = |drawing: &mut Drawing| {
+        drawing.mark_changes(&props.changes);
+        continuity.borrow_mut().steady_diagram(drawing, props.gesture);
+    };
     let drawn = (width > 0.0).then(|| {
         draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)
     });
@@ -89,6 +94,14 @@ pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged>
     })
 }
 
+/// A frame with or without its messages.
+pub(crate) fn shown_frame(frame: Shared<Frame>, shows_traffic: bool) -> Shared<Frame> {
+    if shows_traffic || frame.messages.is_empty() {
+        return frame;
+    }
+    Shared::new(Frame { messages: Vec::new(), ..Frame::clone(&frame) })
+}
+
 /// The processes involved in any verdict's evidence at time `at`.
 pub(crate) fn evidence_processes_at(summary: &Summary, at: f64) -> Vec<u32> {
     const TOLERANCE_SECONDS: f64 = 1e-3;
@@ -101,7 +114,7 @@ pub(crate) fn evidence_processes_at(summary: &Summary, at: f64) -> Vec<u32> {
 pub(crate) fn selection_highlight(selection: &Selection, topology: &Topology) -> Option<Selected> {
     match selection {
         Selection::Node(name) => Some(Selected::Node(name.clone())),
-        Selection::Call(name) => Some(Selected::Route(name.clone())),
+        Selection::Call(name) | Selection::Link { name, .. } => Some(Selected::Route(name.clone())),
         Selection::Process(name) => {
             let processes = &topology.processes;
             let index = processes.iter().position(|process| process.name == *name)?;
@@ -112,12 +125,16 @@ pub(crate) fn selection_highlight(selection: &Selection, topology: &Topology) ->
 
 /// The process, node or call that a DOM event targets.
 pub(crate) fn selection_at_target(event: &Event, topology: &Topology) -> Option<Selection> {
-    let part = pointer::closest_element(event, "[data-process], [data-node], [data-call]")?;
+    let part =
+        pointer::closest_element(event, "[data-process], [data-node], [data-call], [data-link]")?;
     let attribute = |name: &str| part.get_attribute(name);
     if let Some(index) = attribute("data-process") {
         let process = topology.processes.get(index.parse::<usize>().ok()?)?;
         return Some(Selection::Process(process.name.clone()));
     }
-    let node = attribute("data-node").map(Selection::Node);
-    node.or_else(|| attribute("data-call").map(Selection::Call))
+    ["data-node", "data-call", "data-link"]
+        .into_iter()
+        .find_map(attribute)
+        .as_deref()
+        .map(Selection::named)
 }

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_replay::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_session::internal::MessageTiming;
+use netsplit_session::internal::{MessageTiming, seen_with_faults};
 use netsplit_session::session::EditCommand;
 use serde_json::{Value, json};
 
@@ -28,12 +28,13 @@ impl MenuRow {
 
 /// An intervention that aims `fault` at `message`, and moves the cursor to an instant at which the message is in flight.
 fn message_intervention(
+    run: &DisplayedRun,
     (message, drawing): (&Message, &Drawing),
     fault: &Value,
     timing: MessageTiming,
 ) -> Intervention {
     Intervention {
-        edit: timing.aim(fault.clone(), message, drawing),
+        edit: timing.aim(seen_with_faults(fault.clone(), &run.design.fault_list), message, drawing),
         cursor: message.stop().as_secs(),
         request_to_trace: message.request,
     }
@@ -60,7 +61,7 @@ pub(super) fn message_rows(
     let loss_row = |note| {
         MenuRow::with_one_button(
             "Lose this message",
-            message_intervention((message, drawing), &loss, MessageTiming::Loss),
+            message_intervention(run, (message, drawing), &loss, MessageTiming::Loss),
             note,
         )
     };
@@ -73,7 +74,7 @@ pub(super) fn message_rows(
     }];
     let label = format!("Crash {}", message.labels[1]);
     let before_arrival = |fault: &Value| {
-        message_intervention((message, drawing), fault, MessageTiming::BeforeArrival)
+        message_intervention(run, (message, drawing), fault, MessageTiming::BeforeArrival)
     };
     rows.extend(
         crash.map(|crash| {
@@ -106,7 +107,7 @@ pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &Value) -> 
         };
         let label = format!("{verb} \u{201c}{}\u{201d}", message.name);
         if row.buttons.len() < MAX_BUTTONS && row.buttons.iter().all(|(other, _)| *other != label) {
-            row.buttons.push((label, message_intervention((message, drawing), crash, timing)));
+            row.buttons.push((label, message_intervention(run, (message, drawing), crash, timing)));
         }
     }
     (!row.buttons.is_empty()).then_some(row)

@@ -12,7 +12,7 @@ use crate::controls::part::{self, PartSliders};
 use crate::store::{Action, Intervention, Selection};
 use crate::ui::lock;
 use crate::ui::pointer::closest_element;
-use crate::ui::popover::{self, Popover};
+use crate::ui::popover::{self, Anchor, Popover};
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries::FaultOption;
 
@@ -36,14 +36,15 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
     let PartPopoverProps { target, run, .. } = props;
     let duration = use_state(|| part::DEFAULT_DURATION_INDEX);
     let is_widened = use_state(|| false);
-    // A drag changes the design, but not the faults that apply.
-    let design = use_memo((), |()| run.design.clone());
+    // A drag changes the design, but neither the faults that apply nor the message that was clicked.
+    let clicked_run = use_memo((), |()| run.clone());
+    let design = &clicked_run.design;
     let ends = target.message.as_ref().map(|message| message.ends.map(|end| run.process_name(end)));
     let clicked = ends.map_or_else(|| target.part.clone(), |ends| ends.join("->"));
     let nodes = nodes_of(&clicked, &run.summary.topology);
     let part = if *is_widened { &nodes } else { &clicked };
-    let options = use_query(Some(part::options_query(part, &design)));
-    let of_receiver = use_query(ends.map(|[_, receiver]| part::options_query(receiver, &design)));
+    let options = use_query(Some(part::options_query(part, design)));
+    let of_receiver = use_query(ends.map(|[_, receiver]| part::options_query(receiver, design)));
     let is_ready = use_mut_ref(|| false);
     *is_ready.borrow_mut() |= options.is_current && of_receiver.is_current;
     let is_ready = *is_ready.borrow();
@@ -52,7 +53,7 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
     let label = PartSlider::new(PartSetting::Latency, part).part_label(&run.summary.topology);
     let content = Content { run, part, duration: &duration, on_action: &on_action };
     let faults = if ends.is_some() {
-        content.message_faults(target, &of_receiver.value, *design == run.design)
+        Content { run: &clicked_run, ..content }.message_faults(target, &of_receiver.value)
     } else {
         let scope = (nodes != clicked).then(|| scope_switch(&is_widened));
         html! { <>{ content.part_faults(&options.value, options.is_current) }{ for scope }</> }
@@ -68,7 +69,7 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
         }
     });
     html! {
-        <Popover class="fault-menu" label={if ends.is_some() { target.label.clone() } else { label.clone() }} source={target.source.clone()} anchor={target.anchor}
+        <Popover class="fault-menu" label={if ends.is_some() { target.label.clone() } else { label.clone() }} anchor={Anchor::Button(target.source.clone(), target.anchor)}
             avoids={KEPT_VISIBLE} {is_ready} {node_ref} {on_dismiss}>
             if ends.is_some() { <h2>{ &target.label }</h2>{ faults.clone() } }
             <div class="part-controls">
@@ -130,13 +131,8 @@ impl Content<'_> {
         read_json(option.faults[**self.duration].as_bytes()).ok()
     }
 
-    /// The faults that are aimed at a message. A slider changes the run, after which the message is no longer `is_current`.
-    fn message_faults(
-        &self,
-        target: &MenuTarget,
-        options: &[FaultOption],
-        is_current: bool,
-    ) -> Html {
+    /// The faults that are aimed at a message.
+    fn message_faults(&self, target: &MenuTarget, options: &[FaultOption]) -> Html {
         let Some(message) = &target.message else {
             return Html::default();
         };
@@ -144,7 +140,7 @@ impl Content<'_> {
         let rows =
             fault_choices::message_rows(self.run, message, self.crash(options).as_ref(), duration);
         html! {
-            <fieldset disabled={!is_current}>
+            <fieldset>
                 { self.rows(rows) }
                 <p class="fault-time">{ format!("sent at {:.3} s; fault", message.sent.as_secs()) }{ part::duration_field(self.duration) }</p>
             </fieldset>

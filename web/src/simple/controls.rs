@@ -15,6 +15,7 @@ use super::curve::{self, SliderSamples};
 use super::race::curves::RaceCurves;
 use crate::browser::{self, address, download};
 use crate::controls::field::Control;
+use crate::store::race::Trigger;
 use crate::store::sliders::Sliders;
 use crate::store::{Action, Dispatch, FaultList, FieldInput, StateHandle};
 use crate::ui::icon::Icon;
@@ -28,7 +29,7 @@ use netsplit_session::internal::Target;
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
-            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)}
+            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)} trigger={state.race.trigger().cloned()}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
             is_compact={state.settings.step_index().is_none() && !state.view.is_embed}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
@@ -57,6 +58,7 @@ struct ControlsProps {
     /// The metrics on display.
     metrics: Vec<Metric>,
     race: Option<RaceCurves>,
+    trigger: Option<Trigger>,
     dispatch: Dispatch,
 }
 
@@ -78,6 +80,12 @@ fn inactive_reason(
 fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scale) -> Html {
     let ends = curve::end_labels(kind, scale);
     if props.in_use.as_ref() != Some(&control.name) {
+        if let Some(trigger) = props.trigger.as_ref().filter(|it| it.name == control.name) {
+            let value = trigger.value.as_deref().unwrap_or("value");
+            return curve::plain_track(
+                html! { <p class="c-note">{ format!("Only a test: Apply keeps your {value}.") }</p> },
+            );
+        }
         return curve::plain_track(ends);
     }
     if let Some(race) = &props.race {

@@ -7,6 +7,7 @@ mod operation;
 mod plot;
 pub(crate) mod race;
 mod results;
+mod slos;
 mod stage;
 mod statement;
 mod timeline;
@@ -45,7 +46,7 @@ pub(crate) fn draw(
 ) -> Html {
     let statement = statement::draw(state, glossary);
     html! {
-        <main class="simple" aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("simple", state.shows_own_design().then_some("is-own"))} aria-busy={state.is_pending().then_some("true")}>
             { slots.heading }
             { race::buttons::toolbar(state) }
             <div class="c-card">

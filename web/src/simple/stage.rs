@@ -12,7 +12,7 @@ use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use crate::evidence::detail;
-use crate::playback::diagram::{Diagram, evidence_processes_at, selection_at_target};
+use crate::playback::diagram::{Diagram, evidence_processes_at, selection_at_target, shown_frame};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::playback::figure::{draw_interactive_figure, lag_class};
 use crate::store::{Baseline, Selection, StateHandle, Tab};
@@ -63,6 +63,7 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
     if let Some(figure) = state.stage().drawn_figure().filter(|_| state.view.allows_figure()) {
         return draw_interactive_figure(state, figure);
     }
+    let frame = shown_frame(frame, state.shows_traffic());
     let highlight = state.findings.highlight_of(state.runs.shown_id());
     html! { <BreakableDiagram {highlight} gesture={state.gesture()} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
 }

@@ -12,8 +12,8 @@ use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
 use super::{
-    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, Section, Selection,
-    Step, Tab, Topic,
+    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, PopoverAction,
+    Section, Selection, Step, Tab, Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
@@ -128,6 +128,8 @@ pub enum Action {
     StepMessage(bool),
     /// Pauses at a witness of the failed check on this metric or verdict.
     ShowCheck(String),
+    /// Makes the cause of the failed SLOs the statement.
+    ShowDiagnosis,
     /// Goes to another example of the run.
     ShowExample(Example),
     /// Returns the cursor to the loop.
@@ -140,6 +142,8 @@ pub enum Action {
     Speed(f64),
     /// Selects the part that the inspector shows, or clears the selection.
     Select(Option<Selection>),
+    /// Opens or closes the popover of a part of the canvas.
+    Popover(PopoverAction),
     /// Shows a figure, or the architecture diagram, by its id.
     Figure(String),
     /// Opens a view below the figure; [`Tab::Charts`] closes it.

@@ -142,7 +142,8 @@ impl NodeRename {
                 let mut edit = edit.clone();
                 match &mut edit {
                     WorkspaceEdit::AddNear { previous, .. } => self.apply(previous.as_mut()?),
-                    WorkspaceEdit::DeriveKey { node, .. } => self.apply(node),
+                    WorkspaceEdit::DeriveKey { node, .. }
+                    | WorkspaceEdit::Adjust { part: node, .. } => self.apply(node),
                 }
                 Some(PendingChange::Workspace(edit))
             }

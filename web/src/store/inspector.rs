@@ -20,11 +20,22 @@ pub enum Selection {
     Process(String),
     /// A call, `caller->callee`.
     Call(String),
+    /// The link between two processes.
+    Link {
+        /// Its name, such as `db/1->db/3`.
+        name: String,
+        /// The call that it belongs to.
+        call: String,
+    },
 }
 
 impl Selection {
     /// Parses a name such as `app`, `app/2` or `lb->app`.
     pub fn named(name: &str) -> Self {
+        if name.contains("->") && name.contains('/') {
+            let nodes: Vec<_> = name.split("->").filter_map(|end| end.split('/').next()).collect();
+            return Self::Link { name: name.to_owned(), call: nodes.join("->") };
+        }
         let kind = if name.contains("->") {
             Self::Call
         } else if name.contains('/') {
@@ -38,16 +49,22 @@ impl Selection {
     /// The name of the selected node, process or call.
     pub fn name(&self) -> &str {
         match self {
-            Self::Node(name) | Self::Process(name) | Self::Call(name) => name,
+            Self::Node(name) | Self::Process(name) | Self::Call(name) | Self::Link { name, .. } => {
+                name
+            }
         }
     }
 
     /// The name of the node or call. A process resolves to its node.
     pub fn node_or_call(&self) -> &str {
         match self {
-            Self::Node(name) | Self::Call(name) => name,
+            Self::Node(name) | Self::Call(name) | Self::Link { call: name, .. } => name,
             Self::Process(name) => name.split('/').next().unwrap_or(name),
         }
+    }
+
+    pub(crate) fn is_call(&self) -> bool {
+        matches!(self, Self::Call(_) | Self::Link { .. })
     }
 
     /// The scenario paths that configure the selection.
@@ -57,7 +74,9 @@ impl Selection {
                 let node = self.node_or_call();
                 vec![format!("nodes.{node}"), format!("workload.{node}")]
             }
-            Self::Call(name) => vec![format!("calls.{name}"), format!("network.links.{name}")],
+            Self::Call(name) | Self::Link { call: name, .. } => {
+                vec![format!("calls.{name}"), format!("network.links.{name}")]
+            }
         }
     }
 }
@@ -67,12 +86,26 @@ pub(crate) struct Inspector {
     selection: Option<Selection>,
     /// True if the node is selected because it was just added, not because the user chose it.
     is_automatic: bool,
+    /// True while the workspace shows the popover of the selection.
+    has_popover: bool,
+    /// The number of selections so far.
+    serial: u32,
     /// State tables of the selected node at the cursor, with the index of that node.
     state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
 }
 
+/// A change to the workspace's popover.
+#[derive(Debug)]
+pub enum PopoverAction {
+    /// Selects a part and opens its popover, or clears the selection.
+    Open(Option<Selection>),
+    /// Closes the popover, and keeps the selection.
+    Close,
+}
+
 pub(super) enum InspectorMessage {
     Select(Option<Selection>),
+    Popover(PopoverAction),
     /// Selects the node that an edit has added, or nothing after a removal.
     SelectAdded(Option<String>),
     Tables(u32, Vec<StateTable>),
@@ -84,18 +117,21 @@ impl Inspector {
         Self {
             selection: View::read(&link.view).select.as_deref().map(Selection::named),
             is_automatic: false,
+            has_popover: false,
+            serial: 0,
             state_tables: None,
         }
     }
 
     pub(super) fn update(&mut self, message: InspectorMessage) {
         match message {
-            InspectorMessage::Select(selection) => {
-                self.selection = selection;
-                self.is_automatic = false;
+            InspectorMessage::Select(selection) => self.select(selection, false),
+            InspectorMessage::Popover(PopoverAction::Open(selection)) => {
+                self.select(selection, true);
             }
+            InspectorMessage::Popover(PopoverAction::Close) => self.has_popover = false,
             InspectorMessage::SelectAdded(node) => {
-                self.selection = node.map(Selection::Node);
+                self.select(node.map(Selection::Node), true);
                 self.is_automatic = true;
             }
             InspectorMessage::Tables(node, tables) => {
@@ -103,9 +139,29 @@ impl Inspector {
             }
             InspectorMessage::Rename(rename) => match &mut self.selection {
                 Some(Selection::Node(name) | Selection::Call(name)) => rename.apply(name),
-                other => drop(other.take_if(|process| process.node_or_call() == rename.old)),
+                Some(Selection::Process(name)) if name.split('/').next() == Some(&rename.old) => {
+                    *name = name.replacen(&rename.old, &rename.new, 1);
+                }
+                other => drop(other.take_if(|part| part.is_call())),
             },
         }
+    }
+
+    fn select(&mut self, selection: Option<Selection>, has_popover: bool) {
+        (self.selection, self.has_popover, self.is_automatic) = (selection, has_popover, false);
+        self.serial += 1;
+    }
+
+    pub(crate) fn has_popover(&self) -> bool {
+        self.has_popover
+    }
+
+    pub(crate) fn is_automatic(&self) -> bool {
+        self.is_automatic
+    }
+
+    pub(crate) fn serial(&self) -> u32 {
+        self.serial
     }
 
     pub(crate) fn selection(&self) -> Option<&Selection> {
@@ -138,7 +194,7 @@ impl Inspector {
                 let mut processes = topology.processes.iter();
                 processes.find(|process| process.name == *name).map(|process| process.node)
             }
-            Selection::Call(_) => None,
+            Selection::Call(_) | Selection::Link { .. } => None,
         }
     }
 }

@@ -16,6 +16,9 @@ use super::slider_row::sort_part_sliders;
 /// The maximum number of the scenario's controls in a default row.
 const MAX_SCENARIO_CONTROLS: usize = 3;
 
+/// The number of sliders for which the row of an own design has room.
+const SLOT_COUNT: usize = 4;
+
 pub(super) fn changed_controls(design: &Design) -> Vec<String> {
     let mut controls = all_controls(design);
     controls.retain(|control| control.is_changed());
@@ -48,7 +51,8 @@ impl State {
             }
             self.add_named(&mut row, &others, names);
         } else {
-            self.add_named(&mut row, &others, self.suggested_path().cloned().as_slice());
+            let first = self.suggested_path().filter(|_| !self.shows_own_design());
+            self.add_named(&mut row, &others, first.cloned().as_slice());
             row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
         }
         self.add_named(&mut row, &others, self.pins.added_sliders());
@@ -69,13 +73,8 @@ impl State {
                 || !self.pins.removed_sliders().contains(&control.name)
         });
         row.retain(|control| self.race.shares(&control.name));
-        if self.race.fix_side().is_some() {
-            // The trigger's slider comes first.
-            let is_added =
-                |control: &ControlState| self.pins.added_sliders().contains(&control.name);
-            sort::by_key(&mut row, |control| {
-                !is_added(control) || PartSlider::parse(&control.name).is_some()
-            });
+        if let Some(trigger) = self.race.trigger() {
+            sort::by_key(&mut row, |control| control.name != trigger.name);
         }
         if self.race.is_readers() && options.controls.is_none() {
             // The conditions take the place of the control that tells the sides apart.
@@ -86,7 +85,31 @@ impl State {
             });
             add_unique(&mut row, conditions, MAX_SCENARIO_CONTROLS);
         }
+        if self.shows_own_design() {
+            self.fit_to_slots(&mut row, &others);
+        }
         row.into_iter().cloned().collect()
+    }
+
+    /// Untouched standard sliders give way, the last first. The cause's setting arrives late, so it only fills a free slot.
+    fn fit_to_slots<'a>(&'a self, row: &mut Vec<&'a ControlState>, others: &'a [ControlState]) {
+        let gives_way = |control: &&ControlState| {
+            control.standard.is_some()
+                && !control.is_changed()
+                && !self.pins.added_sliders().contains(&control.name)
+                && self.sliders.last_moved() != Some(&control.name)
+        };
+        let is_moved = |path: &String| {
+            others.iter().any(|control| control.name == *path && control.is_changed())
+        };
+        let suggested = self.suggested_path().filter(|path| {
+            (row.len() < SLOT_COUNT || is_moved(path))
+                && !self.pins.removed_sliders().contains(path)
+        });
+        self.add_named(row, others, suggested.cloned().as_slice());
+        while let Some(index) = row.iter().rposition(gives_way).filter(|_| row.len() > SLOT_COUNT) {
+            row.remove(index);
+        }
     }
 
     /// True in the link's `in-step` or `intro`, where its lists describe the whole stage.

@@ -30,6 +30,22 @@ impl State {
         netsplit_session::internal::heading(self.design())
     }
 
+    /// True if the page, and not an embed, shows a design that is in the workspace or is no lab. A challenge never counts.
+    pub(crate) fn shows_own_design(&self) -> bool {
+        let is_own =
+            self.workspace.is_open() || self.is_user_design() || self.settings.lab().is_none();
+        is_own && !self.view.is_embed && !self.settings.is_challenge()
+    }
+
+    /// False for a still of an own design, unless the reader steps through its events.
+    pub(crate) fn shows_traffic(&self) -> bool {
+        let is_lab = self.settings.lab().is_some() && !self.shows_own_design();
+        is_lab
+            || self.playback.is_playing()
+            || self.playback.stepped_event().is_some()
+            || self.panel.is_in_use()
+    }
+
     pub(crate) fn outline(&self) -> &Shared<Outline> {
         self.lesson.outline()
     }

@@ -114,7 +114,9 @@ impl State {
             Message::Address(message) => address.update(message),
             Message::Pins(message) => pins.update(message),
             Message::Inspector(message) => inspector.update(message),
-            Message::Race(message) => return race.update(message, settings, lesson, comparison),
+            Message::Race(message) => {
+                return race.update(message, settings, lesson, comparison, workspace.is_open());
+            }
             Message::Sliders(message) => sliders.update(message, settings, runs),
             Message::Studies(message) => studies.update(message, settings, runs, race, panel),
         }
@@ -122,12 +124,10 @@ impl State {
     }
 
     fn messages_for(&self, action: Action) -> Effects {
-        let cursor = self.playback.cursor();
         match action {
             Action::Open(source, mode) => enqueue(PendingChange::open(source, mode)),
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
-            Action::Set { name, text, dragging } => self
-                .keeping_example(!self.gesture().is_active, self.set_control(name, text, dragging)),
+            Action::Set { name, text, dragging } => self.set(name, text, dragging),
             Action::Change(settings) => with_new_example(amend(EditCommand::Change(settings))),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
@@ -147,7 +147,7 @@ impl State {
             Action::Introduce(n) => enqueue(PendingChange::Step(self.settings.page_or_question(n))),
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
             Action::Explore(section) => self.explore(section),
-            Action::InjectFault(fault) => self.intervene(Intervention::start_fault(fault, cursor)),
+            Action::InjectFault(fault) => self.inject(fault),
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
             Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
@@ -172,6 +172,8 @@ impl State {
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => self.select(selection),
+            Action::Popover(action) => effects![InspectorMessage::Popover(action)],
+            Action::ShowDiagnosis => effects![PlaybackMessage::ShowDiagnosis],
             Action::ShowState(node) => effects![InspectorMessage::Select(node)],
             Action::Figure(id) => self.choose_figure(id),
             Action::Tab(tab) => effects![PanelMessage::OpenTab(tab)],
@@ -190,6 +192,14 @@ impl State {
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
         }
+    }
+
+    fn set(&self, name: String, text: String, is_dragging: bool) -> Effects {
+        self.keeping_example(!self.gesture().is_active, self.set_control(name, text, is_dragging))
+    }
+
+    fn inject(&self, fault: String) -> Effects {
+        self.intervene(Intervention::start_fault(fault, self.playback.cursor()))
     }
 
     /// Keeps the example on screen during a `change`, if that `begins` a gesture.
@@ -228,11 +238,11 @@ impl State {
         effects
     }
 
-    /// Selects a part, and opens its settings unless they would cover the canvas.
+    /// Selects a part, and opens its inspector.
     fn select(&self, selection: Option<Selection>) -> Effects {
         let mut effects = match selection {
             None => Effects::new(),
-            Some(_) if self.workspace.is_open() => effects![LayoutMessage::OfferSettings],
+
             Some(_) => self.explore(Some(Section::Settings)),
         };
         effects.push(InspectorMessage::Select(selection).into());

@@ -365,6 +365,12 @@ impl Settings {
         versions.into_iter().chain(unseen).chain(original).map(Shared::scenario).collect()
     }
 
+    /// The seed before the last change, if that change was a new seed.
+    pub(crate) fn replaced_seed(&self) -> Option<u32> {
+        let before = self.history.earlier().find(|old| !old.is_same_run(self.history.current()))?;
+        (*before.design == **self.design()).then_some(before.seed)
+    }
+
     pub(crate) fn origin(&self) -> &DesignOrigin {
         &self.history.current().origin
     }

@@ -3,9 +3,10 @@
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::session::OpenedLink;
 
+use super::PopoverAction;
 use super::message::{
-    Effects, ErrorsMessage, FindingsMessage, LayoutMessage, Message, PlaybackMessage, ViewMessage,
-    effects,
+    Effects, ErrorsMessage, FindingsMessage, InspectorMessage, LayoutMessage, Message,
+    PlaybackMessage, ViewMessage, effects,
 };
 use crate::ui::shared::Shared;
 
@@ -49,14 +50,13 @@ impl Workspace {
         match message {
             WorkspaceMessage::Toggle(is_open) => {
                 self.notes = is_open.then(Shared::default);
-                let mut effects = effects![
+                return effects![
+                    InspectorMessage::Popover(PopoverAction::Close),
                     ViewMessage::Figure(Some(DIAGRAM.to_owned())),
                     PlaybackMessage::Release,
                     FindingsMessage::Forget,
                     Message::Adopt
                 ];
-                effects.extend(is_open.then(|| LayoutMessage::OfferSettings.into()));
-                return effects;
             }
             WorkspaceMessage::Leave => {
                 return Effects::from_iter(

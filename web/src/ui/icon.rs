@@ -36,6 +36,9 @@ pub(crate) enum Icon {
     Panel,
     /// Two panes side by side.
     Compare,
+    Pencil,
+    Copy,
+    Bin,
 }
 
 impl Icon {
@@ -61,6 +64,9 @@ impl Icon {
             Self::Down => "M4.5 6.5 8 10l3.5-3.5",
             Self::Panel => "M2 3h12v10H2zM10 3v10",
             Self::Compare => "M2 3h4.5v10H2zM9.5 3H14v10H9.5z",
+            Self::Pencil => "M2.5 13.5l.7-3.2L11 2.5 13.5 5l-7.8 7.8zM9.5 4 12 6.5",
+            Self::Copy => "M5.5 5.5h8v8h-8zM2.5 10.5v-8h8",
+            Self::Bin => "M2.5 4.5h11M6 4.5v-2h4v2M4 4.5l.6 9h6.8l.6-9",
             Self::ZoomIn => "M8 3v10M3 8h10",
             Self::ZoomOut => "M3 8h10",
             Self::Earlier => "M10 3 5 8l5 5",

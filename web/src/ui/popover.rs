@@ -15,14 +15,29 @@ const GAP: f64 = 12.0;
 /// Covering the anchor is this many times worse than covering another element.
 const ANCHOR_WEIGHT: f64 = 50.0;
 
+/// One pixel of distance from the anchor is as bad as covering this many square pixels.
+const DISTANCE_WEIGHT: f64 = 2.0;
+
+/// The screens on which `static/sliders.css` makes a popover a sheet.
+const SHEET_MEDIA: &str = "(max-width: 540px)";
+
+/// What a popover stands beside.
+#[derive(Clone, PartialEq)]
+pub(crate) enum Anchor {
+    /// The button that opened it, and a box in the viewport.
+    Button(Element, Rect),
+    /// The element with this selector, in a drawing whose parts have these boxes. The popover moves with them, though never from under the pointer,
+    /// and goes as far as it must to cover nothing.
+    Element(&'static str, Vec<Rect>),
+}
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct PopoverProps {
     pub class: &'static str,
     pub label: String,
-    /// The button that opened the popover.
-    pub source: Element,
-    /// The box to stand beside, in the viewport.
-    pub anchor: Rect,
+    pub anchor: Anchor,
+    #[prop_or(true)]
+    pub takes_focus: bool,
     /// A selector of the elements that should stay visible.
     pub avoids: &'static str,
     /// False until the content is complete. Only then can it be measured and focused.
@@ -35,26 +50,7 @@ pub(crate) struct PopoverProps {
 
 #[component]
 pub(crate) fn Popover(props: &PopoverProps) -> Html {
-    let PopoverProps { anchor, avoids, .. } = *props;
-    let node_ref = props.node_ref.clone();
-    let source = props.source.clone();
-    // These calls cannot fail for a mounted element.
-    use_effect_with(props.is_ready, move |is_ready| {
-        if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
-            dialog.show();
-            let Rect { x, y, .. } =
-                best_place(bounds(&dialog), anchor, &boxes_of(avoids), viewport());
-            let _ = dialog.set_attribute("style", &format!("--x:{x:.0}px;--y:{y:.0}px"));
-            // The browser would focus the first text field, and open a phone's keyboard.
-            if let Ok(Some(first)) =
-                dialog.query_selector("[type=range], button:enabled:not(.reset)")
-            {
-                let _ = first.unchecked_ref::<HtmlElement>().focus();
-            }
-        }
-        let _ = source.set_attribute("aria-expanded", "true");
-        move || drop(source.remove_attribute("aria-expanded"))
-    });
+    let onpointerleave = use_placement(props);
     let node_ref = props.node_ref.clone();
     let on_dismiss = props.on_dismiss.clone();
     let dismiss = move |event: &Event| {
@@ -77,10 +73,70 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
         }
     };
     let dialog = html! {
-        <dialog class={props.class} aria-label={props.label.clone()} ref={props.node_ref.clone()} {onkeydown}>{ props.children.clone() }</dialog>
+        <dialog class={props.class} aria-label={props.label.clone()} ref={props.node_ref.clone()} {onkeydown} {onpointerleave}>{ props.children.clone() }</dialog>
     };
     // An ancestor of the source may be dimmed or clipped.
     create_portal(dialog, browser::find("body").unwrap_or_else(browser::root))
+}
+
+/// Opens the dialog once it is ready, and keeps it in place. Returns the handler for a pointer that leaves it.
+#[hook]
+fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
+    let PopoverProps { avoids, takes_focus, .. } = *props;
+    let (node_ref, anchor) = (props.node_ref.clone(), props.anchor.clone());
+    // These calls cannot fail for a mounted element.
+    use_effect_with(props.is_ready, move |is_ready| {
+        if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
+            if takes_focus {
+                dialog.show();
+            } else {
+                dialog.set_open(true);
+            }
+            if let Anchor::Element(selector, _) = anchor
+                && browser::matches_media(SHEET_MEDIA)
+            {
+                browser::find(selector).inspect(browser::scroll_into_view);
+            }
+            place(&dialog, &anchor, avoids);
+            // The browser would focus the first text field, and open a phone's keyboard.
+            let first =
+                dialog.query_selector("[data-focus], [type=range], button:enabled:not(.reset)");
+            if let Some(first) = first.ok().flatten().filter(|_| takes_focus) {
+                let _ = first.unchecked_ref::<HtmlElement>().focus();
+            }
+        }
+        let source = if let Anchor::Button(source, _) = anchor { Some(source) } else { None };
+        source.as_ref().map(|source| source.set_attribute("aria-expanded", "true"));
+        move || drop(source.map(|source| source.remove_attribute("aria-expanded")))
+    });
+    let (node_ref, anchor) = (props.node_ref.clone(), props.anchor.clone());
+    let make_way = Callback::from(move |()| {
+        let is_free = |dialog: &Element| dialog.matches("[open]:not(:hover, :active)") == Ok(true);
+        if let Some(dialog) = node_ref.cast().filter(is_free)
+            && matches!(anchor, Anchor::Element(..))
+            && covered_area(bounds(&dialog), &boxes_of(avoids)) > 0.0
+        {
+            place(&dialog, &anchor, avoids);
+        }
+    });
+    let on_layout = make_way.clone();
+    use_effect_with(props.anchor.clone(), move |_| on_layout.emit(()));
+    Callback::from(move |event: PointerEvent| {
+        if event.pointer_type() == "mouse" {
+            make_way.emit(());
+        }
+    })
+}
+
+fn place(dialog: &Element, anchor: &Anchor, avoids: &str) {
+    let (target, may_roam) = match anchor {
+        Anchor::Button(_, target) => (*target, false),
+        Anchor::Element(selector, _) => (boxes_of(selector).pop().unwrap_or_else(viewport), true),
+    };
+    let Rect { x, y, .. } =
+        best_place(bounds(dialog), target, &boxes_of(avoids), viewport(), may_roam);
+    // The attribute's name is valid.
+    let _ = dialog.set_attribute("style", &format!("--x:{x:.0}px;--y:{y:.0}px"));
 }
 
 /// Closes a popover before it is unmounted, so that the browser returns the focus to its source.
@@ -112,18 +168,30 @@ fn shared_area(a: Rect, b: Rect) -> f64 {
     width.max(0.0) * height.max(0.0)
 }
 
-/// The place around the anchor at which a box of this size covers the least.
-fn best_place(size: Rect, anchor: Rect, others: &[Rect], window: Rect) -> Rect {
+fn covered_area(place: Rect, others: &[Rect]) -> f64 {
+    others.iter().map(|other| shared_area(place, *other)).sum()
+}
+
+/// The place at which a box of this size covers the least. It touches the anchor, unless it `may_roam`.
+fn best_place(size: Rect, anchor: Rect, others: &[Rect], window: Rect, may_roam: bool) -> Rect {
     let starts = |from: f64, to: f64, length: f64, limit: f64| {
-        [(from + to - length) / 2.0, from, to - length, from - GAP - length, to + GAP]
-            .map(|start| start.min(limit - GAP - length).max(GAP))
+        let beside = [(from + to - length) / 2.0, from, to - length, from - GAP - length, to + GAP];
+        let grid = (1..=((limit - length) / GAP) as u32)
+            .filter(move |_| may_roam)
+            .map(|step| f64::from(step) * GAP);
+        beside.into_iter().chain(grid).map(move |start| start.min(limit - GAP - length).max(GAP))
     };
     let mut best = (f64::INFINITY, size);
     for x in starts(anchor.x, anchor.right(), size.width, window.width) {
         for y in starts(anchor.y, anchor.bottom(), size.height, window.height) {
             let place = Rect { x, y, ..size };
-            let covered: f64 = others.iter().map(|other| shared_area(place, *other)).sum();
-            let cost = covered + ANCHOR_WEIGHT * shared_area(place, anchor);
+            let mut cost = covered_area(place, others) + ANCHOR_WEIGHT * shared_area(place, anchor);
+            if may_roam {
+                let margin = covered_area(place.grown(GAP), others);
+                cost = ANCHOR_WEIGHT * cost
+                    + margin
+                    + DISTANCE_WEIGHT * place.center().distance(anchor.center());
+            }
             if cost < best.0 {
                 best = (cost, place);
             }
@@ -142,7 +210,8 @@ mod tests {
         for (x, y) in [(0.0, 0.0), (900.0, 0.0), (450.0, 250.0), (900.0, 440.0)] {
             let anchor = Rect::new(x, y, 100.0, 60.0);
             let neighbour = anchor.shifted(0.0, 80.0);
-            let place = best_place(Rect::new(0.0, 0.0, 340.0, 160.0), anchor, &[neighbour], window);
+            let place =
+                best_place(Rect::new(0.0, 0.0, 340.0, 160.0), anchor, &[neighbour], window, false);
             assert_eq!(window.united(place), window);
             assert!(!place.overlaps(&anchor) && !place.overlaps(&neighbour), "{place:?}");
         }

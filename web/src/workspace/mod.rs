@@ -2,22 +2,21 @@
 
 mod canvas;
 pub(crate) mod designs;
+mod fields;
 pub(crate) mod guidance;
 pub(crate) mod import;
 mod inline_field;
 mod operations;
 mod palette;
 mod palette_drag;
-mod selection;
-mod slos;
+mod popover;
 mod text;
-mod zones;
+pub(crate) mod zones;
 
-use netsplit_session::editor::Edit;
 use yew::prelude::*;
 
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
-use crate::store::{Action, Dispatch, Section, StateHandle};
+use crate::store::{Action, StateHandle};
 use crate::ui::focus::focus_after_render;
 use inline_field::InlineField;
 use palette::Palette;
@@ -34,9 +33,7 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
         Action::Editor(false)
     });
     let failed_fields = state.edits.field_inputs().iter().filter(|entry| {
-        ["title", "claim", "label", "positions", slos::NEW_SLO_PATH]
-            .iter()
-            .any(|key| entry.name.ends_with(key))
+        ["title", "claim", "label", "positions"].iter().any(|key| entry.name.ends_with(key))
     });
     let messages = state.workspace.notes().into_iter().flat_map(|messages| messages.iter());
     let messages: Vec<_> =
@@ -45,13 +42,16 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
         <section class={classes!("workspace", shows_text.then_some("with-text"))} id="editor" aria-label="Edit the design">
             <div class="toolbar">
                 <Palette original={state.settings.original().clone()} dispatch={dispatch.clone()} />
-                <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
-                <button type="button" onclick={on_done}>{ "Done" }</button>
+                <button type="button" class="quiet" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
+                <button type="button" class="quiet" onclick={on_done}>{ "Done" }</button>
             </div>
             <div class="panes">
                 if shows_text { { text::draw(state) } }
                 <div class="canvas-pane">
                     { state.at_cursor(canvas::draw) }
+                    if state.inspector.selection().is_none() {
+                        <p class="hint">{ "Click a node or call to edit it. Drag a node onto another to connect them." }</p>
+                    }
                     <div class="messages">
                         if !shows_text { { validation_errors(state, STALE_RESULTS_NOTICE) } }
                         if !messages.is_empty() {
@@ -59,12 +59,6 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
                         }
                     </div>
                 </div>
-            </div>
-            <div class="selection">
-                if state.inspector.selection().is_some() && state.layout.section().is_none() {
-                    <button type="button" onclick={dispatch.callback(|_| Action::Explore(Some(Section::Settings)))}>{ "All settings" }</button>
-                }
-                { selection::actions(state) }
             </div>
         </section>
     }
@@ -81,6 +75,8 @@ pub(crate) fn heading(state: &StateHandle) -> Html {
     }
 }
 
-fn edit_on_click(dispatch: &Dispatch, edit: Edit) -> Callback<MouseEvent> {
-    dispatch.callback(move |_| Action::Edit(edit.clone()))
+/// The action that opens the workspace. The keyboard continues on the canvas.
+pub(crate) fn open() -> Action {
+    focus_after_render(".workspace .viewport");
+    Action::Editor(true)
 }

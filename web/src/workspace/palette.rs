@@ -8,11 +8,12 @@ use yew::prelude::*;
 
 use super::palette_drag::use_palette_drag;
 use crate::store::Dispatch;
+use crate::ui::icon::Icon;
 use crate::ui::lock;
 use crate::ui::shared::Shared;
 
 /// The number of node kinds shown before the palette is expanded.
-const COMMON_KINDS: usize = 7;
+const COMMON_KINDS: usize = 8;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PaletteProps {
@@ -31,7 +32,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
         let title = if disabled { lock::LOCKED_TOOLTIP } else { &part.says };
         html! {
-            <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={drag.on_click(&part.kind)}
+            <button key={part.kind.clone()} type="button" class="quiet" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={drag.on_click(&part.kind)}
                 onpointerdown={(!disabled).then(|| drag.on_pointer_down(&part.kind))}>
                 { kind_icon(&part.kind) }{ &part.title }
             </button>
@@ -44,9 +45,10 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     let is_expanded = *shows_all;
     html! {
         <div class="palette" role="group" aria-label="Add a node" onpointermove={drag.on_pointer_move()} onpointerup={drag.on_pointer_up()} onpointercancel={drag.on_pointer_cancel()}>
+            <span aria-hidden="true">{ "Add" }</span>
             <>{ for parts.iter().take(if is_expanded { parts.len() } else { COMMON_KINDS }).map(button) }</>
             <button type="button" class="quiet" aria-expanded={is_expanded.to_string()} onclick={move |_| shows_all.set(!is_expanded)}>
-                { if is_expanded { "Fewer" } else { "More node kinds" } }
+                { if is_expanded { "Fewer" } else { "More" } }{ Icon::Down.draw() }
             </button>
             { dragged_label.unwrap_or_default() }
         </div>

@@ -45,9 +45,9 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         }
     };
     html! {
-        <form class="row" onsubmit={add_zone}>
-            <span class="hint" id="zones">{ "Zones" }</span>
-            <span class="palette" role="group" aria-labelledby="zones">{ for zones.all.iter().map(|zone| zone_button(props, zone, locked_zones)) }</span>
+        <form class="zones" onsubmit={add_zone}>
+            <span>{ "Zones" }</span>
+            <span class="toggles" role="group" aria-label="Zones">{ for zones.all.iter().map(|zone| zone_button(props, zone, locked_zones)) }</span>
             if !locked_zones.contains(&zones.next) {
                 <input ref={field} key={zones.next.clone()} type="text" size="10" readonly={!query.is_current} value={zones.next.clone()} aria-label="Name of the new zone, written as region/zone" />
                 <button type="submit" disabled={zones.all.is_empty()}>{ "Add zone" }</button>
@@ -70,7 +70,7 @@ fn zone_button(
 }
 
 #[derive(Properties, PartialEq)]
-pub(super) struct OutagesProps {
+pub(crate) struct OutagesProps {
     pub design: Shared<Design>,
     pub dispatch: Dispatch,
 }
@@ -83,12 +83,12 @@ pub(super) fn outage_action(target: &str) -> Action {
 
 /// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.
 #[component]
-pub(super) fn Outages(props: &OutagesProps) -> Html {
+pub(crate) fn Outages(props: &OutagesProps) -> Html {
     let query = use_query(Some(queries::FaultDomains { scenario: props.design.json() }));
     let button = |target: &String| {
         let domain = target.clone();
         let onclick = props.dispatch.callback(move |_| outage_action(&domain));
         html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
     };
-    html! { { for query.value.iter().map(button) } }
+    html! { <div class="buttons">{ for query.value.iter().map(button) }</div> }
 }

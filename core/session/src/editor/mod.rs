@@ -3,7 +3,11 @@
 //! An edit is a patch to the document that the planner validates. The editor has no rules of its own, and reports the planner's errors.
 //! Removing a node also removes the faults, controls and objectives that refer to it, and the result lists them.
 
+pub(crate) mod adjustment;
 pub(crate) mod controls;
+pub(crate) mod form;
+#[cfg(test)]
+mod form_tests;
 mod implied_settings;
 mod leftovers;
 pub(crate) mod naming;
@@ -12,6 +16,7 @@ mod palette;
 pub(crate) mod placement;
 mod provenance;
 mod references;
+mod regions;
 #[cfg(test)]
 mod tests;
 mod wiring;
@@ -117,6 +122,9 @@ pub(crate) fn edit_in_workspace(
     edit: &WorkspaceEdit,
 ) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
     let (design, new) = match edit {
+        WorkspaceEdit::Adjust { part, adjustment } => {
+            (DraftDesign::of(document)?.adjust(part, adjustment)?, None)
+        }
         WorkspaceEdit::AddNear { kind, previous } => {
             DraftDesign::of(document)?.add_node_near(kind, previous.as_deref())?
         }

@@ -14,10 +14,7 @@ pub(crate) fn rename_to_match_label(
 ) -> Option<(Document, String)> {
     let mut design = DraftDesign::of(document).ok()?;
     let kind = design.node_kind(node).ok()?;
-    let number = node.strip_prefix(kind)?;
-    let had_default_label = format!("{} {number}", design.palette.template_for(kind).ok()?.title)
-        .trim_end()
-        == previous_label;
+    let had_default_label = design.palette.is_default_name(kind, node, previous_label);
     let label = design.node_label(node).to_ascii_lowercase();
     let words: Vec<_> =
         label.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{DraftDesign, references};
 
 /// An option for which requests make a call: reads, writes or both.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct OperationChoice {
     /// The name of the choice.
     pub label: String,

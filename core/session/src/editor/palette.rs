@@ -68,6 +68,18 @@ fn parse_palette() -> Result<Palette, Issues> {
 }
 
 impl Palette {
+    /// True if a node has the key and the label that a template has given it.
+    pub(super) fn is_default_name(&self, kind: &str, key: &str, label: &str) -> bool {
+        self.parts.iter().any(|part| {
+            let Some(rest) = key.strip_prefix(&part.kind) else { return false };
+            let suffix = rest.trim_start_matches(|digit: char| digit.is_ascii_digit());
+            let is_dependency =
+                |patch: &Value| patch["nodes"][format!("$new{suffix}")]["label"] == label;
+            part.kind == kind && format!("{} {rest}", part.title).trim_end() == label
+                || part.alone.as_ref().is_some_and(is_dependency)
+        })
+    }
+
     /// The template for a node kind.
     pub(super) fn template_for(&self, kind: &str) -> Result<&Part, Issues> {
         let template = self.parts.iter().find(|part| part.kind == kind);

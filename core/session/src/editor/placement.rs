@@ -15,6 +15,10 @@ impl DraftDesign {
         if kind == "client" {
             return self.add_node(kind, None);
         }
+        // A service after a saga's step is the next step.
+        let steps =
+            previous.filter(|_| kind == "service").map(|node| self.steps_at(node)).transpose()?;
+        let previous = steps.iter().flatten().map(|(saga, _)| saga.as_str()).next().or(previous);
         let previous = previous.filter(|node| self.can_follow(kind, node)).map(str::to_owned);
         let mut places = previous.into_iter().chain(self.default_place(kind)?);
         let added = places.find_map(|place| self.add_node(kind, Some(&place)).ok());
@@ -31,7 +35,7 @@ impl DraftDesign {
                     | ("cache" | "router", "store")
                     | ("broker", "service" | "ledger")
                     | ("table" | "database", "broker")
-                    | ("orchestrator", "participant")
+                    | ("orchestrator", "participant" | "service")
                     | ("event-store", "projection")
             )
         })

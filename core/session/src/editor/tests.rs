@@ -433,10 +433,9 @@ fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
     let saga = add_node(&blank_document(), "orchestrator", Some("service")).document;
     assert_eq!(saga.get("workload.users.mix.reads"), Some(&json!("0%")));
     let mut saga = add_node(&saga, "service", Some("orchestrator")).document;
-    for (key, text) in [
-        ("2.compensate", "service2"),
-        ("order", "service2, orchestrator-buyer, orchestrator-seller"),
-    ] {
+    for (key, text) in
+        [("2.compensate", "service2"), ("order", "service2, orchestrator-a, orchestrator-b")]
+    {
         let path = format!("{STEPS}.{key}");
         apply(&mut saga, &path, text).unwrap();
         let fields = parameters(&saga, &saga, "nodes.orchestrator");

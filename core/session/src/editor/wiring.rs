@@ -112,7 +112,8 @@ impl DraftDesign {
     fn reroute_callers(&mut self, name: &str, backend: &str) -> Result<(), Issues> {
         for caller in self.callers(name)? {
             if !self.has_single_callee(&caller)? {
-                self.remove_call(&caller, name);
+                // This call returns in another form, so it keeps its policies.
+                references::remove_references(&mut self.value["nodes"][&caller], name);
                 self.remove_call(&caller, backend);
                 let wire_count = self.connection_rule_count(&caller, name)?;
                 self.apply_connection_rule(&caller, name, wire_count.saturating_sub(1));

@@ -2,9 +2,18 @@
 
 use serde::{Deserialize, Serialize};
 
+use super::adjustment::Adjustment;
+
 /// An edit of the diagram beyond the released [`Edit`](super::Edit).
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum WorkspaceEdit {
+    /// Changes a node or call from its popover.
+    Adjust {
+        /// The node or call.
+        part: String,
+        /// The change.
+        adjustment: Adjustment,
+    },
     /// Adds a node at a place that the editor chooses.
     AddNear {
         /// The node kind.

@@ -52,11 +52,26 @@ pub fn fault_domains(document: &Document) -> Vec<String> {
     targets
 }
 
-fn zones_of(node: &Node) -> &[String] {
+pub(super) fn zones_of(node: &Node) -> &[String] {
     node_kinds::of(node).hosting().zones
 }
 
 impl DraftDesign {
+    /// Removes the zones for which a node has no process.
+    pub(super) fn drop_empty_zones(&mut self, name: &str) -> Result<(), Issues> {
+        let scenario = self.document()?.scenario()?;
+        let node = &scenario.nodes[name];
+        let count = initial_hosting(&scenario, name, node).processes() as usize;
+        if zones_of(node).len() > count {
+            write_zones(
+                &mut self.value["nodes"][name],
+                &node.write(),
+                zones_of(node)[..count].to_vec(),
+            );
+        }
+        self.drop_unused_latencies()
+    }
+
     /// Toggles whether a node is in a zone. If the node has too few processes for another zone, the new zone replaces its last zone.
     pub(super) fn toggle_zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
         self.node_kind(name)?;
@@ -83,7 +98,7 @@ impl DraftDesign {
 }
 
 /// Writes a node's zones to the key that its kind uses: `zones` of a nested section, `zones` or `zone`.
-fn write_zones(node: &mut Value, with_defaults: &Value, zones: Vec<String>) {
+pub(super) fn write_zones(node: &mut Value, with_defaults: &Value, zones: Vec<String>) {
     let mut sections = with_defaults.as_object().into_iter().flatten();
     // The list is empty while the node's only zone is in `zone`.
     let zone_list = with_defaults["zones"].as_array();

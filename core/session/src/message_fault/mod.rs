@@ -14,7 +14,7 @@ use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_base::time::{Instant, Span};
 use netsplit_replay::internal::drawing::{Drawing, Message};
-use netsplit_scenario::scenario::Document;
+use netsplit_scenario::scenario::{Document, read_json};
 use serde_json::{Value, json};
 
 use crate::session::EditCommand;
@@ -23,6 +23,9 @@ use reference::TracedRun;
 
 /// The key under which a new fault carries its message, until [`update`] has replaced it by a name.
 const MESSAGE_KEY: &str = "message";
+
+/// The key under which a new fault carries the faults of the run in which its message was seen.
+const SEEN_KEY: &str = "seen_with";
 
 /// The resolution of the time of a fault in a link, in nanoseconds.
 const LINK_RESOLUTION: u64 = 1000;
@@ -59,6 +62,13 @@ impl MessageTiming {
     }
 }
 
+/// Notes on a fault that is about to be aimed that its message is from the run with these faults, given as JSON. A part's slider may have changed
+/// them since.
+pub fn seen_with_faults(mut fault: Value, faults: &str) -> Value {
+    fault[SEEN_KEY] = read_json(faults.as_bytes()).unwrap_or_default();
+    fault
+}
+
 /// True for a fault that is aimed at a message.
 pub fn is_message_fault(fault: &Value) -> bool {
     MessageRef::of(fault).is_some()
@@ -82,7 +92,13 @@ pub(crate) fn update(
     let mut faults = faults_of(edited).to_vec();
     for fault in &mut faults {
         if let Some(message) = take(fault, MESSAGE_KEY) {
-            if let Some(reference) = refer_to(&message, before, seed, store) {
+            let mut seen = before.clone();
+            if let Some(faults) =
+                take(fault, SEEN_KEY).filter(|seen| *seen != before.value()["faults"])
+            {
+                seen.set("faults", faults)?;
+            }
+            if let Some(reference) = refer_to(&message, &seen, seed, store) {
                 reference.write_to(fault);
             }
         } else if has_new_time(fault, before) {

@@ -343,3 +343,18 @@ fn the_load_of_another_client_leaves_a_fault_with_its_request() {
     assert_ne!(new_id, id);
     assert_eq!((same.client, same.arrived), (request.client, request.arrived));
 }
+
+#[test]
+fn a_message_can_be_lost_after_the_slider_of_its_link_has_moved_it() {
+    let screen = Screen::lab("saga-orchestration");
+    let drawn = screen.messages().remove(1);
+    let [from, to] = drawn.0.ends.map(|end| screen.process_name(end));
+    let slider = format!("latency@{from}->{to}");
+    let lasts = drawn.0.loss().1.to_string();
+    let fault =
+        json!({ "fault": "cut", "lasts": lasts, "from": [from], "to": [to], "one_way": true });
+    let fault = seen_with_faults(fault, &screen.document.value()["faults"].to_string());
+    let moved_first = screen.set(&slider, "7ms").act(MessageTiming::Loss, fault, &drawn);
+    let lost_first = screen.lose(&drawn).changed(&slider, "7ms");
+    assert!(!moved_first.is_missing() && faults_of(&lost_first).contains(moved_first.last_fault()));
+}

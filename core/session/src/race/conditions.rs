@@ -1,7 +1,7 @@
 //! Tells a scenario's conditions, which the sides of a race share, from its design.
 
 use netsplit_scenario::internal::PartSlider;
-use netsplit_scenario::scenario::{Control, Scenario};
+use netsplit_scenario::scenario::{Control, Document, Scenario, canonical_path};
 
 /// True if `path` is `ancestor`, or lies below it.
 pub(super) fn is_within(path: &str, ancestor: &str) -> bool {
@@ -17,6 +17,15 @@ pub(super) fn control_paths(control: &Control) -> impl Iterator<Item = &String> 
 /// True if the control can set this path, or a group that contains it.
 pub(super) fn sets(control: &Control, path: &str) -> bool {
     control_paths(control).any(|target| is_within(path, target))
+}
+
+/// True if one of these controls or parameters sets the path.
+pub(super) fn is_set_by(names: &[String], document: &Document, path: &str) -> bool {
+    let Ok(scenario) = document.scenario() else { return false };
+    names.iter().any(|name| match scenario.controls.iter().find(|control| control.name == *name) {
+        Some(control) => sets(control, path),
+        None => is_within(path, &canonical_path(document.value(), name)),
+    })
 }
 
 /// True if a canonical path describes what a design faces: latency, load, faults, the run's length or its SLOs.

@@ -252,7 +252,7 @@ fn parameter_difference(path: &str, written: &[Value]) -> Difference {
     let mut keys: Vec<_> = name.trim_end_matches(".enabled").split('.').collect();
     let has_owner = matches!(keys[0], "nodes" | "calls" | "workload" | "requests");
     keys.drain(..if has_owner { 2.min(keys.len() - 1) } else { 0 });
-    keys.retain(|key| key.parse::<u32>().is_err());
+    keys.retain(|key| key.parse::<u32>().is_err() && *key != "global");
     let words = keys[keys.len().saturating_sub(2)..].join(" ").replace('_', " ");
     let value = |json| match value_at(json, path) {
         Some(Value::Object(_)) => ON.to_owned(),

@@ -6,10 +6,10 @@ use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::{Merged, merge};
 use netsplit_scenario::internal::{ScenarioText, inherit_lab};
-use netsplit_scenario::scenario::{Document, canonical_path};
+use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-use super::conditions::{is_condition, is_within, sets};
+use super::conditions::{is_condition, is_set_by, is_within};
 use super::differences::Differences;
 use crate::message_fault;
 use crate::session::{Design, Documents, EditCommand};
@@ -107,16 +107,8 @@ impl LineupRequest {
             let base = documents.parse(&fork.base)?;
             let scenario = current.scenario()?;
             let is_shared = |path: &str| {
-                let is_set_by = |name: &String| match scenario
-                    .controls
-                    .iter()
-                    .find(|control| control.name == *name)
-                {
-                    Some(control) => sets(control, path),
-                    None => is_within(path, &canonical_path(current.value(), name)),
-                };
                 is_condition(&scenario, path)
-                    || self.shared.as_ref().is_none_or(|names| names.iter().any(is_set_by))
+                    || self.shared.as_ref().is_none_or(|names| is_set_by(names, &current, path))
             };
             merged = merge(&base, &*documents.parse(&fork.own)?, &current, &is_shared);
         }

@@ -10,7 +10,7 @@ use netsplit_scenario::internal::{ScenarioText, input_text};
 use netsplit_scenario::scenario::{Document, Widget, controls};
 use serde::{Deserialize, Serialize};
 
-use super::conditions::{is_condition, is_design_control, sets};
+use super::conditions::{is_condition, is_design_control, is_set_by, is_within, sets};
 use super::differences::Differences;
 use super::lineup::design_of;
 use crate::session::{Design, Documents, EditCommand};
@@ -22,8 +22,12 @@ const MAX_CHOICES: usize = 5;
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Split {
     /// The design before and after its last change, given its earlier versions as JSON, newest first. Without such a change, the design faces the
-    /// first of its lab's choices, or else a copy of itself.
+    /// first of its lab's choices, or else the previous run.
     LastChange(Vec<ScenarioText>),
+    /// The run before the last change of any setting, such as the load, and the current run. Without such a change, both are the current run.
+    PreviousRun(Vec<ScenarioText>),
+    /// A design as a fix was tested with it, and the current design without its changes of the conditions and of these controls since then.
+    WithoutTrials(ScenarioText, Vec<String>),
     /// The current design with each of two sets of overrides.
     Overrides([Vec<(String, String)>; 2]),
     /// Two whole scenarios, as JSON.
@@ -71,14 +75,26 @@ impl SplitRequest {
         let sides = match &self.split {
             Split::Scenarios([a, b]) => [Document::parse(a)?, Document::parse(b)?],
             Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
+            Split::PreviousRun(versions) => [previous_run(versions, &current, documents), current],
+            Split::WithoutTrials(tested, controls) => {
+                let tested = documents.parse(tested)?;
+                let scenario = current.scenario()?;
+                let is_kept = |path: &str| {
+                    is_within(path, "objectives")
+                        || !(is_condition(&scenario, path) || is_set_by(controls, &current, path))
+                };
+                [Document::clone(&tested), merge(&tested, &tested, &current, &is_kept).document]
+            }
             Split::LastChange(versions) => {
-                let mut versions = versions.iter().filter_map(|text| documents.parse(text).ok());
-                if let Some(before) = versions.find_map(|old| earlier_design(&old, &current)) {
+                let mut earlier = versions.iter().filter_map(|text| documents.parse(text).ok());
+                if let Some(before) = earlier.find_map(|old| earlier_design(&old, &current)) {
                     [before, current]
                 } else {
                     choices = lab_choices(&current)?;
-                    let first = choices.first().map(|choice| choice.setting.clone());
-                    [current.clone(), overridden(&current, first.as_slice())?]
+                    match choices.first().map(|choice| choice.setting.clone()) {
+                        Some(first) => [current.clone(), overridden(&current, &[first])?],
+                        None => [previous_run(versions, &current, documents), current],
+                    }
                 }
             }
         };
@@ -93,6 +109,16 @@ impl SplitRequest {
 
 fn overridden(document: &Document, settings: &[(String, String)]) -> Result<Document, Issues> {
     EditCommand::Change(settings.to_vec()).apply_to(document)
+}
+
+/// The newest valid version whose run differs from the current one, or else the current version.
+fn previous_run(versions: &[ScenarioText], current: &Document, documents: &Documents) -> Document {
+    let differs = |old: &Arc<Document>| {
+        Differences::of(&[old, current]).is_ok_and(|found| !found.settings.is_empty())
+            && experiment::plan(old).is_ok()
+    };
+    let found = versions.iter().filter_map(|text| documents.parse(text).ok()).find(differs);
+    found.as_deref().unwrap_or(current).clone()
 }
 
 /// An earlier version under the current conditions; `None` if it is invalid, or has the current design.

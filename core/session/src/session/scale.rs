@@ -50,6 +50,27 @@ impl Scale {
         Self { values, logarithmic, starts_fine }
     }
 
+    /// A scale of the values that are usual in a configuration: powers of two for a count, and eight values per decade for a time or a rate.
+    pub fn customary(kind: Kind, range: (f64, f64)) -> Self {
+        const MANTISSAS: [f64; 8] = [1.0, 1.5, 2.0, 3.0, 4.0, 5.0, 6.0, 8.0];
+        if range.0 <= 0.0 {
+            return Self::new(kind, range, false, None).coarse(&[]);
+        }
+        let in_decade = |power| {
+            MANTISSAS.map(|mantissa| round_decimal(mantissa * libm::exp10(f64::from(power))))
+        };
+        let mut values: Vec<_> = match kind {
+            Kind::Count => (0..20).map(|power| f64::from(1 << power)).collect(),
+            _ => (-3..6).flat_map(in_decade).collect(),
+        };
+        values.retain(|value| range.0 < *value && *value < range.1);
+        Self {
+            values: [&[range.0][..], &values, &[range.1]].concat(),
+            logarithmic: true,
+            starts_fine: false,
+        }
+    }
+
     /// Reduces the scale to about two dozen positions: both ends, the `anchors`, and the roundest value near each evenly spaced position that is not
     /// too close to an end or an anchor.
     #[must_use]

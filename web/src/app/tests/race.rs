@@ -90,7 +90,27 @@ fn a_fix_changes_the_design_only_when_it_is_applied() {
     let state = state.after(set_control("rate", "300/s", false));
     assert_eq!(state.race.fix_statement(), None, "the search has not tested this rate");
     let apply = RaceCommand::Keep(state.race.fix_side().unwrap());
-    assert_eq!(control_text(&state.after(Action::Race(apply)), "attempts"), "2");
+    let own_rate = control_text(&visit("?lab=start"), "rate");
+    for (command, attempts) in [(apply, "2"), (RaceCommand::Toggle, "1")] {
+        let ended = Rc::clone(&state).after(Action::Race(command));
+        assert_eq!(control_text(&ended, "attempts"), attempts);
+        assert_eq!(control_text(&ended, "rate"), own_rate, "moving the trigger was only a test");
+        assert!(!ended.race.is_active() && !ended.workspace.is_open());
+    }
+}
+
+#[test]
+fn the_previous_run_may_differ_in_a_condition_or_the_seed() {
+    let previous = || Action::Race(RaceCommand::PreviousRun);
+    let rate = |text| set_control("rate", text, false);
+    let state = race_of_attempts().after(rate("200/s")).after(rate("300/s")).after(previous());
+    assert_eq!(
+        [values(&state, "rate"), values(&state, "attempts")],
+        [["200/s", "300/s"], ["3", "3"]]
+    );
+    let state = state.after(rate("400/s"));
+    assert_eq!(values(&state, "rate"), ["200/s", "400/s"]);
+    assert_eq!(names(&state.after(Action::Seed(7)).after(previous())), ["Seed = 1", "Seed = 7"]);
 }
 
 #[test]

@@ -63,7 +63,7 @@ fn part_labels(design: &Design) -> Vec<String> {
         .flat_map(|part| PartSetting::ALL.map(|setting| PartSlider::new(setting, part)));
     let controls: Vec<_> =
         distinct(sliders).iter().map(|slider| part_control(slider, design, topology)).collect();
-    let captions = distinct(controls.iter().filter_map(caption));
+    let captions = distinct(controls.iter().filter_map(|control| caption(control, false)));
     controls
         .into_iter()
         .map(|control| control.label)

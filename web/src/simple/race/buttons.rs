@@ -42,10 +42,13 @@ pub(in crate::simple) fn toolbar(state: &StateHandle) -> Html {
         html! { <button type="button" aria-pressed={is_shown.to_string()} onclick={send(state, RaceCommand::Choose(choice.clone()))}>{ &choice.name }</button> }
     };
     html! {
-        if race.is_readers() {
+        if race.is_readers() && race.fix_side().is_none() {
             <div class="c-race-tools">
                 if race.choices().len() > 1 {
                     <div class="c-choices" role="group" aria-label="Compare with"><span>{ "Compare with" }</span>{ for race.choices().iter().map(choice) }</div>
+                }
+                if state.settings.is_changed() || state.settings.replaced_seed().is_some() {
+                    <button type="button" class="quiet" aria-label="Compare with the previous run" title="The run before your last change, such as another load" onclick={send(state, RaceCommand::PreviousRun)}>{ Icon::Undo.draw() }<span>{ "Previous run" }</span></button>
                 }
                 <button type="button" class="quiet" aria-label="Swap sides" onclick={send(state, RaceCommand::Swap)}>{ Icon::Swap.draw() }<span>{ "Swap sides" }</span></button>
                 <button type="button" class="quiet" aria-label="Stop comparing" onclick={send(state, RaceCommand::Toggle)}>{ Icon::Close.draw() }<span>{ "Stop comparing" }</span></button>
@@ -57,6 +60,7 @@ pub(in crate::simple) fn toolbar(state: &StateHandle) -> Html {
 pub(super) fn apply_fix(state: &StateHandle) -> Html {
     html! {
         if let Some(side) = state.race.fix_side() {
+            <button type="button" class="quiet" onclick={send(state, RaceCommand::Toggle)}>{ "Discard" }</button>
             <button type="button" class="primary" onclick={send(state, RaceCommand::Keep(side))}>{ "Apply the fix" }</button>
         }
     }

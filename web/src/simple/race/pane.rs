@@ -2,12 +2,12 @@
 
 use netsplit_model::internal::Pictures;
 use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Gesture, on_shared_axis};
-use netsplit_session::internal::{CurveQuery, FindingKey};
+use netsplit_replay::internal::{Gesture, LabelChange, on_shared_axis};
+use netsplit_session::internal::{CurveQuery, FindingKey, blueprint};
 use yew::prelude::*;
 
 use crate::controls::hint::missing_points;
-use crate::playback::diagram::{Diagram, evidence_processes_at};
+use crate::playback::diagram::{Diagram, evidence_processes_at, shown_frame};
 use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
 use crate::playback::figure::FigureView;
 use crate::playback::variant::{Picture, Wanted, WantedFinding, use_variant};
@@ -27,7 +27,7 @@ pub(super) fn shows_charts(state: &State) -> bool {
 }
 
 pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
-    let variant = state.race.variants()[index].clone();
+    let variant = &state.race.variants()[index];
     let options = &state.view;
     let cursor = state.playback.cursor();
     let shows_chart = shows_charts(state);
@@ -45,7 +45,17 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     let mut gesture = state.gesture();
     gesture.is_active |= state.race.is_pending(&state.settings);
     let rival_axes = state.race.rival_axes(variant.id);
-    html! { <Pane {variant} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+    html! { <Pane changes={changes(state, variant)} shows_traffic={state.shows_traffic()} variant={variant.clone()} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+}
+
+/// The labels in which a side differs from the side that was first when the race opened.
+fn changes(state: &State, variant: &Variant) -> Vec<LabelChange> {
+    let first =
+        state.race.variants().iter().find(|side| side.id == SideId(0) && side.id != variant.id);
+    let runs = first.and_then(Variant::run).zip(variant.run());
+    runs.map_or_else(Vec::new, |(old, new)| {
+        blueprint(&new.design).changes_from(blueprint(&old.design))
+    })
 }
 
 /// The finding to request for a side, whose figure needs its measured causes. The side that controls playback is served first.
@@ -71,6 +81,8 @@ fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
 struct PaneProps {
     variant: Variant,
     rival_axes: Vec<TimeMap>,
+    changes: Vec<LabelChange>,
+    shows_traffic: bool,
     wanted: Wanted,
     gesture: Gesture,
     /// The chart that stands in place of the figure.
@@ -88,10 +100,16 @@ fn Pane(props: &PaneProps) -> Html {
     use_memo(figure.as_ref().and_then(|figure| drawing::of(figure).time_map.clone()), |axis| {
         props.dispatch.dispatch(Action::Raced(RaceReport::Axis(variant.id, axis.clone())));
     });
-    let aligned = use_memo((figure, props.rival_axes.clone()), |(figure, axes)| {
-        let figure = figure.as_ref()?;
-        Some(on_shared_axis(figure, axes).map_or_else(|| figure.clone(), Shared::new))
-    });
+    let aligned = use_memo(
+        (figure, props.rival_axes.clone(), props.changes.clone()),
+        |(figure, axes, changes)| {
+            let mut figure = figure.clone()?;
+            if !changes.is_empty() {
+                figure = Shared::new(drawing::with_changes(&figure, changes));
+            }
+            Some(on_shared_axis(&figure, axes).map_or(figure, Shared::new))
+        },
+    );
     let figure = (*aligned).clone();
     let displayed = props.page_run.clone().zip(variant.run()).map(|(mut displayed, run)| {
         let current_frame = frame.as_ref().filter(|(drawn, _)| drawn == run);
@@ -126,7 +144,7 @@ fn Pane(props: &PaneProps) -> Html {
                 }
             };
             let evidence = evidence_processes_at(&run.summary, frame.at);
-            html! { <Diagram gesture={props.gesture} {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} {frame} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
+            html! { <Diagram gesture={props.gesture} {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} frame={shown_frame(frame, props.shows_traffic)} changes={props.changes.clone()} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
         }
         (_, None, None) => Html::default(),
     };

@@ -101,6 +101,7 @@ pub(super) enum PlaybackMessage {
     ShowExample(Example),
     /// Asks for the finding of a failed check, and pauses at its witness.
     ShowCheck(String),
+    ShowDiagnosis,
     /// Returns the cursor to the loop.
     Return,
     /// Keeps a request in the paused figure.
@@ -192,11 +193,8 @@ impl Playback {
             PlaybackMessage::ShowExample(example) => {
                 self.request_loop(Subject::of(subject.fault(), Some(example)), context);
             }
-            PlaybackMessage::ShowCheck(id) => {
-                self.request_loop(Subject::Check(id), context);
-                (self.is_playing, context.view.at) = (false, Some(self.cursor));
-                return vec![Message::Adopt];
-            }
+            PlaybackMessage::ShowCheck(id) => return self.show_check(id, context),
+            PlaybackMessage::ShowDiagnosis => self.request_loop(Subject::Diagnosis, context),
             PlaybackMessage::Return => return self.return_to_loop(context),
             PlaybackMessage::Follow(request) => context.view.follow = request,
             // The evidence that an embed's step opens does not keep the cursor from the loop.
@@ -230,6 +228,12 @@ impl Playback {
             }
         }
         Effects::new()
+    }
+
+    fn show_check(&mut self, id: String, context: &mut PlaybackContext<'_>) -> Effects {
+        self.request_loop(Subject::Check(id), context);
+        (self.is_playing, context.view.at) = (false, Some(self.cursor));
+        vec![Message::Adopt]
     }
 
     /// A check's witness belongs to one run. An edit of the workspace's diagram or text asks what still fails.

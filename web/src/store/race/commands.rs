@@ -1,12 +1,15 @@
 //! The reader's commands to a race. They wait until the designs of all sides are up to date.
 
+use netsplit_model::figures::DIAGRAM;
 use netsplit_session::internal::{Choice, Pair, Split, SplitRequest};
+use netsplit_session::session::Design;
 
 use super::Race;
-use super::setup::{RaceSetup, Seeded, SideId, side_name};
-use crate::store::comparison::Comparison;
+use super::setup::{RaceSetup, Seeded, SideId, Trigger, side_name};
+use crate::store::comparison::{Comparison, PendingReference};
 use crate::store::message::{
-    Effects, ErrorsMessage, LayoutMessage, PinsMessage, SettingsMessage, WorkspaceMessage, effects,
+    ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, PinsMessage,
+    SettingsMessage, ViewMessage, WorkspaceMessage, effects,
 };
 use crate::store::settings::Settings;
 use crate::store::{HistoryMode, Section};
@@ -33,6 +36,8 @@ pub struct FoundFix {
 pub enum RaceCommand {
     /// Splits the stage on the last change of design, or stops comparing.
     Toggle,
+    /// Compares with the run before the last change, even if that changed only a condition or the seed.
+    PreviousRun,
     /// Opens a race of two designs.
     Open(Split),
     /// Shows the design beside its fix.
@@ -59,8 +64,16 @@ impl RaceCommand {
 #[derive(Debug)]
 pub(crate) struct Opening {
     pub request: SplitRequest,
-    fix: Option<FoundFix>,
-    choices: Vec<Choice>,
+    purpose: Purpose,
+}
+
+#[derive(Debug)]
+enum Purpose {
+    /// A comparison, which keeps offering these choices of the lab.
+    Compare(Vec<Choice>),
+    ShowFix(FoundFix),
+    /// Ends the race of a fix with this side.
+    EndFix(SideId),
 }
 
 impl Race {
@@ -74,32 +87,39 @@ impl Race {
         let mut run = (settings.design().clone(), settings.seed());
         let mut mode = HistoryMode::Replace;
         let remaining_side = setup.home.or(setup.is_of_step.then_some(SideId(1)));
+        let versions =
+            || settings.earlier_versions(comparison.reference_run().map(|run| &run.design));
         match (command, remaining_side) {
             (RaceCommand::Toggle, Some(side)) | (RaceCommand::Keep(side), _) => {
                 run = self.run_of(side).unwrap_or(run);
+                if let Some((_, tested)) = setup.fix.filter(|_| self.fix_side().is_some()) {
+                    let tested = tested[usize::from(side.0)].0.scenario();
+                    let split = Split::WithoutTrials(tested, setup.shared);
+                    return self.open_from(&run.0, split, Purpose::EndFix(side), settings);
+                }
                 setup = RaceSetup::default();
                 mode = HistoryMode::Push;
             }
             (RaceCommand::Toggle, None) => {
-                let unseen = comparison.reference_run().map(|run| &run.design);
-                return self.open(
-                    Split::LastChange(settings.earlier_versions(unseen)),
-                    None,
-                    settings,
-                );
+                return self.open(Split::LastChange(versions()), settings);
             }
-            (RaceCommand::Open(split), _) => return self.open(split, None, settings),
+            (RaceCommand::PreviousRun, _) => {
+                let Some(seed) = settings.replaced_seed() else {
+                    return self.open(Split::PreviousRun(versions()), settings);
+                };
+                setup =
+                    RaceSetup::of_pair(&[(run.0.clone(), seed), run.clone()], ["", ""], SideId(1));
+                mode = HistoryMode::Push;
+            }
+            (RaceCommand::Open(split), _) => return self.open(split, settings),
             (RaceCommand::Fix(fix), _) => {
                 let split = Split::Scenarios([run.0.json(), fix.scenario.clone()]);
-                return self.open(split, Some(fix), settings);
+                return self.open_from(&run.0, split, Purpose::ShowFix(fix), settings);
             }
             (RaceCommand::Choose(choice), _) => {
                 let split = Split::Overrides([Vec::new(), vec![choice.setting]]);
-                let mut request = split_request(split, settings);
-                request.scenario = self.home_design().unwrap_or(run.0).scenario();
-                let opening = Opening { request, fix: None, choices: setup.choices };
-                self.opening = Some(Shared::new(opening));
-                return Effects::new();
+                let home = self.home_design().unwrap_or(run.0);
+                return self.open_from(&home, split, Purpose::Compare(setup.choices), settings);
             }
             (RaceCommand::Edit(side), _) => {
                 let switches = setup.edited.is_some_and(|edited| edited != side);
@@ -117,49 +137,63 @@ impl Race {
         effects![SettingsMessage::Race(Shared::new(setup), run, mode)]
     }
 
-    fn open(&mut self, split: Split, fix: Option<FoundFix>, settings: &Settings) -> Effects {
+    fn open(&mut self, split: Split, settings: &Settings) -> Effects {
+        self.open_from(settings.design(), split, Purpose::Compare(Vec::new()), settings)
+    }
+
+    fn open_from(
+        &mut self,
+        design: &Shared<Design>,
+        split: Split,
+        purpose: Purpose,
+        settings: &Settings,
+    ) -> Effects {
         if settings.invalid_draft().is_some() {
             return effects![WorkspaceMessage::DraftBlocksChange];
         }
-        let request = split_request(split, settings);
-        self.opening = Some(Shared::new(Opening { request, fix, choices: Vec::new() }));
+        let [scenario, original] = [design, settings.defaults()].map(Shared::scenario);
+        let request = SplitRequest { split, scenario, original };
+        self.opening = Some(Shared::new(Opening { request, purpose }));
         Effects::new()
     }
 
-    /// Starts the race that has been opening.
-    pub(super) fn start(&mut self, pair: Result<Pair, String>, settings: &Settings) -> Effects {
+    /// Continues with the designs that the worker has built.
+    pub(super) fn receive_pair(
+        &mut self,
+        pair: Result<Pair, String>,
+        settings: &Settings,
+        is_editing: bool,
+    ) -> Effects {
         let Some(opening) = self.opening.take() else { return Effects::new() };
         let mut effects = effects![LayoutMessage::ShowDialog(None)];
-        let Pair { designs, mut choices } = match pair {
+        let Pair { designs, choices } = match pair {
             Ok(pair) => pair,
             Err(problem) => {
                 effects.push(ErrorsMessage::Report(problem).into());
                 return effects;
             }
         };
-        choices.extend_from_slice(&opening.choices);
         let runs: [Seeded; 2] = designs.map(|design| (design.into(), settings.seed()));
-        let fix = opening.fix.as_ref();
-        // A fix or a lab's choice is only an offer, so the reader's design stays the page's.
-        let edited = SideId(u8::from(fix.is_none() && choices.is_empty()));
-        let names = fix.map_or(["", ""], |fix| ["Your design", &fix.name]);
-        let setup = RaceSetup {
-            choices,
-            fix: fix.map(|fix| (fix.statement.clone(), runs.clone())),
-            ..RaceSetup::of_pair(&runs, names, edited)
-        };
-        if let Some(fix) = fix {
-            let slider = if fix.trigger.is_empty() { LOAD_SLIDER } else { &fix.trigger };
-            effects.push(PinsMessage::Slider(slider.to_owned(), true).into());
-        }
-        if *runs[0].0 == *runs[1].0 {
-            effects.push(LayoutMessage::Explore(Some(Section::Settings)).into());
-        } else {
-            effects.push(WorkspaceMessage::Leave.into());
-            effects.extend(fix.map(|_| LayoutMessage::Explore(None).into()));
-        }
-        let run = runs[usize::from(edited.0)].clone();
-        effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push).into());
+        effects.extend(match &opening.purpose {
+            Purpose::Compare(offered) => start_comparison(&runs, [&choices[..], offered].concat()),
+            Purpose::ShowFix(fix) => start_fix(&runs, fix, is_editing),
+            Purpose::EndFix(side) => self.end_fix(*side, runs[1].clone()),
+        });
+        effects
+    }
+
+    /// An applied fix is compared with the reader's design, and not with a trial of the trigger.
+    fn end_fix(&self, side: SideId, run: Seeded) -> Effects {
+        let seed = run.1;
+        let mut effects =
+            effects![SettingsMessage::Race(Shared::default(), run, HistoryMode::Push)];
+        effects.push(match &self.setup.fix {
+            Some((_, [(design, _), _])) if self.fix_side() == Some(side) => {
+                ComparisonMessage::Fetch(PendingReference { design: design.clone(), seed }).into()
+            }
+            _ => ComparisonMessage::ForgetEarlier.into(),
+        });
+        effects.extend(self.setup.returns_to_editor.then(|| WorkspaceMessage::Toggle(true).into()));
         effects
     }
 
@@ -184,7 +218,36 @@ impl Race {
     }
 }
 
-fn split_request(split: Split, settings: &Settings) -> SplitRequest {
-    let scenario = settings.design().scenario();
-    SplitRequest { split, scenario, original: settings.defaults().scenario() }
+fn start_comparison(runs: &[Seeded; 2], choices: Vec<Choice>) -> Effects {
+    // A lab's choice is only an offer, so the reader's design stays the page's.
+    let edited = SideId(u8::from(choices.is_empty()));
+    let setup = RaceSetup { choices, ..RaceSetup::of_pair(runs, ["", ""], edited) };
+    let mut effects = if *runs[0].0 == *runs[1].0 {
+        effects![LayoutMessage::Explore(Some(Section::Settings))]
+    } else {
+        effects![WorkspaceMessage::Leave]
+    };
+    let run = runs[usize::from(edited.0)].clone();
+    effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push).into());
+    effects
+}
+
+/// Shows both diagrams, because their labels show the change.
+fn start_fix(runs: &[Seeded; 2], fix: &FoundFix, is_editing: bool) -> Effects {
+    let name = if fix.trigger.is_empty() { LOAD_SLIDER } else { &fix.trigger }.to_owned();
+    let value = runs[0].0.control(&name).map(|control| control.label_of(&control.text).to_owned());
+    let setup = RaceSetup {
+        fix: Some((fix.statement.clone(), runs.clone())),
+        trigger: Some(Trigger { name: name.clone(), value }),
+        returns_to_editor: is_editing,
+        ..RaceSetup::of_pair(runs, ["Your design", &fix.name], SideId(0))
+    };
+    effects![
+        PinsMessage::Slider(name, true),
+        WorkspaceMessage::Leave,
+        InspectorMessage::Select(None),
+        LayoutMessage::Explore(None),
+        ViewMessage::Figure(Some(DIAGRAM.to_owned())),
+        SettingsMessage::Race(Shared::new(setup), runs[0].clone(), HistoryMode::Push)
+    ]
 }

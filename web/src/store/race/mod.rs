@@ -21,7 +21,7 @@ use commands::Opening;
 pub use commands::{FoundFix, RaceCommand};
 pub(crate) use curves::SideCurves;
 pub use setup::SideId;
-pub(crate) use setup::{RaceSetup, Seeded};
+pub(crate) use setup::{RaceSetup, Seeded, Trigger};
 
 /// One side of a race.
 #[derive(Clone, PartialEq, Debug)]
@@ -143,6 +143,7 @@ impl Race {
         settings: &Settings,
         lesson: &Lesson,
         comparison: &Comparison,
+        is_editing: bool,
     ) -> Effects {
         let mut effects = Effects::new();
         match message {
@@ -159,7 +160,9 @@ impl Race {
                 *self = Self { commands: std::mem::take(&mut self.commands), ..Self::default() };
             }
             RaceMessage::Outdate(moved) => self.curves.outdate(moved.as_deref()),
-            RaceMessage::Report(RaceReport::Paired(pair)) => return self.start(pair, settings),
+            RaceMessage::Report(RaceReport::Paired(pair)) => {
+                return self.receive_pair(pair, settings, is_editing);
+            }
             RaceMessage::Report(RaceReport::LinedUp(key, lineup)) => {
                 if key.0 == self.setup {
                     self.lineup_key = Some(key);
@@ -348,6 +351,10 @@ impl Race {
         let is_tested =
             |(id, run)| self.run_of(SideId(id)).is_some_and(|now| is_same_run(&now, run));
         (0..).zip(tested).all(is_tested).then_some(statement)
+    }
+
+    pub(crate) fn trigger(&self) -> Option<&Trigger> {
+        self.setup.trigger.as_ref()
     }
 
     pub(crate) fn choices(&self) -> &[Choice] {

@@ -23,6 +23,14 @@ pub(super) struct SideSetup {
     pub definition: SideDefinition,
 }
 
+/// The slider with which the reader tries a fix.
+#[derive(Clone, PartialEq, Debug)]
+pub(crate) struct Trigger {
+    pub name: String,
+    /// Its value in the reader's design, if that has a control for it.
+    pub value: Option<String>,
+}
+
 /// The sides of a race; there are none without a race.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RaceSetup {
@@ -41,6 +49,9 @@ pub(crate) struct RaceSetup {
     pub(super) choices: Vec<Choice>,
     /// The statement of a fix, and the runs of which it is true.
     pub(super) fix: Option<(String, [Seeded; 2])>,
+    pub(super) trigger: Option<Trigger>,
+    /// True if the search for the fix began in the workspace.
+    pub(super) returns_to_editor: bool,
 }
 
 pub(super) fn side_name(text: &str) -> String {

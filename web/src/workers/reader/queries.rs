@@ -10,7 +10,7 @@ use netsplit_scenario::internal::{
 };
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
-    Lineup, LineupRequest, LinkedDesigns, OperationChoice, Pair, SplitRequest, TradeOff,
+    Lineup, LineupRequest, LinkedDesigns, OperationChoice, Pair, PartForm, SplitRequest, TradeOff,
     TradeOffRequest, fault_domains, operation_choices,
 };
 use netsplit_session::session::Documents;
@@ -65,7 +65,7 @@ queries!(
     Policies,
     NodeZones,
     FaultDomains,
-    CallOperations,
+    MainSettings,
     SplitRequest,
     LineupRequest,
     TradeOffRequest,
@@ -292,20 +292,21 @@ impl Query for FaultDomains {
     }
 }
 
-/// Lists the options for which requests make a call: reads, writes or both.
+/// Requests the form of a node or call, and the options for which requests make that call.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct CallOperations {
-    /// The call, as `caller->callee`.
-    pub call: String,
+pub struct MainSettings {
+    /// The node or call.
+    pub part: String,
     /// The scenario.
     pub scenario: String,
 }
 
-impl Query for CallOperations {
-    type Answer = Vec<OperationChoice>;
+impl Query for MainSettings {
+    type Answer = (PartForm, Vec<OperationChoice>);
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        Ok(operation_choices(&*documents.read(&self.scenario)?, &self.call))
+        let document = documents.read(&self.scenario)?;
+        Ok((PartForm::of(&document, &self.part)?, operation_choices(&document, &self.part)))
     }
 }
 

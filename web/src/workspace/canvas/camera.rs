@@ -6,7 +6,7 @@ const MIN_SCALE: f64 = 0.05;
 const MAX_SCALE: f64 = 3.0;
 
 /// Fitting enlarges a small diagram by at most this factor.
-const MAX_FIT_SCALE: f64 = 1.15;
+const MAX_FIT_SCALE: f64 = 1.05;
 
 /// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
@@ -19,11 +19,11 @@ pub(super) struct Camera {
 }
 
 impl Camera {
-    /// Centres an area of the diagram on a canvas of this size.
+    /// Fits an area of the diagram to a canvas of this size. A low area stands near the top, which leaves room for a popover.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
         let scale = (width / area.width).min(height / area.height).clamp(MIN_SCALE, MAX_FIT_SCALE);
-        let centre = area.center();
-        let origin = Point::new(width / 2.0 - centre.x * scale, height / 2.0 - centre.y * scale);
+        let top = ((height - area.height * scale) / 2.0).min(MARGIN);
+        let origin = Point::new(width / 2.0 - area.center().x * scale, top - area.y * scale);
         Self { origin, scale }
     }
 
@@ -63,9 +63,9 @@ mod tests {
     #[test]
     fn zooming_keeps_its_anchor_in_place() {
         let fitted = Camera::fit(AREA, SIZE);
-        assert_eq!(fitted.project(AREA), Rect::new(0.0, 100.0, 400.0, 100.0));
-        let zoomed = fitted.zoomed(2.0, Point::new(400.0, 200.0));
-        assert_eq!(zoomed.project(AREA), Rect::new(-400.0, 0.0, 800.0, 200.0));
+        assert_eq!(fitted.project(AREA), Rect::new(0.0, MARGIN, 400.0, 100.0));
+        let zoomed = fitted.zoomed(2.0, Point::new(400.0, MARGIN));
+        assert_eq!(zoomed.project(AREA), Rect::new(-400.0, MARGIN, 800.0, 200.0));
     }
 
     #[test]

@@ -9,7 +9,7 @@ use super::NodePositions;
 use super::camera::Camera;
 use super::view::CanvasView;
 use crate::playback::diagram::selection_at_target;
-use crate::store::Action;
+use crate::store::{Action, PopoverAction};
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 use crate::workspace::DRAG_THRESHOLD;
@@ -197,7 +197,7 @@ fn targeted_zone(event: &Event) -> Option<String> {
 
 fn select(view: &CanvasView, event: &Event) {
     let selection = selection_at_target(event, &view.props.topology);
-    view.props.dispatch.dispatch(Action::Select(selection));
+    view.props.dispatch.dispatch(Action::Popover(PopoverAction::Open(selection)));
 }
 
 fn move_node(positions: &mut NodePositions, node: usize, dx: f64, dy: f64) {

@@ -11,13 +11,14 @@ use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::{POSITIONS, read_json};
 use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Drawn, Sheet};
+use netsplit_picture::internal::{Diagram, Drawn, Sheet};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::inline_field::InlineField;
-use crate::playback::diagram::{selection_highlight, use_arranged};
+use super::popover::{DesignPopover, SelectedPart};
+use crate::playback::diagram::{selection_highlight, shown_frame, use_arranged};
 use crate::store::{Action, Dispatch, FieldInput, Selection, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::scene;
@@ -26,6 +27,13 @@ use crate::ui::size::use_size;
 use camera::Camera;
 use input::{Interaction, ZOOM_STEP};
 use view::CanvasView;
+
+/// The margin on each side of the diagram, as a fraction of the canvas.
+const SIDE_MARGIN: f64 = 0.015;
+/// The width of `.design-menu`, in pixels.
+const POPOVER_WIDTH: f64 = 372.0;
+/// A larger design needs the whole canvas.
+const MAX_NODES_BESIDE_POPOVER: usize = 12;
 
 /// The centres of the nodes that the user has placed, by name.
 type NodePositions = Vec<(String, [f64; 2])>;
@@ -38,6 +46,7 @@ struct CanvasProps {
     positions: NodePositions,
     can_fail_zones: bool,
     selection: Option<Selection>,
+    popover: Option<SelectedPart>,
     is_stale: bool,
     dispatch: Dispatch,
 }
@@ -46,10 +55,11 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let Some((topology, frame)) = state.stage().drawn_frame() else {
         return Html::default();
     };
+    let frame = shown_frame(frame, state.shows_traffic());
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
         <Canvas key={state.runs.first_id()} {topology} design={state.design().clone()} {frame} {positions} can_fail_zones={state.settings.original().locks().is_none()}
-            selection={state.inspector.selection().cloned()} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
+            selection={state.inspector.selection().cloned()} popover={SelectedPart::of(state)} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -125,12 +135,16 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     let (element, size) = use_size();
     let diagram = use_arranged(&props.topology, &props.design);
     let positions = interaction.dragged.as_ref().unwrap_or(&props.positions);
-    let sheet = Sheet {
-        is_canvas: true,
-        ..Sheet::fixed((size.0.max(200.0), size.1.max(200.0)), positions)
-    };
-    let inputs = (sheet, props.topology.clone(), props.frame.clone(), props.selection.clone());
-    let drawn = use_memo(inputs, |(sheet, topology, frame, selection)| {
+    let room = *use_memo((props.topology.clone(), size), |_| room_for(&diagram, props, size));
+    let sheet = canvas_sheet(room, positions);
+    let inputs = (
+        sheet,
+        props.topology.clone(),
+        props.frame.clone(),
+        props.selection.clone(),
+        props.design.clone(),
+    );
+    let drawn = use_memo(inputs, |(sheet, topology, frame, selection, _)| {
         let selected =
             selection.as_ref().and_then(|selection| selection_highlight(selection, topology));
         Shared::new(diagram.draw(
@@ -141,13 +155,37 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     });
     let bounds = view::bounds(&drawn, props, positions);
     Rc::new(CanvasView {
-        camera: interaction.camera.unwrap_or_else(|| Camera::fit(bounds, size)),
+        camera: interaction
+            .camera
+            .unwrap_or_else(|| Camera::fit(bounds, room).panned(side_margin(size), 0.0)),
         props: props.clone(),
         drawn: (*drawn).clone(),
         element,
         size,
         bounds,
     })
+}
+
+fn canvas_sheet((width, height): (f64, f64), positions: &NodePositions) -> Sheet {
+    Sheet { is_canvas: true, ..Sheet::fixed((width.max(200.0), height.max(200.0)), positions) }
+}
+
+fn side_margin((width, _): (f64, f64)) -> f64 {
+    (width * SIDE_MARGIN).round()
+}
+
+/// The size that the diagram may fill. A design that leaves no room for a popover below it leaves room on its right, if it still fits.
+fn room_for(diagram: &Diagram, props: &CanvasProps, size: (f64, f64)) -> (f64, f64) {
+    let full = (size.0 - 2.0 * side_margin(size), size.1);
+    let narrow = (full.0 - POPOVER_WIDTH, full.1);
+    if narrow.0 < 2.0 * POPOVER_WIDTH || props.topology.nodes.len() > MAX_NODES_BESIDE_POPOVER {
+        return full;
+    }
+    let [wide, tight] = [full, narrow].map(|room| {
+        diagram.draw(&canvas_sheet(room, &props.positions), &props.frame, &Marks::default()).scene
+    });
+    let fits = tight.width <= narrow.0 && tight.height <= wide.height.max(size.1);
+    if wide.height > size.1 / 2.0 && fits { narrow } else { full }
 }
 
 /// The highlight of a drop target, and the field that renames a node.
@@ -159,6 +197,9 @@ fn overlays(handlers: &Handlers) -> Html {
     let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
+            if let Some(part) = view.props.popover.clone().filter(|_| interaction.renamed.is_none()) {
+                <DesignPopover key={part.serial} part={part.clone()} layout={view.projected_nodes()} />
+            }
             if let Some((style, node)) = interaction.target.and_then(overlay_for) {
                 <div class="drop-target" {style}><span>{ "Connect to " }{ &node.label }</span></div>
             }

@@ -10,6 +10,7 @@ mod leads;
 pub(crate) mod mechanisms;
 mod retune;
 pub(super) mod search;
+mod statement;
 mod suspects;
 pub(super) mod trials;
 pub(crate) mod words;

@@ -10,6 +10,7 @@ use super::Candidate;
 use super::candidate::Step;
 use super::harder::Severity;
 use super::search::SearchResult;
+use super::statement::statement;
 use super::trials::{Grade, Mark, TestedFix};
 use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
@@ -19,7 +20,6 @@ use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::effect::MeasuredEffect;
 use crate::guidance::simulator::{Sample, Simulator, without_lesson};
 
-const MAX_STATEMENT_WORDS: usize = 30;
 const MAX_NAME_LENGTH: usize = 40;
 
 /// A change that makes an SLO pass on three seeds, and worsens no other SLO or verdict. All SLOs of a run share one change.
@@ -37,7 +37,7 @@ pub struct Fix {
     /// A short name for the fixed design.
     #[serde(skip)]
     pub name: String,
-    /// The change and its result in at most 30 words.
+    /// The change, its result and its main cost, with the labels of the diagram.
     #[serde(skip)]
     pub statement: String,
     /// The path of a trigger's strength or length, or the name of its slider.
@@ -69,13 +69,13 @@ impl Fix {
         );
         let description = candidate.description();
         let name = short_name(candidate);
-        let mut statement = format!("{description}. Then {clause}.");
-        if statement.split_whitespace().count() > MAX_STATEMENT_WORDS {
-            statement = format!("{name}: {clause}.");
-        }
+        let costs = MeasuredEffect::from_samples(&before, &after, &[]).costs;
+        let runs = [&before, &after];
+        let statement =
+            statement(candidate, &name, &clause, costs.first().map(String::as_str), runs);
         Some(Self {
             text: format!("{description}. {result}"),
-            cost: cost(check, &before, &after),
+            cost: cost(check, costs, &after),
             set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
             result,
             name,
@@ -129,8 +129,7 @@ fn seeds_phrase(check: &Check, before: &Sample) -> String {
     }
 }
 
-fn cost(check: &Check, before: &Sample, after: &Sample) -> Option<String> {
-    let mut costs = MeasuredEffect::from_samples(before, after, &[]).costs;
+fn cost(check: &Check, mut costs: Vec<String>, after: &Sample) -> Option<String> {
     let mut slos = after.runs.iter().flat_map(|run| &run.objectives);
     let is_within_slos =
         after.plan.goals.len() > 1 && slos.all(|slo| slo.holds == CheckOutcome::Yes);

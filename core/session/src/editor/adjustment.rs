@@ -1,0 +1,125 @@
+//! The edits of a part's popover. Most are relative, so that two quick clicks count twice.
+
+use netsplit_base::params::{Field, Issues};
+use netsplit_scenario::internal::value_at;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::{DraftDesign, edit_error};
+use crate::session::EditCommand;
+
+/// The key of a store's replica count. An unreplicated store lacks it.
+pub(super) const STORE_REPLICAS: &str = "replication.replicas";
+
+/// The keys of a node's replica count, of which a node has at most one.
+const REPLICA_KEYS: [&str; 3] = ["replicas", STORE_REPLICAS, "replicated.replicas"];
+
+/// The counts that cannot exceed the number of replicas.
+const QUORUM_KEYS: [&str; 2] = ["replication.read", "replication.write"];
+
+/// A change of one node or call. Keys are relative to that part.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Adjustment {
+    /// Sets the parameter with this key to a value.
+    Set(String, String),
+    /// Adds to the count with this key.
+    Count(String, i32),
+    /// Deploys a node in a region, or withdraws it.
+    ToggleRegion(String),
+    /// Swaps an orchestrator's step at this index with the next one.
+    SwapSteps(u32),
+    /// Adds or removes the compensation of an orchestrator's step at this index.
+    ToggleUndo(u32),
+}
+
+/// The scenario path of a node or call.
+pub(super) fn part_path(part: &str) -> String {
+    format!("{}.{part}", if part.contains("->") { "calls" } else { "nodes" })
+}
+
+impl DraftDesign {
+    pub(super) fn adjust(&self, part: &str, adjustment: &Adjustment) -> Result<Self, Issues> {
+        part.split("->").try_for_each(|node| self.node_kind(node).map(drop))?;
+        let design = match adjustment {
+            Adjustment::Set(key, text) => {
+                let design = self.with_setting(part, key, text)?;
+                // Pruning would drop a refused policy without the reason.
+                netsplit_analysis::experiment::plan(&*design.document()?)?;
+                design
+            }
+            Adjustment::Count(key, change) => {
+                let count = self.count(part, key).unwrap_or(1).saturating_add_signed(*change);
+                self.with_count(part, key, count)?
+            }
+            Adjustment::ToggleRegion(region) => self.toggle_region(part, region)?,
+            Adjustment::SwapSteps(index) => self.with_steps(part, |steps| {
+                steps.get_mut(*index as usize..)?.get_mut(..2).map(<[Value]>::reverse)
+            })?,
+            Adjustment::ToggleUndo(index) => {
+                self.with_steps(part, |steps| toggle_undo(steps.get_mut(*index as usize)?))?
+            }
+        };
+        design.validate_and_prune()
+    }
+
+    fn with_setting(&self, part: &str, key: &str, text: &str) -> Result<Self, Issues> {
+        let command = EditCommand::Set(format!("{}.{key}", part_path(part)), text.to_owned());
+        Ok(Self { value: command.apply_to(&*self.document()?)?.value().clone(), ..self.clone() })
+    }
+
+    /// A count of a node or call, which may be its default.
+    fn count(&self, part: &str, key: &str) -> Option<u32> {
+        let scenario = self.document().ok()?.scenario().ok()?;
+        let node = scenario.nodes.get(part).map(Field::write);
+        let values = node.or_else(|| scenario.calls.get(part).map(Field::write))?;
+        Some(value_at(&values, key)?.as_u64()? as u32)
+    }
+
+    /// The key that sets a node's number of replicas, and that number.
+    pub(super) fn replicas(&self, node: &str) -> Option<(&'static str, u32)> {
+        let written = REPLICA_KEYS.into_iter().find_map(|key| Some((key, self.count(node, key)?)));
+        written.or((self.node_kind(node) == Ok("store")).then_some((STORE_REPLICAS, 1)))
+    }
+
+    /// Sets a count. A store's second replica is a follower, and quorums and zones shrink with the replicas.
+    pub(super) fn with_count(&self, part: &str, key: &str, count: u32) -> Result<Self, Issues> {
+        let mut design = self.clone();
+        let text = count.to_string();
+        if key == STORE_REPLICAS {
+            if self.count(part, key).is_none() {
+                design = design.with_setting(part, "replication.mode", "leader-follower")?;
+            }
+            for quorum in QUORUM_KEYS.iter().filter(|key| self.count(part, key) > Some(count)) {
+                design = design.with_setting(part, quorum, &text)?;
+            }
+        }
+        design = design.with_setting(part, key, &text)?;
+        if REPLICA_KEYS.contains(&key) && self.count(part, key) > Some(count) {
+            design.drop_empty_zones(part)?;
+        }
+        Ok(design)
+    }
+
+    fn with_steps(
+        &self,
+        node: &str,
+        change: impl FnOnce(&mut [Value]) -> Option<()>,
+    ) -> Result<Self, Issues> {
+        let mut design = self.clone();
+        let steps = design.value["nodes"][node]["steps"].as_array_mut();
+        steps
+            .and_then(|steps| change(steps))
+            .ok_or_else(|| edit_error("this step no longer exists"))?;
+        Ok(design)
+    }
+}
+
+/// A new compensation calls the step's own service.
+fn toggle_undo(step: &mut Value) -> Option<()> {
+    let fields = step.as_object_mut()?;
+    fields.remove("compensate_endpoint");
+    if fields.remove("compensate").is_none_or(|old| old.is_null()) {
+        fields.insert("compensate".to_owned(), fields.get("call")?.clone());
+    }
+    Some(())
+}

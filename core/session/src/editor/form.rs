@@ -1,0 +1,319 @@
+//! The main settings of a node, a call or a saga step, as the workspace's popover shows them. Only names need typing.
+
+use netsplit_base::params::Issues;
+use netsplit_scenario::internal::Locks;
+use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
+use serde::{Deserialize, Serialize};
+
+use super::DraftDesign;
+use super::adjustment::{Adjustment, STORE_REPLICAS, part_path};
+use super::regions::{region_label, region_of};
+use super::zones::zones_of;
+
+/// The fields of a part's popover.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct PartForm {
+    /// The node or call.
+    pub part: String,
+    /// The number of the step that a node serves, if it serves exactly one.
+    pub step: Option<u32>,
+    /// The fields, in display order.
+    pub fields: Vec<FormField>,
+}
+
+/// One field of a [`PartForm`].
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub enum FormField {
+    /// A slider, a list or a name.
+    Control(ControlState),
+    /// A label, a small count, and the buttons that lower and raise it.
+    Stepper(String, u32, [FormButton; 2]),
+    /// A setting that is on or off.
+    Switch(FormButton),
+    /// A labelled row of buttons.
+    Buttons(String, Vec<FormButton>),
+}
+
+/// A button that adjusts a part.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct FormButton {
+    /// Its name.
+    pub label: String,
+    /// Its state, if it is a toggle.
+    pub is_on: Option<bool>,
+    /// The node or call that it adjusts.
+    pub part: String,
+    /// Its effect; `None` if it is disabled.
+    pub adjustment: Option<Adjustment>,
+}
+
+#[derive(Clone, Copy)]
+enum Style {
+    /// A slider over the usual range.
+    Slider(f64, f64),
+    Stepper,
+    /// A switch between these values for off and on.
+    Switch(&'static str, &'static str),
+    Choice,
+    /// A list of times, each written between this prefix and suffix.
+    Times(&'static str, &'static str),
+    Name,
+}
+
+/// The key, label and style of a field. A part gets the fields whose keys it has.
+type Entry<'a> = (&'a str, &'a str, Style);
+
+const POLICY: Style = Style::Switch("none", "default");
+const MEAN_TIME: Style = Style::Times("exp(", ")");
+const MILLISECONDS: [u32; 10] = [1, 2, 3, 5, 10, 20, 40, 100, 200, 500];
+
+const CALL: &[Entry<'_>] = &[
+    ("timeout", "Timeout", Style::Slider(0.01, 10.0)),
+    ("retry.attempts", "Attempts", Style::Stepper),
+];
+const PROTECTIONS: &[Entry<'_>] = &[
+    ("breaker", "Breaker", POLICY),
+    ("bulkhead", "Bulkhead", POLICY),
+    ("fallback", "Fallback", Style::Switch("none", "static")),
+];
+const NEAREST: Entry<'_> = ("balance", "Nearest replica", Style::Switch("round-robin", "nearest"));
+const WORKLOAD: &[Entry<'_>] = &[
+    ("rate", "Rate", Style::Slider(1.0, 3000.0)),
+    ("users", "Users", Style::Slider(1.0, 1024.0)),
+    ("mix.reads", "Reads", Style::Slider(0.0, 1.0)),
+];
+const NODE: &[Entry<'_>] = &[
+    ("replication.mode", "Replication", Style::Choice),
+    ("protocol", "Protocol", Style::Choice),
+    ("isolation", "Isolation level", Style::Choice),
+    ("by", "Key placement", Style::Choice),
+    ("ttl", "TTL", Style::Slider(0.1, 600.0)),
+    ("limit.rate", "Rate", Style::Slider(1.0, 3000.0)),
+];
+const SERVICE: &[Entry<'_>] = &[
+    ("concurrency", "Threads", Style::Slider(1.0, 1024.0)),
+    ("handlers.any.0.work", "Service time", MEAN_TIME),
+];
+const AFTER_REPLICAS: &[Entry<'_>] = &[
+    ("replication.read", "Read quorum (R)", Style::Stepper),
+    ("replication.write", "Write quorum (W)", Style::Stepper),
+    ("warm", "Starts warm", Style::Switch("false", "true")),
+];
+
+impl PartForm {
+    /// The form of a node, or of a call written `caller->callee`. It omits the settings that a challenge locks.
+    ///
+    /// # Errors
+    /// If the document is invalid, or lacks the node.
+    pub fn of(document: &Document, part: &str) -> Result<Self, Issues> {
+        let design = DraftDesign::of(document)?;
+        let form = Self { part: part.to_owned(), ..Self::default() };
+        let mut builder = Builder { design: &design, locks: Locks::of(document), form };
+        match part.split_once("->") {
+            Some((_, callee)) => builder.add_call(part, callee)?,
+            None => builder.add_node(part)?,
+        }
+        Ok(builder.form)
+    }
+}
+
+impl DraftDesign {
+    /// The orchestrator and the index of each step that a node serves.
+    pub(super) fn steps_at(&self, node: &str) -> Result<Vec<(String, usize)>, Issues> {
+        let mut found = Vec::new();
+        for (name, other) in &self.document()?.scenario()?.nodes {
+            if let Kind::Orchestrator(orchestrator) = &other.kind {
+                let steps = orchestrator.steps.iter().enumerate();
+                let served = steps.filter(|(_, step)| step.participant() == node);
+                found.extend(served.map(|(index, _)| (name.clone(), index)));
+            }
+        }
+        Ok(found)
+    }
+
+    /// False for the links between replicas, and from a saga to its wallets.
+    fn takes_policies(&self, call: &str) -> bool {
+        let timeout = Adjustment::Set("timeout".to_owned(), "1s".to_owned());
+        self.value["calls"][call].get("timeout").is_some() || self.adjust(call, &timeout).is_ok()
+    }
+}
+
+struct Builder<'a> {
+    design: &'a DraftDesign,
+    locks: Option<Locks>,
+    form: PartForm,
+}
+
+impl Builder<'_> {
+    fn is_editable(&self, path: &str) -> bool {
+        self.locks.as_ref().is_none_or(|locks| !locks.is_locked(path))
+    }
+
+    fn add_call(&mut self, call: &str, callee: &str) -> Result<(), Issues> {
+        if self.design.takes_policies(call) {
+            let mut entries = [CALL, PROTECTIONS].concat();
+            let scenario = self.design.original.scenario()?;
+            let is_spread = scenario.nodes.get(callee).is_some_and(|node| zones_of(node).len() > 1);
+            entries.extend(is_spread.then_some(NEAREST));
+            self.add(call, &part_path(call), &entries);
+        }
+        Ok(())
+    }
+
+    fn add_node(&mut self, node: &str) -> Result<(), Issues> {
+        let design = self.design;
+        let kind = design.node_kind(node)?;
+        let steps = design.steps_at(node)?;
+        for (orchestrator, index) in &steps {
+            self.add_step(orchestrator, *index, steps.len() == 1);
+        }
+        let mut entries = Vec::new();
+        if let Some(call) = steps.first().map(|(caller, _)| format!("{caller}->{node}")) {
+            if design.takes_policies(&call) {
+                self.add(&call, &part_path(&call), CALL);
+            }
+        } else if kind == "client" {
+            self.add(node, &format!("workload.{node}"), WORKLOAD);
+        } else {
+            entries.extend(if kind == "service" { SERVICE } else { NODE });
+        }
+        if let Some((key, _)) = design.replicas(node) {
+            let has_quorums = design.value["nodes"][node]["replication"]["mode"] == "quorum";
+            entries.push((
+                key,
+                if has_quorums { "Replicas (N)" } else { "Replicas" },
+                Style::Stepper,
+            ));
+        }
+        entries.extend(AFTER_REPLICAS);
+        self.add(node, &part_path(node), &entries);
+        if self.locks.is_none() && (steps.is_empty() || !design.named_regions()?.is_empty()) {
+            self.add_regions(node, kind == "client")?;
+        }
+        Ok(())
+    }
+
+    fn add_regions(&mut self, node: &str, is_client: bool) -> Result<(), Issues> {
+        let scenario = self.design.original.scenario()?;
+        let zones = zones_of(&scenario.nodes[node]);
+        let is_in = |region: &String| zones.iter().any(|zone| region_of(zone) == region);
+        let toggle = |region: &String| FormButton {
+            is_on: Some(is_in(region)),
+            ..button(region_label(region), node, Some(Adjustment::ToggleRegion(region.clone())))
+        };
+        let buttons = self.design.offered_regions()?.iter().map(toggle).collect();
+        self.form.fields.push(FormField::Buttons("Regions".to_owned(), buttons));
+        let named = self.design.named_regions()?;
+        if is_client && !named.is_empty() && !named.iter().any(is_in) {
+            self.add(node, "network", &[("wide", "Distance to regions", Style::Times("", ""))]);
+        }
+        Ok(())
+    }
+
+    fn add_step(&mut self, orchestrator: &str, index: usize, is_only: bool) {
+        let path = format!("nodes.{orchestrator}.steps");
+        let node = &self.design.value["nodes"][orchestrator];
+        let step = &node["steps"][index];
+        let position = index as u32;
+        self.form.step = is_only.then_some(position + 1);
+        if !self.is_editable(&path) {
+            return;
+        }
+        let next = node["steps"].get(index + 1).map(|_| position);
+        let moves = [("Move up", position.checked_sub(1)), ("Move down", next)]
+            .map(|(label, first)| button(label, orchestrator, first.map(Adjustment::SwapSteps)));
+        let label = if is_only { "Order".to_owned() } else { format!("Step {}", index + 1) };
+        self.form.fields.push(FormField::Buttons(label, moves.into()));
+        let mut names = Vec::new();
+        if step.get("call").is_some() {
+            let has_undo = step["compensate"].is_string();
+            let toggle = Some(Adjustment::ToggleUndo(position));
+            let undo = button("Undo if a later step fails", orchestrator, toggle);
+            self.form.fields.push(FormField::Switch(FormButton { is_on: Some(has_undo), ..undo }));
+            names.push(("endpoint", "Action", Style::Name));
+            names.extend(has_undo.then_some(("compensate_endpoint", "Undo action", Style::Name)));
+        } else if node["protocol"].as_str().is_none_or(|protocol| protocol == "saga") {
+            names.push(("compensate", "Undo transaction", Style::Name));
+        }
+        self.add(orchestrator, &format!("{path}.{index}"), &names);
+    }
+
+    /// Adds the entries that exist below `parent`.
+    fn add(&mut self, part: &str, parent: &str, entries: &[Entry<'_>]) {
+        let document = &self.design.original;
+        let listed = parameters(document, document, parent);
+        for entry @ (key, label, _) in entries {
+            let path = format!("{parent}.{key}");
+            let field = match listed.iter().find(|control| control.name == path) {
+                _ if !self.is_editable(&path) => None,
+                // The users of an open loop are rarely set.
+                Some(control) if *key == "users" && control.optional => None,
+                Some(control) => self.field(part, entry, control.clone()),
+                None => {
+                    (*key == STORE_REPLICAS).then(|| stepper(part, (key, label), 1.0, (1.0, 2.0)))
+                }
+            };
+            self.form.fields.extend(field);
+        }
+    }
+
+    fn field(
+        &self,
+        part: &str,
+        &(key, label, style): &Entry<'_>,
+        mut control: ControlState,
+    ) -> Option<FormField> {
+        match (style, &mut control.editor) {
+            (Style::Stepper, Widget::Slider { min, max, magnitude, .. }) => {
+                let is_quorum = key.starts_with("replication.") && key != STORE_REPLICAS;
+                let replicas = self.design.replicas(part).filter(|_| is_quorum);
+                let max = replicas.map_or(*max, |(_, count)| max.min(count.into()));
+                return Some(stepper(part, (key, label), (*magnitude)?, (*min, max)));
+            }
+            (Style::Switch(off, on), editor) => {
+                let is_on =
+                    if *editor == Widget::Part { control.text != off } else { control.text == on };
+                let toggle =
+                    Adjustment::Set(key.to_owned(), if is_on { off } else { on }.to_owned());
+                let switch = FormButton { is_on: Some(is_on), ..button(label, part, Some(toggle)) };
+                return Some(FormField::Switch(switch));
+            }
+            (Style::Slider(from, to), Widget::Slider { min, max, .. }) => {
+                (*min, *max) = (from.clamp(*min, *max), to.clamp(*min, *max));
+            }
+            (Style::Times(prefix, suffix), editor) => {
+                let option = |time| (format!("{prefix}{time}ms{suffix}"), format!("{time} ms"));
+                control.labels = MILLISECONDS.map(option).into();
+                let options = control.labels.iter().map(|(value, _)| value.clone()).collect();
+                *editor = Widget::Choice { options };
+            }
+            (Style::Name, _) => control.labels = vec![("none".to_owned(), String::new())],
+            (Style::Choice, Widget::Choice { .. }) => {}
+            (Style::Stepper | Style::Slider(..) | Style::Choice, _) => return None,
+        }
+        Some(FormField::Control(ControlState {
+            label: label.to_owned(),
+            optional: false,
+            ..control
+        }))
+    }
+}
+
+fn button(label: &str, part: &str, adjustment: Option<Adjustment>) -> FormButton {
+    FormButton { label: label.to_owned(), is_on: None, part: part.to_owned(), adjustment }
+}
+
+fn stepper(
+    part: &str,
+    (key, label): (&str, &str),
+    count: f64,
+    (min, max): (f64, f64),
+) -> FormField {
+    let buttons = [("Decrease", -1, count > min), ("Increase", 1, count < max)].map(
+        |(verb, change, is_possible)| {
+            let adjustment = is_possible.then(|| Adjustment::Count(key.to_owned(), change));
+            button(&format!("{verb} {label}"), part, adjustment)
+        },
+    );
+    FormField::Stepper(label.to_owned(), count as u32, buttons)
+}

@@ -1,0 +1,109 @@
+//! Tests of the popover's forms and their buttons.
+
+use netsplit_model::presets;
+use netsplit_scenario::scenario::Kind;
+
+use super::form::{FormButton, FormField, PartForm};
+use super::*;
+
+/// The blank design after clicks on these entries of the palette.
+fn drawn(kinds: &[&str]) -> Document {
+    let (mut document, mut previous) = (Document::from_value(palette().blank).unwrap(), None);
+    for kind in kinds {
+        let edit = WorkspaceEdit::AddNear { kind: (*kind).to_owned(), previous };
+        Edited { document, new: previous, .. } = edit_in_workspace(&document, &edit).unwrap().0;
+    }
+    document
+}
+
+fn buttons(document: &Document, part: &str) -> Vec<FormButton> {
+    let of_field = |field| match field {
+        FormField::Control(_) => Vec::new(),
+        FormField::Stepper(_, _, buttons) => buttons.into(),
+        FormField::Switch(button) => vec![button],
+        FormField::Buttons(_, buttons) => buttons,
+    };
+    let fields = PartForm::of(document, part).unwrap().fields.into_iter();
+    fields.flat_map(of_field).filter(|button| button.adjustment.is_some()).collect()
+}
+
+fn click(document: &Document, button: FormButton) -> Result<Document, Issues> {
+    let edit = WorkspaceEdit::Adjust { part: button.part, adjustment: button.adjustment.unwrap() };
+    Ok(edit_in_workspace(document, &edit)?.0.document)
+}
+
+fn press(mut document: Document, part: &str, labels: &[&str]) -> Document {
+    for label in labels {
+        let button = buttons(&document, part).into_iter().find(|button| button.label == *label);
+        document = click(&document, button.expect(label)).unwrap();
+    }
+    document
+}
+
+#[test]
+fn every_button_of_every_new_node_and_call_changes_its_form() {
+    let mut failures = Vec::new();
+    for kind in Kind::WORDS {
+        let document = drawn(&[kind]);
+        for (from, to) in DraftDesign::of(&document).unwrap().routes().unwrap() {
+            for part in [format!("{from}->{to}"), to] {
+                for button in buttons(&document, &part) {
+                    let name = format!("{kind}, {part}, {}", button.label);
+                    match click(&document, button) {
+                        Ok(new) => assert_ne!(
+                            PartForm::of(&new, &part),
+                            PartForm::of(&document, &part),
+                            "{name}"
+                        ),
+                        Err(issues) => failures.push(format!("{name}: {issues}")),
+                    }
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+}
+
+#[test]
+fn services_that_follow_a_new_saga_are_its_steps() {
+    let saga = press(
+        drawn(&["orchestrator", "service", "service"]),
+        "service3",
+        &["Move up", "Undo if a later step fails"],
+    );
+    let step = |name| json!({ "call": name, "compensate": name });
+    let steps = json!([step("orchestrator-a"), step("orchestrator-b"), { "call": "service3" }, step("service2")]);
+    assert_eq!(saga.get("nodes.orchestrator.steps"), Some(&steps));
+    assert_eq!(PartForm::of(&saga, "service3").unwrap().step, Some(3));
+}
+
+#[test]
+fn regions_add_replicas_and_fewer_replicas_drop_regions_and_shrink_quorums() {
+    let mut store = press(drawn(&["store"]), "store", &["US", "Europe", "Asia"]);
+    assert_eq!(store.value()["nodes"]["store"]["replication"]["replicas"], 3);
+    assert_eq!(store.value()["network"]["regions"]["eu~asia"], "120ms");
+    store.set("nodes.store.replication.mode", json!("quorum")).unwrap();
+    let store = press(store, "store", &["Increase Read quorum (R)", "Decrease Replicas (N)"]);
+    assert_eq!(store.value()["nodes"]["store"]["replication"]["read"], 2);
+    assert_eq!(store.value()["nodes"]["store"]["zones"], json!(["us/a", "eu/a"]));
+    assert_eq!(store.value()["network"]["regions"], json!({ "us~eu": "40ms" }));
+    assert!(
+        buttons(&store, "store").iter().all(|button| button.label != "Increase Read quorum (R)")
+    );
+}
+
+#[test]
+fn a_challenge_offers_no_locked_setting() {
+    let challenge = presets::find("challenge-region-outage").unwrap().document();
+    assert_eq!(PartForm::of(&challenge, "users").unwrap().fields, []);
+    assert!(
+        buttons(&challenge, "db")
+            .iter()
+            .any(|button| button.label.starts_with("Increase Replicas"))
+    );
+}
+
+#[test]
+fn a_cache_keeps_its_timeout_when_it_gets_a_database() {
+    assert_eq!(drawn(&["cache", "store"]).value()["calls"]["service->cache"]["timeout"], "1s");
+}

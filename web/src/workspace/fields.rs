@@ -1,0 +1,92 @@
+//! Draws the fields of a part's form.
+
+use netsplit_model::scenario::{ControlState, Widget};
+use netsplit_session::internal::{FormButton, FormField, PartForm, Scale, WorkspaceEdit};
+use yew::prelude::*;
+
+use crate::controls::field::Control;
+use crate::controls::part::bare_track;
+use crate::store::{Action, Dispatch, FieldInput};
+use crate::ui::icon::Icon;
+
+pub(super) struct Fields<'a> {
+    pub form: &'a PartForm,
+    /// The part's present key. The click that ends the edit of a name comes before the form has that key.
+    pub part: &'a str,
+    pub entries: &'a [FieldInput],
+    pub dispatch: &'a Dispatch,
+}
+
+impl Fields<'_> {
+    /// Adjacent switches share a row.
+    pub(super) fn draw(&self) -> Html {
+        let is_switch = |field: &FormField| matches!(field, FormField::Switch(_));
+        let row = |row: &[FormField]| match row {
+            [only] if !is_switch(only) => self.field(only),
+            _ => {
+                html! { <div class="switches">{ for row.iter().map(|field| self.field(field)) }</div> }
+            }
+        };
+        // Yew matches a list without keys from its end, so a new field would take the focus from those before it.
+        let rows = self
+            .form
+            .fields
+            .chunk_by(|left, right| is_switch(left) && is_switch(right))
+            .enumerate();
+        rows.map(|(index, fields)| html! { <key={index}>{ row(fields) }</> }).collect()
+    }
+
+    fn field(&self, field: &FormField) -> Html {
+        match field {
+            FormField::Control(control) => self.control(control),
+            FormField::Stepper(label, count, [less, more]) => html! {
+                <div class="stepper" role="group" aria-label={label.clone()}>
+                    <span>{ label }</span>
+                    <div>{ self.button(less, Icon::ZoomOut.draw()) }<b aria-live="polite">{ count }</b>{ self.button(more, Icon::ZoomIn.draw()) }</div>
+                </div>
+            },
+            FormField::Switch(button) => html! {
+                <label>
+                    <button type="button" class="switch" role="switch" aria-checked={button.is_on.map(|is_on| is_on.to_string())} onclick={self.on_click(button)}><span class="knob" /></button>
+                    { &button.label }
+                </label>
+            },
+            FormField::Buttons(label, buttons) => html! {
+                <div class="toggles" role="group" aria-label={label.clone()}>
+                    <span>{ label }</span>{ for buttons.iter().map(|button| self.button(button, button.label.as_str().into())) }
+                </div>
+            },
+        }
+    }
+
+    fn control(&self, control: &ControlState) -> Html {
+        let curve = match control.editor {
+            Widget::Slider { kind, min, max, .. } => {
+                Some((Scale::customary(kind, (min, max)), bare_track()))
+            }
+            _ => None,
+        };
+        html! {
+            <Control control={control.clone()} caption={control.label.clone()} is_compact=true {curve}
+                entry={FieldInput::find(self.entries, &control.name)} dispatch={self.dispatch.clone()} />
+        }
+    }
+
+    /// A button that becomes unavailable keeps the keyboard focus.
+    fn button(&self, button: &FormButton, content: Html) -> Html {
+        html! {
+            <button type="button" aria-label={button.label.clone()} aria-pressed={button.is_on.map(|is_on| is_on.to_string())}
+                aria-disabled={button.adjustment.is_none().then_some("true")} onclick={self.on_click(button)}>{ content }</button>
+        }
+    }
+
+    fn on_click(&self, button: &FormButton) -> Option<Callback<MouseEvent>> {
+        let ends =
+            button.part.split("->").map(|end| if end == self.form.part { self.part } else { end });
+        let edit = WorkspaceEdit::Adjust {
+            part: ends.collect::<Vec<_>>().join("->"),
+            adjustment: button.adjustment.clone()?,
+        };
+        Some(self.dispatch.callback(move |_| Action::WorkspaceEdit(edit.clone())))
+    }
+}
