@@ -4,6 +4,7 @@ pub use crate::editor::adjustment::Adjustment;
 pub use crate::editor::controls::apply_fix;
 pub use crate::editor::form::{FormButton, FormField, PartForm};
 pub use crate::editor::operations::{OperationChoice, operation_choices};
+pub use crate::editor::steps::StepCall;
 pub use crate::editor::workspace_edit::WorkspaceEdit;
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;

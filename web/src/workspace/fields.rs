@@ -1,13 +1,16 @@
 //! Draws the fields of a part's form.
 
 use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{FormButton, FormField, PartForm, Scale, WorkspaceEdit};
+use netsplit_session::internal::{
+    Adjustment, FormButton, FormField, PartForm, Scale, StepCall, WorkspaceEdit,
+};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
 use crate::controls::part::bare_track;
 use crate::store::{Action, Dispatch, FieldInput};
 use crate::ui::icon::Icon;
+use crate::ui::input_value;
 
 pub(super) struct Fields<'a> {
     pub form: &'a PartForm,
@@ -39,6 +42,15 @@ impl Fields<'_> {
     fn field(&self, field: &FormField) -> Html {
         match field {
             FormField::Control(control) => self.control(control),
+            FormField::Endpoint { node, index, call, name } => {
+                let (part, index, call) = (node.clone(), *index, *call);
+                let on_change = self.dispatch.callback(move |name| {
+                    let adjustment = Adjustment::NameEndpoint(index, call, name);
+                    Action::WorkspaceEdit(WorkspaceEdit::Adjust { part: part.clone(), adjustment })
+                });
+                let label = if call == StepCall::Action { "Action" } else { "Undo action" };
+                html! { <NameField {label} name={name.clone()} {on_change} /> }
+            }
             FormField::Stepper(label, count, [less, more]) => html! {
                 <div class="stepper" role="group" aria-label={label.clone()}>
                     <span>{ label }</span>
@@ -89,4 +101,21 @@ impl Fields<'_> {
         };
         Some(self.dispatch.callback(move |_| Action::WorkspaceEdit(edit.clone())))
     }
+}
+
+#[derive(Properties, PartialEq)]
+struct NameFieldProps {
+    label: &'static str,
+    name: String,
+    on_change: Callback<String>,
+}
+
+#[component]
+fn NameField(props: &NameFieldProps) -> Html {
+    let draft = use_state_eq(|| None);
+    use_effect_with((props.name.clone(), draft.setter()), |(_, setter)| setter.set(None));
+    let value = (*draft).clone().unwrap_or_else(|| props.name.clone());
+    let oninput = move |event: InputEvent| draft.set(Some(input_value(&event)));
+    let onchange = props.on_change.reform(|event: Event| input_value(&event));
+    html! { <label class="name-field">{ props.label }<input type="text" placeholder="optional name" autocomplete="off" spellcheck="false" {value} {oninput} {onchange} /></label> }
 }

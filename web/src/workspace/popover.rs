@@ -5,13 +5,15 @@ use netsplit_picture::geometry::Rect;
 use netsplit_scenario::internal::{PartSetting, PartSlider};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
-use web_sys::HtmlSelectElement;
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlElement, HtmlSelectElement};
 use yew::prelude::*;
 
 use super::fields::Fields;
 use super::inline_field::InlineField;
 use super::operations::Operations;
 use super::zones::ZonePicker;
+use crate::browser;
 use crate::controls::parameters::use_entries;
 use crate::controls::part::{self, PartSliders};
 use crate::store::{Action, Dispatch, FieldInput, PopoverAction, Selection, StateHandle};
@@ -134,6 +136,10 @@ impl SelectedPart {
     /// The part stays selected, so that the palette can add a node there.
     fn on_dismiss(&self) -> Callback<Event> {
         self.dispatch.callback(|event: Event| {
+            // A field commits its text when it loses the focus, which must happen before it is removed.
+            if let Some(field) = browser::find(".design-menu [type=text]:focus") {
+                let _ = field.unchecked_ref::<HtmlElement>().blur();
+            }
             if event.type_() == "keydown" && closest_element(&event, "dialog").is_some() {
                 focus_after_render(SELECTED_PART);
             }

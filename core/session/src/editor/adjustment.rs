@@ -3,9 +3,9 @@
 use netsplit_base::params::{Field, Issues};
 use netsplit_scenario::internal::value_at;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::{DraftDesign, edit_error};
+use super::DraftDesign;
+use super::steps::StepCall;
 use crate::session::EditCommand;
 
 /// The key of a store's replica count. An unreplicated store lacks it.
@@ -30,6 +30,8 @@ pub enum Adjustment {
     SwapSteps(u32),
     /// Adds or removes the compensation of an orchestrator's step at this index.
     ToggleUndo(u32),
+    /// Names an endpoint of an orchestrator's step at this index.
+    NameEndpoint(u32, StepCall, String),
 }
 
 /// The scenario path of a node or call.
@@ -52,11 +54,10 @@ impl DraftDesign {
                 self.with_count(part, key, count)?
             }
             Adjustment::ToggleRegion(region) => self.toggle_region(part, region)?,
-            Adjustment::SwapSteps(index) => self.with_steps(part, |steps| {
-                steps.get_mut(*index as usize..)?.get_mut(..2).map(<[Value]>::reverse)
-            })?,
-            Adjustment::ToggleUndo(index) => {
-                self.with_steps(part, |steps| toggle_undo(steps.get_mut(*index as usize)?))?
+            Adjustment::SwapSteps(index) => self.clone().swap_steps(part, *index)?,
+            Adjustment::ToggleUndo(index) => self.clone().toggle_undo(part, *index)?,
+            Adjustment::NameEndpoint(index, call, name) => {
+                self.clone().name_endpoint(part, *index, *call, name)?
             }
         };
         design.validate_and_prune()
@@ -99,27 +100,4 @@ impl DraftDesign {
         }
         Ok(design)
     }
-
-    fn with_steps(
-        &self,
-        node: &str,
-        change: impl FnOnce(&mut [Value]) -> Option<()>,
-    ) -> Result<Self, Issues> {
-        let mut design = self.clone();
-        let steps = design.value["nodes"][node]["steps"].as_array_mut();
-        steps
-            .and_then(|steps| change(steps))
-            .ok_or_else(|| edit_error("this step no longer exists"))?;
-        Ok(design)
-    }
-}
-
-/// A new compensation calls the step's own service.
-fn toggle_undo(step: &mut Value) -> Option<()> {
-    let fields = step.as_object_mut()?;
-    fields.remove("compensate_endpoint");
-    if fields.remove("compensate").is_none_or(|old| old.is_null()) {
-        fields.insert("compensate".to_owned(), fields.get("call")?.clone());
-    }
-    Some(())
 }

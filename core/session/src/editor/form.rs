@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use super::DraftDesign;
 use super::adjustment::{Adjustment, STORE_REPLICAS, part_path};
 use super::regions::{region_label, region_of};
+use super::steps::StepCall;
 use super::zones::zones_of;
 
 /// The fields of a part's popover.
@@ -24,8 +25,19 @@ pub struct PartForm {
 /// One field of a [`PartForm`].
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum FormField {
-    /// A slider, a list or a name.
+    /// A slider or a list.
     Control(ControlState),
+    /// The name of a step's endpoint.
+    Endpoint {
+        /// The orchestrator.
+        node: String,
+        /// The index of the step.
+        index: u32,
+        /// The call that has the endpoint.
+        call: StepCall,
+        /// The name; empty if it has none.
+        name: String,
+    },
     /// A label, a small count, and the buttons that lower and raise it.
     Stepper(String, u32, [FormButton; 2]),
     /// A setting that is on or off.
@@ -54,10 +66,10 @@ enum Style {
     Stepper,
     /// A switch between these values for off and on.
     Switch(&'static str, &'static str),
+    /// A list of the options that the design accepts.
     Choice,
     /// A list of times, each written between this prefix and suffix.
     Times(&'static str, &'static str),
-    Name,
 }
 
 /// The key, label and style of a field. A part gets the fields whose keys it has.
@@ -224,18 +236,36 @@ impl Builder<'_> {
             .map(|(label, first)| button(label, orchestrator, first.map(Adjustment::SwapSteps)));
         let label = if is_only { "Order".to_owned() } else { format!("Step {}", index + 1) };
         self.form.fields.push(FormField::Buttons(label, moves.into()));
-        let mut names = Vec::new();
+
         if step.get("call").is_some() {
             let has_undo = step["compensate"].is_string();
             let toggle = Some(Adjustment::ToggleUndo(position));
             let undo = button("Undo if a later step fails", orchestrator, toggle);
             self.form.fields.push(FormField::Switch(FormButton { is_on: Some(has_undo), ..undo }));
-            names.push(("endpoint", "Action", Style::Name));
-            names.extend(has_undo.then_some(("compensate_endpoint", "Undo action", Style::Name)));
-        } else if node["protocol"].as_str().is_none_or(|protocol| protocol == "saga") {
-            names.push(("compensate", "Undo transaction", Style::Name));
+            for call in [StepCall::Action].into_iter().chain(has_undo.then_some(StepCall::Undo)) {
+                let name = step[call.keys()[1]].as_str().unwrap_or_default().to_owned();
+                self.form.fields.push(FormField::Endpoint {
+                    node: orchestrator.to_owned(),
+                    index: position,
+                    call,
+                    name,
+                });
+            }
+        } else {
+            let key = format!("steps.{index}.compensate");
+            self.add(
+                orchestrator,
+                &part_path(orchestrator),
+                &[(&key, "Undo transaction", Style::Choice)],
+            );
         }
-        self.add(orchestrator, &format!("{path}.{index}"), &names);
+    }
+
+    /// The transactions of the form's node, after the word for none.
+    fn transactions(&self) -> Vec<String> {
+        let declared = self.design.value["nodes"][&self.form.part]["transactions"].as_object();
+        let names = declared.into_iter().flatten().map(|(name, _)| name.as_str());
+        ["none"].into_iter().chain(names).map(str::to_owned).collect()
     }
 
     /// Adds the entries that exist below `parent`.
@@ -287,9 +317,20 @@ impl Builder<'_> {
                 let options = control.labels.iter().map(|(value, _)| value.clone()).collect();
                 *editor = Widget::Choice { options };
             }
-            (Style::Name, _) => control.labels = vec![("none".to_owned(), String::new())],
-            (Style::Choice, Widget::Choice { .. }) => {}
-            (Style::Stepper | Style::Slider(..) | Style::Choice, _) => return None,
+            (Style::Choice, editor) => {
+                let mut options = if let Widget::Choice { options } = editor {
+                    options.clone()
+                } else {
+                    self.transactions()
+                };
+                options.retain(|option| {
+                    self.design
+                        .adjust(part, &Adjustment::Set(key.to_owned(), option.clone()))
+                        .is_ok()
+                });
+                *editor = (options.len() > 1).then_some(Widget::Choice { options })?;
+            }
+            (Style::Stepper | Style::Slider(..), _) => return None,
         }
         Some(FormField::Control(ControlState {
             label: label.to_owned(),

@@ -18,7 +18,7 @@ fn drawn(kinds: &[&str]) -> Document {
 
 fn buttons(document: &Document, part: &str) -> Vec<FormButton> {
     let of_field = |field| match field {
-        FormField::Control(_) => Vec::new(),
+        FormField::Control(_) | FormField::Endpoint { .. } => Vec::new(),
         FormField::Stepper(_, _, buttons) => buttons.into(),
         FormField::Switch(button) => vec![button],
         FormField::Buttons(_, buttons) => buttons,
@@ -106,4 +106,15 @@ fn a_challenge_offers_no_locked_setting() {
 #[test]
 fn a_cache_keeps_its_timeout_when_it_gets_a_database() {
     assert_eq!(drawn(&["cache", "store"]).value()["calls"]["service->cache"]["timeout"], "1s");
+}
+
+#[test]
+fn a_service_gets_a_handler_for_each_endpoint_of_its_step() {
+    let adjustment =
+        adjustment::Adjustment::NameEndpoint(0, steps::StepCall::Action, " book seat".to_owned());
+    let edit = WorkspaceEdit::Adjust { part: "orchestrator".to_owned(), adjustment };
+    let named = edit_in_workspace(&drawn(&["orchestrator"]), &edit).unwrap().0.document;
+    let saga = press(named, "orchestrator-a", &["Undo if a later step fails"; 2]);
+    let handlers = saga.get("nodes.orchestrator-a.handlers").unwrap();
+    assert_eq!([&handlers["book-seat"], &handlers["cancel-book-seat"]], [&handlers["any"]; 2]);
 }

@@ -17,6 +17,7 @@ pub(crate) mod placement;
 mod provenance;
 mod references;
 mod regions;
+pub(crate) mod steps;
 #[cfg(test)]
 mod tests;
 mod wiring;
