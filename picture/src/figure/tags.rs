@@ -28,10 +28,13 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, boxes: &[Rect], along
 fn tag_wires(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, along: WirePoint<'_>) -> bool {
     let mut lines = Path::default();
     let mut spots = Vec::new();
+    let mut other_points = Vec::new();
     let mut is_whole = true;
     for (wire, index) in drawing.wires.iter().zip(0..) {
         let ids = wire.ends.map(|card| drawing.cards[card as usize].id.as_str());
+        let point = |step| along(index, f64::from(step) / f64::from(SEGMENTS));
         if !tag.touches(&ids) {
+            other_points.extend((0..=SEGMENTS).map(point));
             continue;
         }
         is_whole &= tag.covers(&ids);
@@ -39,9 +42,14 @@ fn tag_wires(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, along: WirePoint
         // A short wire has no room between its cards.
         spots.extend([2.5, -2.5, 0.0].map(|ems| along(index, 0.5).shifted(0.0, ems * canvas.em)));
         if !wire.is_cut && wire.label.style != Style::Bad {
-            let point = |step| along(index, f64::from(step) / f64::from(SEGMENTS));
             lines.add_polyline(&(0..=SEGMENTS).map(point).collect::<Vec<_>>());
         }
+    }
+    // A pill on another link would seem to be its value.
+    let is_clear =
+        |spot: &Point| other_points.iter().all(|point| point.distance(*spot) > canvas.em);
+    if spots.iter().any(is_clear) {
+        spots.retain(is_clear);
     }
     canvas.layer = Layer::Wires;
     canvas.stroke(Paint::Line(Style::Active), lines, canvas.em * 0.26);

@@ -235,7 +235,7 @@ fn frames(drawing: &Drawing, cards: &[Rect], em: f64) -> Vec<(usize, Rect)> {
 
 /// A direct curve between the facing sides of two cards, or a detour if that crosses fewer cards.
 pub(super) fn track(cards: &[Rect], ends: [u32; 2], em: f64) -> Track {
-    const SAMPLES: u32 = 16;
+    const SAMPLES: u32 = 24;
     let [from, to] = ends.map(|card| cards[card as usize]);
     let gap_x = (to.x - from.right()).max(from.x - to.right());
     let gap_y = (to.y - from.bottom()).max(from.y - to.bottom());
@@ -263,7 +263,13 @@ pub(super) fn track(cards: &[Rect], ends: [u32; 2], em: f64) -> Track {
         obstacles.iter().copied().filter(move |card| points.iter().any(|point| card.holds(*point)))
     };
     let mut candidates = vec![vec![s_curve(start, end)]];
-    if let Some(blocked) = crossed(&candidates[0]).reduce(Rect::united) {
+    // A detour goes around the cards in the way, or else around all cards between the two.
+    let in_the_way = crossed(&candidates[0]).reduce(Rect::united);
+    let between = obstacles
+        .iter()
+        .copied()
+        .filter(|card| start.x.min(end.x) < card.x && card.right() < start.x.max(end.x));
+    for blocked in in_the_way.into_iter().chain(in_the_way.and(between.reduce(Rect::united))) {
         let sides = if start.x < end.x {
             [blocked.x, blocked.right()]
         } else {

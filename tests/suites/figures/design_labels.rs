@@ -316,4 +316,33 @@ fn a_saga_figure_has_every_step_and_the_replica_that_failed() {
     assert_eq!(nodes, ["saga", "pay", "book", "mail"]);
     let failing = lanes.iter().filter(|lane| lane.bars.iter().any(|bar| bar.label.text == "error"));
     assert!(failing.map(|lane| &lane.id).eq(["book/2"]));
+    let arrows = &drawing::of(&figure).arrows;
+    let committed = lanes
+        .iter()
+        .position(|lane| lane.bars.iter().any(|bar| bar.label.text == "step committed"));
+    assert_eq!(committed, Some(arrows[0].lanes[1] as usize));
+}
+
+#[test]
+fn labels_stay_in_the_clear_among_an_authors_positions() {
+    for seed in (0..28).filter(|seed| seed % 7 < 4) {
+        let (mut document, expected) = labelled_design(seed);
+        let mut dice = Dice::new(seed.into());
+        let plan = experiment::plan(&document).expect("a valid design");
+        let mut positions = json!({});
+        for (node, card) in plan.shape.topology.nodes.iter().zip(draw(&document, 1400.0, &[]).nodes)
+        {
+            positions[&node.name] =
+                json!([card.center().x, card.center().y + 30.0 * dice.uniform()].map(f64::round));
+        }
+        document.set("positions", positions).expect("valid");
+        for width in [680.0, 1400.0] {
+            assert_eq!(
+                label_problems(&draw(&document, width, &[]).scene, &expected),
+                [""; 0],
+                "seed {seed} at {width} px: {}",
+                document.text()
+            );
+        }
+    }
 }

@@ -130,7 +130,8 @@ impl CallLabel<'_> {
                 let is_upright = (to.y - from.y).abs() > (to.x - from.x).abs();
                 let away = WIRE_CLEARANCE * if side == Side::Policies { 1.5 } else { -1.5 };
                 let clear = if is_upright { at.shifted(away, 0.0) } else { at.shifted(0.0, -away) };
-                anchors.extend([(at, is_upright, side), (clear, is_upright, side)]);
+                anchors
+                    .extend([at, clear, at.towards(clear, 2.0)].map(|at| (at, is_upright, side)));
             }
         }
         anchors
@@ -182,13 +183,16 @@ impl CallLabel<'_> {
         canvas: &mut Canvas,
         drawing: &Drawing,
         font: Font,
+        reserved: &[Rect],
         notes: &mut Notes,
     ) {
         let marker =
             notes.add(self.style, &drawing.call_name(self.wire), &label_text(&self.phrases));
         self.phrases = vec![Phrase::new(&marker)];
-        let spot =
-            self.in_slot(font).or_else(|| self.in_free_room(canvas, font)).unwrap_or_else(|| {
+        let spot = self
+            .in_slot(font)
+            .or_else(|| canvas.draw_avoiding(reserved, &|canvas| self.in_free_room(canvas, font)))
+            .unwrap_or_else(|| {
                 let on_wire = |share| {
                     Rect::around(
                         self.track.curve.point_at(share),
@@ -217,11 +221,12 @@ fn state_of(wire: &Wire) -> Label {
     }
 }
 
-/// Writes the policies and the sliders' values of every call.
+/// Writes the policies and the sliders' values of every call. They keep clear of the `spare_rows`, into which cards may grow.
 pub(super) fn draw_labels(
     canvas: &mut Canvas,
     drawing: &Drawing,
     (plan, tracks): (&DesignPlan, &[Vec<Track>]),
+    spare_rows: &[Rect],
     notes: &mut Notes,
 ) {
     let font = plan.density.font();
@@ -248,11 +253,15 @@ pub(super) fn draw_labels(
     netsplit_base::sort::by_key(&mut pending, |label| [label.wire.ends[1], label.wire.ends[0]]);
     let mut pending = pending.into_iter();
     while let Some(label) = pending.next() {
-        let reserved: Vec<_> =
-            pending.as_slice().iter().filter_map(CallLabel::reserved_box).collect();
+        let reserved: Vec<_> = pending
+            .as_slice()
+            .iter()
+            .filter_map(CallLabel::reserved_box)
+            .chain(spare_rows.iter().copied())
+            .collect();
         match canvas.draw_avoiding(&reserved, &|canvas| label.in_free_room(canvas, font)) {
             Some(spot) => label.draw(canvas, drawing, font, &spot),
-            None => label.draw_as_note(canvas, drawing, font, notes),
+            None => label.draw_as_note(canvas, drawing, font, &reserved, notes),
         }
     }
 }

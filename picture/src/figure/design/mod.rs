@@ -32,7 +32,15 @@ pub(super) fn draw(
     places::draw_zone_names(canvas, drawing, placement);
     canvas.taken.extend(&placement.cards);
     let mut notes = Notes::default();
-    calls::draw_labels(canvas, drawing, (plan, &tracks), &mut notes);
+    let growing = placement.cards.iter().zip(&plan.cards).filter(|(_, card)| card.aside.is_none());
+    let spare_rows = growing.map(|(card, _)| card.shifted(0.0, plan.density.spare_height()));
+    calls::draw_labels(
+        canvas,
+        drawing,
+        (plan, &tracks),
+        &spare_rows.collect::<Vec<_>>(),
+        &mut notes,
+    );
     let painters = (0..drawing.cards.len())
         .map(|index| cards::CardPainter::new(drawing, placement, plan, index));
     let bottoms: Vec<_> =

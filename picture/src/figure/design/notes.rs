@@ -32,7 +32,12 @@ impl Notes {
         for note in failure.into_iter().chain(self.0) {
             // A note may be longer than the text that `Font::wrap` accepts.
             let mut lines: Vec<String> = Vec::new();
-            for word in note.text.split_inclusive(' ') {
+            // A number stays with its unit.
+            let mut previous = ' ';
+            let is_break = |letter| {
+                !std::mem::replace(&mut previous, letter).is_ascii_digit() && letter == ' '
+            };
+            for word in note.text.split_inclusive(is_break) {
                 match lines.last_mut() {
                     Some(line)
                         if font.width(&[line, word].concat()) <= room.min(MAX_LINE * font.size) =>

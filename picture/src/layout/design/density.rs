@@ -116,7 +116,7 @@ impl Density {
     }
 
     /// The room below a card for the row of a fault, so that the fault moves no card.
-    pub(super) fn spare_height(self) -> f64 {
+    pub(crate) fn spare_height(self) -> f64 {
         self.row_height() + self.row_gap()
     }
 

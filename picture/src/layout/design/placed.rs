@@ -6,6 +6,7 @@ use super::card::CardContent;
 use super::density::Density;
 use super::inlets::{cell_of, header_port};
 use super::{CallPlan, Draft, layers};
+use crate::curve::straight;
 use crate::geometry::{Point, Rect};
 use crate::layout::grid::BAND_HEADING;
 use crate::layout::{Sheet, Track, free};
@@ -24,20 +25,27 @@ pub(super) fn draft(
     let level =
         Density::ALL[..3].iter().map(|density| layers::draft(drawing, *density, false, room.x));
     let models = sheet.is_canvas.then(|| automatic.clone()).into_iter().chain(level);
-    let mut overlapping = None;
+    let mut fallback: Option<Draft> = None;
     for model in models {
         let is_vertical = model.is_vertical;
         let Some(draft) = moved(model, drawing, sheet, room) else { continue };
         let cards = &draft.cards;
         let is_clear = (0..cards.len())
             .all(|index| cards[..index].iter().all(|other| !other.overlaps(&cards[index])));
-        if is_clear && (sheet.is_canvas || draft.size.x <= room.x) {
+        let fits_width = is_clear && draft.size.x <= room.x;
+        if sheet.is_canvas && is_clear || fits_width && draft.size.y <= room.y {
             return Some(draft);
-        } else if sheet.is_canvas && !is_vertical {
-            overlapping.get_or_insert(draft);
+        }
+        let is_better = if sheet.is_canvas {
+            !is_vertical && fallback.is_none()
+        } else {
+            fits_width && fallback.as_ref().is_none_or(|other| draft.size.y < other.size.y)
+        };
+        if is_better {
+            fallback = Some(draft);
         }
     }
-    overlapping
+    fallback
 }
 
 fn moved(mut draft: Draft, drawing: &Drawing, sheet: &Sheet, room: Point) -> Option<Draft> {
@@ -137,16 +145,32 @@ fn frames(draft: &Draft, drawing: &Drawing) -> Option<Vec<(usize, Rect)>> {
     Some(frames)
 }
 
-/// Cards that stand side by side are joined at their headers.
+/// A wire that leaves the room for a fault below each card. Cards that stand side by side are joined at their headers.
 pub(super) fn track(cards: &[Rect], ends: [u32; 2], density: Density) -> Track {
     let [from, to] = ends.map(|card| cards[card as usize]);
-    let mut boxes = cards.to_vec();
-    let is_level = (from.center().y - to.center().y).abs() < 1.0;
-    if (to.x - from.right()).max(from.x - to.right()) >= 2.0 * density.em() && !is_level {
-        for card in ends {
-            boxes[card as usize].height =
-                cards[card as usize].height.min(2.0 * header_port(density));
-        }
+    let spare = density.spare_height();
+    let gap_x = (to.x - from.right()).max(from.x - to.right());
+    let gap_y = (to.y - from.bottom()).max(from.y - to.bottom());
+    let is_beside = gap_x >= 2.0 * density.em();
+    let has_stub = !is_beside && gap_y - spare > gap_x.max(density.em());
+    let mut boxes: Vec<_> =
+        cards.iter().map(|card| Rect { height: card.height + spare, ..*card }).collect();
+    let meets_header = is_beside && (from.center().y - to.center().y).abs() >= 1.0;
+    for card in ends.into_iter().filter(|_| !has_stub) {
+        let height = cards[card as usize].height;
+        boxes[card as usize].height =
+            if meets_header { height.min(2.0 * header_port(density)) } else { height };
     }
-    free::track(&boxes, ends, density.em())
+    let track = free::track(&boxes, ends, density.em());
+    if !has_stub {
+        return track;
+    }
+    let mut segments: Vec<_> = track.curve.segments().copied().collect();
+    let [start, end] = [0.0, 1.0].map(|share| track.curve.point_at(share));
+    if from.y < to.y {
+        segments.insert(0, straight(start.shifted(0.0, -spare), start));
+    } else {
+        segments.push(straight(end, end.shifted(0.0, -spare)));
+    }
+    Track::new(segments, 1, false)
 }

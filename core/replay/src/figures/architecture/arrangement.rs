@@ -78,6 +78,13 @@ impl Arrangement {
                 }
             }
         }
+        // Within one band, the call of a spanning card would seem to come from that region alone.
+        for (_, passed) in passages.iter().filter(|((caller, _), _)| parts[*caller].extra_bands > 0)
+        {
+            for passage in passed {
+                items[*passage].band = spans::OUTER_BAND;
+            }
+        }
         for passage in items[parts.len()..].iter_mut().filter(|_| zones.len() > 1) {
             let mut column = parts.iter().filter(|part| ranks[part.node] == passage.column);
             let is_unbanded = passage.band == zones.len();

@@ -26,8 +26,33 @@ impl TransactionRecord {
         }
     }
 
+    /// The recording has the steps of a service at its first replica. This moves them to the replica that was called.
+    fn locate_steps(&mut self, plan: &Plan) {
+        for participant in &mut self.participants {
+            let first = *participant;
+            let node = node_of(plan, first);
+            let change = self.changes.iter().find(|change| change.process == first);
+            let call = change.and_then(|change| {
+                self.messages
+                    .iter()
+                    .rfind(|call| node_of(plan, call.to) == node && call.arrives <= change.at)
+            });
+            if let Some(call) = call.filter(|_| plan.shape.peer_routes[usize::from(node)].is_none())
+            {
+                let changes = self.changes.iter_mut().map(|change| &mut change.process);
+                let torn = self.torn.as_mut().map(|(process, _)| process);
+                for process in
+                    changes.chain(torn).chain([participant]).filter(|process| **process == first)
+                {
+                    *process = call.to;
+                }
+            }
+        }
+    }
+
     /// Keeps the lanes of each step together. Its first replica stands in only for a step that the saga never reaches.
     pub(super) fn group_lanes(&mut self, plan: &Plan) {
+        self.locate_steps(plan);
         let mut lanes = self.lane_processes.clone();
         let is_used = |process: u32| {
             self.changes.iter().any(|change| change.process == process)
