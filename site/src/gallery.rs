@@ -1,4 +1,4 @@
-//! The static gallery page: the search, the learning paths, a few animated posters, then a card for every lab.
+//! The static gallery page: the search, a few animated posters, the learning paths, then a card for every lab.
 
 use netsplit_core::presets::{LearningPath, family_title, learning_paths};
 
@@ -16,7 +16,7 @@ const PAGE_INFO: PageInfo<'_> = PageInfo {
 pub(crate) const FEATURED_LABS: [&str; 4] =
     ["metastable-retry", "raft-election", "retry-jitter", "idempotency-keys"];
 
-/// The page: the search, the learning paths, the featured labs, then the labs by family.
+/// The page: the search, the featured labs, the learning paths, then the labs by family.
 pub(crate) fn render_page(labs: &[Lab]) -> String {
     let paths = learning_paths().iter();
     let paths: String =
@@ -30,11 +30,11 @@ pub(crate) fn render_page(labs: &[Lab]) -> String {
     let featured_html: String = featured_labs.map(featured_item).collect();
     let body = format!(
         r#"{search_form}    <div id="content">
+    <ul class="featured">
+{featured_html}    </ul>
     <h2>Learning paths</h2>
     <div class="paths">
 {paths}    </div>
-    <ul class="featured">
-{featured_html}    </ul>
 {sections}    </div>
     <script type="module" src="../progress.js"></script>
     <script type="module" src="../posters.js"></script>
@@ -121,7 +121,7 @@ mod tests {
                 page.contains(&format!("<h2>{}</h2>", family_title(&lab.gallery_entry.family)))
             );
         }
-        let featured = paths.split_once("Learning paths").unwrap().1;
+        let featured = paths.split_once("Learning paths").unwrap().0;
         for lab in labs.iter().filter(|lab| FEATURED_LABS.contains(&&*lab.gallery_entry.id)) {
             assert!(lab.question.ends_with('?') && featured.contains(&escape_html(&lab.question)));
         }

@@ -35,6 +35,8 @@ pub(crate) struct Lab {
     /// The scenario as JSON.
     pub(crate) scenario_json: &'static str,
     pub(crate) question: String,
+    /// The heading of the first page of the introduction.
+    pub(crate) first_heading: Option<String>,
     pub(crate) scenario: Arc<Scenario>,
     /// The statement that the lab opens with.
     pub(crate) opening: String,
@@ -128,6 +130,10 @@ impl Lab {
             scenario_json: preset.text,
             question: question(&preset.document()).to_owned(),
             scenario: scenario.map_err(|issues| format!("{}: {issues}", preset.id))?,
+            first_heading: ResolvedPage::all(&document)
+                .into_iter()
+                .next()
+                .and_then(|page| page.heading),
             opening: opening_text(&document).to_owned(),
             positions: document.positions(),
             still,

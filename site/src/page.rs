@@ -2,7 +2,7 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
-use netsplit_core::internal::session::{INTRODUCTION_HEADLINE, INTRODUCTION_SUFFIX, SUBJECTS};
+use netsplit_core::internal::session::{INTRODUCTION_SUFFIX, SUBJECTS};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
@@ -104,10 +104,7 @@ fn head_metadata(lab: &Lab) -> String {
 
 /// Renders the title and the opening text as they appear in the app's simple view.
 fn intro(lab: &Lab, is_home: bool) -> String {
-    let (title, text) = match lab
-        .introduction_text()
-        .map_or(&*lab.question, |_| INTRODUCTION_HEADLINE)
-    {
+    let (title, text) = match lab.first_heading.as_deref().unwrap_or(&lab.question) {
         "" => (lab.gallery_entry.title.as_str(), introduction_pages(&lab.gallery_entry.claim)[0]),
         question => (lab.gallery_entry.title.split(':').next().unwrap_or_default(), question),
     };

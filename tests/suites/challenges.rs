@@ -55,7 +55,10 @@ fn with_value(document: &Document, path: &str, value: Value) -> Document {
 #[test]
 fn each_subject_of_the_home_page_begins_a_path() {
     for (subject, lab) in SUBJECTS {
-        assert!(learning_paths().iter().any(|path| path.labs[0] == lab), "{subject}");
+        assert!(
+            learning_paths().iter().any(|path| (path.title, path.labs[0]) == (subject, lab)),
+            "{subject}"
+        );
     }
     let labs: Vec<_> = learning_paths().iter().flat_map(|path| path.labs).collect();
     for (index, lab) in labs.iter().enumerate() {

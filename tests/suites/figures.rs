@@ -6,6 +6,7 @@ mod clock;
 mod design_labels;
 mod drawings;
 mod geometry;
+mod marks;
 mod messages;
 mod protocols;
 mod request;

@@ -21,7 +21,9 @@ pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefiniti
 pub use crate::race::numbers::{DOES_NOT_APPLY, is_noticeable, race_metrics};
 pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
 pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
+pub use crate::screen::check_line::Topics;
 pub use crate::screen::cue::story_cue;
+pub use crate::screen::heading::Heading;
 pub use crate::screen::lesson::{Lesson, Step, Venue};
 pub use crate::screen::results::{EarlierRun, Progress, Race, RaceKind, Results};
 pub use crate::screen::statement::{Statement, Words};
@@ -47,9 +49,9 @@ pub use crate::session::moves::{Move, PageSession, Update};
 pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, blueprint, default_controls, default_metrics,
-    heading, is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
-    raised_part_sliders, simple_figure, slider_paths,
+    SUBJECTS, all_controls, blueprint, default_controls, default_metrics, heading, is_immune,
+    is_slider, named_controls, opening_controls, opening_statement, question, raised_part_sliders,
+    simple_figure, slider_paths,
 };
 pub use crate::session::slow_motion::REST_SECONDS;
 pub use crate::session::steps::{StepScene, step_rival};

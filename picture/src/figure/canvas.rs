@@ -40,9 +40,9 @@ pub(crate) enum Paint {
 
 impl Paint {
     fn class(self) -> String {
-        const STYLES: [&str; 12] = [
+        const STYLES: [&str; 13] = [
             "plain", "accent", "good", "busy", "bad", "repeat", "idle", "network", "first",
-            "second", "third", "fourth",
+            "second", "third", "fourth", "busy",
         ];
         let (kind, style) = match self {
             Self::Tint(style) => ("f-tint", style),

@@ -216,6 +216,9 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     if let Some(left) = card.timer {
         symbols::draw_timer(canvas, center, radius + canvas.em * 0.22, left);
     }
+    if disk_note(card).is_some() {
+        draw_disk(canvas, on_circle(center, radius * 1.1, 0.375), radius * 0.3);
+    }
     if let Some(font) = disc.term_font(canvas, card).filter(|_| !card.notes[0].text.is_empty()) {
         let below = (center.shifted(0.0, radius * 0.33), Anchor::Middle);
         canvas.draw_text(font, class, below, 2.0 * radius, &card.notes[0].text);
@@ -223,6 +226,19 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     }
     let font = Font { size: (radius * 0.72).round().max(canvas.em), is_bold: true };
     canvas.draw_text(font, class, (center, Anchor::Middle), 2.0 * radius, &number.to_string());
+}
+
+fn disk_note(card: &Card) -> Option<&Label> {
+    card.notes.get(3).filter(|note| !note.text.is_empty())
+}
+
+/// A stack of three platters.
+fn draw_disk(canvas: &mut Canvas, center: Point, radius: f64) {
+    canvas.draw_circle(Paint::Class("p-ground"), center, radius * 1.35);
+    for level in [-0.66, 0.0, 0.66] {
+        let platter = Rect::around(center.shifted(0.0, radius * level), radius * 1.8, radius * 0.5);
+        canvas.draw_rect(Paint::Solid(Style::Active), platter, radius * 0.25);
+    }
 }
 
 /// A rounded square with a head and shoulders.
@@ -269,6 +285,7 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     }
     let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
     labels.extend(note.or(card.is_cut_off.then_some(&cut_off)));
+    labels.extend(disk_note(card));
     let region = Label { style: Style::Network, text: card.region.clone() };
     labels.extend(Some(&region).filter(|region| !region.text.is_empty()));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;

@@ -105,7 +105,10 @@ pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable
     let pitch = ((area.height - margins) / count).min(em * 3.6);
     let top = area.center().y - f64::midpoint(pitch * count, margins)
         + line_height * f64::from(has_legend);
-    let gutter = em * 3.7;
+    let name_widths = servers.iter().map(|card| canvas.name_font().width(&card.name.text));
+    let name_width = name_widths.fold(0.0, f64::max) + em * 0.5;
+    let has_names = name_width <= area.width * 0.22;
+    let gutter = if has_names { name_width.max(em * 3.7) } else { em * 3.7 };
     let grid = Grid {
         rect: Rect::new(
             area.x + gutter,
@@ -120,7 +123,8 @@ pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable
     for (card, number) in servers.iter().zip(1..) {
         let y = grid.rect.y + f64::from(number - 1) * pitch;
         if pitch >= em {
-            let name = Label { style: card.name.style, text: format!("Log {number}") };
+            let text = if has_names { card.name.text.clone() } else { format!("Log {number}") };
+            let name = Label { style: card.name.style, text };
             canvas.draw_name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
         }
         draw_server_log(canvas, card, &grid, y + pitch / 2.0);
@@ -207,7 +211,7 @@ fn draw_legend(
     let font = canvas.label_font(Style::Plain);
     let em = canvas.em;
     let y = area.center().y;
-    let title = format!("Entries by {}", table.epoch);
+    let title = format!("Logs by {}", table.epoch);
     canvas.draw_text(font, "f-text", (Point::new(area.x, y), Anchor::Start), area.width, &title);
     if let Some((index, copies)) = table.marked.as_ref().filter(|_| !has_footer) {
         let end = Point::new(area.right(), y);

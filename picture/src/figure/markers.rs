@@ -45,7 +45,7 @@ impl<'a> Marker<'a> {
 }
 
 fn ring_scale(token: &Token) -> f64 {
-    if token.timer.is_some() { TIMER_SCALE } else { 1.0 }
+    if token.timer.is_some() || token.is_followed { TIMER_SCALE } else { 1.0 }
 }
 
 /// The tokens in the order in which they get room: the followed request, the failures, and then the others.
@@ -89,6 +89,8 @@ pub(super) fn draw(canvas: &mut Canvas, markers: &[Marker<'_>]) {
         }
         if let Some(left) = token.timer.filter(|_| is_detailed) {
             symbols::draw_timer(canvas, center, radius * TIMER_SCALE, left);
+        } else if token.is_followed {
+            canvas.draw_circle(Paint::Line(style), center, radius * TIMER_SCALE);
         }
     }
 }
@@ -100,16 +102,14 @@ pub(super) fn draw_labels(canvas: &mut Canvas, markers: &[Marker<'_>]) {
     canvas.taken.extend(markers.iter().map(Marker::bounds));
     let mut handled = vec![""];
     for marker in markers {
-        let Token { label, serial, is_followed, .. } = marker.token;
+        let Token { label, is_followed, .. } = marker.token;
         let has_same_label = |other: &&Marker<'_>| other.token.label.text == label.text;
         let mut write = |label: &Label, owners: &[&Marker<'_>]| {
             canvas.place_label_over_lines(None, &mut |canvas| {
                 owners.iter().any(|owner| canvas.try_label_beside(label, owner.bounds(), &SIDES))
             })
         };
-        if *is_followed
-            && write(&Label { text: format!("#{serial} {}", label.text), ..*label }, &[marker])
-        {
+        if *is_followed && !label.text.is_empty() && write(label, &[marker]) {
             handled.push(&label.text);
         } else if !handled.contains(&label.text.as_str()) {
             handled.push(&label.text);

@@ -17,7 +17,7 @@ pub(super) const SIDES: [(f64, f64); 8] = [
     (1.0, 1.0),
 ];
 
-/// A disc with the symbol of its style: a tick, a cross, a clock or a dash.
+/// A disc with the symbol of its style: a tick, a cross, a clock, a dash or a tilde.
 pub(crate) fn draw_status_disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
     canvas.draw_circle(Paint::Solid(style), center, radius);
     let at = |x: f64, y: f64| center.shifted(x * radius, y * radius);
@@ -26,6 +26,9 @@ pub(crate) fn draw_status_disc(canvas: &mut Canvas, style: Style, center: Point,
         Style::Good => path.add_polyline(&[at(-0.42, 0.04), at(-0.12, 0.34), at(0.44, -0.3)]),
         Style::Bad => path.add_cross(center, radius * 0.34),
         Style::Waiting => path.add_polyline(&[at(0.0, -0.52), at(0.0, 0.06), at(0.38, 0.28)]),
+        Style::Degraded => {
+            path.add_polyline(&[at(-0.5, 0.14), at(-0.2, -0.18), at(0.2, 0.18), at(0.5, -0.14)]);
+        }
         Style::Idle => path.add_polyline(&[at(-0.4, 0.0), at(0.4, 0.0)]),
         _ => {}
     }

@@ -54,7 +54,7 @@ impl Font {
 
 /// The CSS class that colours a text.
 pub(crate) fn color_class(style: Style) -> &'static str {
-    const CLASSES: [&str; 12] = [
+    const CLASSES: [&str; 13] = [
         "f-text",
         "f-text-accent",
         "f-text-good",
@@ -67,6 +67,7 @@ pub(crate) fn color_class(style: Style) -> &'static str {
         "f-text-network",
         "f-text-third",
         "f-text",
+        "f-text-busy",
     ];
     CLASSES[style as usize]
 }

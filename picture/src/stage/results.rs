@@ -5,7 +5,7 @@ use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::is_lab;
-use netsplit_session::internal::{Check, DOES_NOT_APPLY, OperationResult, checks};
+use netsplit_session::internal::{Check, DOES_NOT_APPLY, OperationResult, Topics, checks};
 
 use super::band::{Band, Font, Line};
 use super::panel::Panel;
@@ -66,7 +66,7 @@ impl Badge {
     }
 
     /// `None` for a run without checks.
-    pub(super) fn outcome(panel: &Panel, topics: &[String]) -> Option<Self> {
+    pub(super) fn outcome(panel: &Panel, topics: &Topics) -> Option<Self> {
         let checks = checks(&panel.run.summary, &panel.caveats);
         let worst = Check::worst(checks.iter().collect(), topics, &panel.run.summary);
         let (tone, text) = worst

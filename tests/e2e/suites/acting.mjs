@@ -96,9 +96,9 @@ export const tests = {
     const reader = new Reader(await world.open("?lab=raft-election&intro=0", PAUSED));
     await afterRun(reader.page, () => reader.click(button(reader.page, "Clear faults")));
     await reader.seek(2);
-    await reader.act("Database 5", "Database 4");
+    await reader.act("Server 5", "Server 4");
     await reader.seek(5);
-    await reader.shares(world, /2 replicas act as leader.*Database 5 reaches 2 of 5/);
+    await reader.shares(world, /2 replicas act as leader.*Server 5 reaches 2 of 5/);
   },
 
   "a stale read": async (world) => {
@@ -217,7 +217,7 @@ export const tests = {
     const { figure, menu } = new Reader(page);
     const server = figure.locator('[data-part="db/3"]');
     const place = await server.boundingBox();
-    for (const [name, spans] of Object.entries({ "Database 1": 2, Heal: 1 })) {
+    for (const [name, spans] of Object.entries({ "Server 1": 2, Heal: 1 })) {
       await server.tap();
       await afterRun(page, () => menu.getByRole("button", { name }).tap());
       assert.equal(await page.locator(".c-span").count(), spans);

@@ -26,6 +26,14 @@ async function enter(page, name, value) {
 
 /** @type {Record<string, (world: import("../harness.mjs").World) => Promise<void>>} */
 export const tests = {
+  "a phone keeps the goals in sight beside the last slider": async (world) => {
+    const page = await world.open("?lab=challenge-retry-storm", { viewport: { width: 390, height: 640 } });
+    const goals = page.getByRole("list", { name: "Goals" });
+    await goals.waitFor();
+    await page.locator(".c-controls input[type=range]").last().scrollIntoViewIfNeeded();
+    assert.equal((await goals.boundingBox())?.y, 0);
+  },
+
   "a challenge is found, solved, remembered and graded again from its link": async (world) => {
     const page = await world.open();
     await openGallery(page);

@@ -162,7 +162,7 @@ export const tests = {
   "a text gives way outside its loop, and a button leads back": async (world) => {
     const page = await world.open("?lab=outbox&intro=0&t=3s");
     await page.locator(".because.is-headline").waitFor();
-    assert.equal(await page.locator(".step-text").innerText(), "What happens at this moment?");
+    assert.equal(await page.locator(".step-text").innerText(), await page.locator("#app h1").textContent());
     await button(page, /^Back to the example/).click();
     await page.locator(".because.is-answer").waitFor();
   },

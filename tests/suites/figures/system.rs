@@ -284,7 +284,7 @@ fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
     };
     assert_eq!(
         [names("event published"), names("down"), names("paused")],
-        [vec!["Events"], vec!["Events"], vec![]]
+        [vec!["Broker"], vec!["Broker"], vec![]]
     );
 }
 

@@ -420,8 +420,16 @@ fn a_still_shows_an_inconsistent_order_on_any_seed() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_stale_or_timed_out_request_has_no_green_mark() {
-    for (lab, number, outcome) in [("caching", 1, "stale"), ("paxos", 3, "timed out")] {
-        let still = Screen::of_lab(lab, number).still_frame;
+    let mut paxos = presets::find("paxos").unwrap().document();
+    paxos.set("nodes.db.replication.backoff", json!("500ms")).unwrap();
+    let brief = FindingOptions {
+        step: Some(2),
+        figure: Some("request".to_owned()),
+        ..FindingOptions::default()
+    };
+    let timed_out = Screen::with_brief(&mut Finder::default(), &paxos, None, &brief);
+    for (screen, outcome) in [(Screen::of_lab("caching", 1), "stale"), (timed_out, "timed out")] {
+        let still = screen.still_frame;
         let labels: Vec<_> = still.lanes[0].bars.iter().map(|bar| &bar.label).collect();
         assert!(labels.iter().any(|label| label.text == outcome), "{labels:?}");
         assert!(labels.iter().all(|label| label.style != Style::Good), "{labels:?}");

@@ -133,6 +133,7 @@ fn lab_listing(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> 
     };
     html! {
         <>
+            <ul class="g-featured">{ for index.featured.iter().map(|lab| featured_lab(lab, &props.dispatch)) }</ul>
             <section class="family">
                 <h3>{ "Learning paths" }</h3>
                 <div class="g-paths">{ for learning_paths().iter().map(|path| learning_path(path, all_labs, props)) }</div>
@@ -143,7 +144,6 @@ fn lab_listing(index: &loading::LabIndex, query: &str, props: &GalleryProps) -> 
                     <li key={*id}><a href={format!("?lab={id}")} onclick={open_lab_on_click(id, &props.dispatch)}>{ *question }</a></li>
                 }) }</ul>
             </details>
-            <ul class="g-featured">{ for index.featured.iter().map(|lab| featured_lab(lab, &props.dispatch)) }</ul>
             { for families.into_iter().map(family) }
         </>
     }

@@ -1,11 +1,8 @@
 //! The step card: one short text at a time, with Back and Next.
 
-use netsplit_model::scenario::{StepTarget, Widget};
+use netsplit_model::scenario::StepTarget;
 use netsplit_picture::internal::colored_names;
-use netsplit_session::internal::{
-    INTRODUCTION_HEADLINE, Statement, all_controls, question, raised_part_sliders, scripted_faults,
-    step_settings,
-};
+use netsplit_session::internal::{Heading, Statement, question, step_settings};
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
@@ -125,55 +122,25 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     }
 }
 
-fn changed_controls(state: &State) -> Vec<&netsplit_model::scenario::ControlState> {
-    let mut controls = [all_controls(state.design()), raised_part_sliders(state.design())].concat();
-    controls.retain(|control| control.is_changed());
-    controls
-}
-
-/// True if the current run is not the run that the scenario's question asks about.
-fn is_question_outdated(state: &State) -> bool {
-    let settings = &state.settings;
-    let has_changed_control = || !changed_controls(state).is_empty();
-    // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
-    // another run even though no control differs, because the sender's change is part of that scenario.
-    !settings.has_step_settings()
-        && (settings.lesson_position().prepared.is_none() || has_changed_control())
-        || settings.lab().is_none() && state.view.shows_change()
-}
-
-/// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise.
+/// Draws the screen's heading, given the scenario's question.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
-    if state.settings.page().is_some() {
-        let acted = state.action_label().map(|label| format!("{label}. What happens?"));
-        return replaced(question, acted.as_deref().unwrap_or(INTRODUCTION_HEADLINE));
+    match &state.screen.heading {
+        Heading::Question => question,
+        Heading::Page(heading) => replaced(question, heading),
+        Heading::Fault => replaced(question, &state.action_label().unwrap_or_default()),
+        // An embed's header has the title.
+        Heading::Title if state.view.is_embed => replaced(question, ""),
+        Heading::Title => replaced(question, &fitting_title(state)),
     }
-    if state.screen.is_elsewhere && state.place().is_described_run() {
-        return replaced(question, "What happens at this moment?");
+}
+
+/// The title, without the part after its colon if it would need more room than the question.
+fn fitting_title(state: &State) -> String {
+    let mut title = state.heading();
+    if let Some(colon) = title.find(':').filter(|_| title.len() > question(state.design()).len()) {
+        title.truncate(colon);
     }
-    if !is_question_outdated(state) {
-        return question;
-    }
-    let settings = &state.settings;
-    let [faults, original_faults] =
-        [state.design(), settings.original()].map(|design| scripted_faults(design));
-    let replacement = match changed_controls(state)[..] {
-        _ if state.race.is_active() => "What does each design win?".to_owned(),
-        [control] if faults == original_faults => {
-            let value = match (&control.editor, control.text.as_str()) {
-                (Widget::Flag, "true") => "on",
-                (Widget::Flag, _) => "off",
-                (_, text) => control.label_of(text),
-            };
-            format!("{}: {value}. What happens?", control.label)
-        }
-        // The numbers may answer a later drag, so a fault is named only if it is the only change.
-        ref controls => match state.action_label().filter(|_| controls.is_empty()) {
-            Some(label) => format!("{label}. What happens?"),
-            None => "What happens with these settings?".to_owned(),
-        },
-    };
-    replaced(question, &replacement)
+    title
 }
 
 /// The replaced question still takes up its space, so the layout does not shift during a drag.
@@ -231,24 +198,20 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
 fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
     let label = "Answer";
     let position = state.settings.lesson_position();
-    let is_generated_question =
-        state.settings.step_index().is_none() && is_question_outdated(state);
+    let is_outdated =
+        state.settings.step_index().is_none() && state.place().is_question_outdated(&state.view);
     let is_answer = state.screen.subject.is_written() && position.step.step_index().is_some();
     let is_stated = is_answer
         && !matches!(state.screen.statement, Statement::Headline(_))
         && !hides_statement();
     let place = state.place();
-    if place.is_described_run()
-        && place.step == position.step
-        && !is_stated
-        && !is_generated_question
-    {
+    if place.is_described_run() && place.step == position.step && !is_stated && !is_outdated {
         // The answer is a sibling of `details`, not a child, so that it can fill its own row.
         return html! { <><details><summary>{ label }</summary></details><p class="answer">{ answer_text(answer, glossary) }</p></> };
     }
     let is_untouched =
         position.prepared.as_ref().is_some_and(|prepared| **prepared == **state.design());
-    let is_hidden = is_stated || is_untouched || is_generated_question;
+    let is_hidden = is_stated || is_untouched || is_outdated;
     let step = position.step;
     let seed = state.lesson.story_seed();
     let dispatch = state.dispatcher();

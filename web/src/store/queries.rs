@@ -129,9 +129,11 @@ impl State {
     /// The setting that a click on the target applies, if entering the whole step would discard the reader's sliders.
     pub(crate) fn clicked_setting(&self) -> Option<(String, String)> {
         let place = self.place();
-        place.has_moved_part_slider().then(|| match target_setting(place.described, place.step) {
-            Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
-            None => ("faults.0.enabled".to_owned(), "true".to_owned()),
+        (place.has_moved_part_slider() && place.page().is_none()).then(|| {
+            match target_setting(place.described, place.step) {
+                Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
+                None => ("faults.0.enabled".to_owned(), "true".to_owned()),
+            }
         })
     }
 

@@ -142,7 +142,7 @@ impl State {
             Action::WorkspaceEdit(edit) => enqueue(PendingChange::Workspace(edit)),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
-            Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
+            Action::Step(step) => self.perform_step(step),
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Introduce(n) => enqueue(PendingChange::Step(self.settings.page_or_question(n))),
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
@@ -309,6 +309,15 @@ impl State {
             PlaybackMessage::Fault((cursor, drawn_request), reference),
             EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
         ]
+    }
+
+    /// Makes the change that a step asks for. A page's crash is the reader's own fault, because no text describes its run.
+    fn perform_step(&self, step: super::Step) -> Effects {
+        let place = self.place();
+        match place.pending_crash().filter(|_| place.step == step) {
+            Some((fault, at)) => self.intervene(Intervention::start_fault(fault, at)),
+            None => effects![EditsMessage::Enqueue(PendingChange::go_to_step(step, self.design()))],
+        }
     }
 
     fn step_to_message(&self, forward: bool) -> Effects {

@@ -37,7 +37,7 @@ const PATHS: [LearningPath; 5] = [
         ],
     },
     LearningPath {
-        title: "Replication",
+        title: "Quorums",
         labs: &["quorum", "leader-follower", "cap", "multi-leader", "vector-clocks"],
         challenges: &[
             ("challenge-lost-writes", "Fail over without losing writes"),

@@ -146,7 +146,7 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
         assert_eq!(leaders_at(&run, 11.0).len(), 1, "seed {seed}");
         let label = &run.summary.faults[0].label;
         assert!(
-            label.starts_with(&format!("Database {} (leader), Database ", old_leader + 1)),
+            label.starts_with(&format!("Server {} (leader), Server ", old_leader + 1)),
             "{label}"
         );
     }

@@ -45,6 +45,8 @@ pub enum Style {
     SecondCallee,
     ThirdCallee,
     FourthCallee,
+    /// A fallback response: no error, but no full success either.
+    Degraded,
 }
 
 impl From<Tone> for Style {
@@ -100,7 +102,7 @@ pub struct Drawing {
     pub is_dense: bool,
     /// True if the cards are a cluster, which stands in a circle: first its servers, then its clients, which have no rows.
     ///
-    /// A server has one row, its log, and three notes: its term, a note on its role and a note on its log.
+    /// A server has one row, its log, and four notes: on its term, its role, its log and its disk.
     pub is_cluster: bool,
     /// Set if the cards and wires state a design, with one card per node. Otherwise they show the inside of a mechanism.
     #[serde(default)]
@@ -359,7 +361,7 @@ pub enum Stop {
 pub struct Token {
     /// Identifies the token among those of a drawing.
     pub serial: u32,
-    /// True for the request that the figure follows. Its label starts with its serial number.
+    /// True for the request that the figure follows. It has a ring.
     pub is_followed: bool,
     pub is_on_wire: bool,
     /// The index of the wire or card that the token is on.

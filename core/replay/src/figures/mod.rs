@@ -17,6 +17,7 @@ pub(crate) mod example;
 mod harmless;
 mod history;
 pub mod log;
+mod marks;
 mod message;
 pub(crate) mod opening;
 pub mod queue;

@@ -127,7 +127,9 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
             || drawing.is_cluster
             || !drawing.cards.iter().any(has_status)
     });
-    let tags = Tag::all(sliders, &moment.plan.shape.topology);
+    let mut tags = Tag::all(sliders, &moment.plan.shape.topology);
+    let slider_count = tags.len();
+    super::marks::add(moment, drawing, &mut tags);
     if tags.is_empty() || drawing.cards.is_empty() {
         return add_to_lanes(tags, &moment.plan.shape.topology, drawing);
     }
@@ -147,7 +149,7 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     };
     for wire in drawing.wires.iter_mut().filter(|wire| states_link(wire)) {
         let ids = wire.ends.map(|card| drawing.cards[card as usize].id.as_str());
-        if !has_other_cause && tags.iter().any(|tag| tag.affects_wire(&ids)) {
+        if !has_other_cause && tags[..slider_count].iter().any(|tag| tag.affects_wire(&ids)) {
             wire.label.text.clear();
         }
     }

@@ -212,7 +212,13 @@ impl<'a> ClipTiming<'a> {
                 timing.latest_end.min(next_event_time - (next_event_time - start) / 1e3);
         }
         if let Some((at, drawn)) = brief.subject.fault() {
-            let start = (at - timing.playback_second() / 2.0).max(0.0);
+            // An introduction has just shown the healthy system.
+            let lead_in = if brief.page.is_some() && drawn.is_none() {
+                0.0
+            } else {
+                timing.playback_second() / 2.0
+            };
+            let start = (at - lead_in).max(0.0);
             (timing.moment, timing.is_stated) = (at, true);
             let later_starts = design.fault_starts.iter().copied().filter(|start| *start > at);
             timing.next_fault = later_starts.fold(f64::INFINITY, f64::min);

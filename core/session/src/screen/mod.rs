@@ -7,8 +7,12 @@
 //! | `results` | holds what the runs have produced |
 //! | `cue` | finds the story's cue at an instant |
 //! | `statement` | words the statement |
+//! | `heading` | chooses the heading |
+//! | `check_line` | sums up the checks |
 
+pub(crate) mod check_line;
 pub(crate) mod cue;
+pub(crate) mod heading;
 pub(crate) mod lesson;
 pub(crate) mod results;
 pub(crate) mod statement;
@@ -29,6 +33,8 @@ use crate::session::Design;
 use crate::session::checks::{Check, checks};
 use crate::session::design::is_lab_design;
 use crate::session::simple_view::default_metrics;
+use check_line::Topics;
+use heading::Heading;
 pub(crate) use lesson::{Lesson, Step, Venue};
 use results::{Progress, Race, RaceKind, Results};
 use statement::{Statement, Words, measured_words};
@@ -43,6 +49,8 @@ pub const NO_RESULT: &str =
 pub struct Screen {
     /// What it is about.
     pub subject: Subject,
+    /// The text above the results.
+    pub heading: Heading,
     /// The text above the figure.
     pub statement: Statement,
     /// An example of the harm that the statement speaks of, if the figure lacks it.
@@ -51,8 +59,8 @@ pub struct Screen {
     pub numbers: Vec<String>,
     /// The operation whose result takes the place of the numbers.
     pub operation: Option<OperationResult>,
-    /// The ids of the metrics and verdicts that the step's answer is about. Their failures are named first.
-    pub topics: Vec<String>,
+    /// The checks that the outcome line names.
+    pub topics: Topics,
     /// The id or family of the figure.
     pub figure: String,
     /// Which of the figure's callouts are drawn.
@@ -130,6 +138,7 @@ impl Screen {
             topic = None;
         }
         let topics = if is_about_answer { lesson.topics() } else { Vec::new() };
+        let numbers = numbers(view, lesson, results, (&topics, topic));
         let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
         Self {
             callout: match (&statement, topic.and_then(|topic| topic.cause.clone())) {
@@ -145,12 +154,13 @@ impl Screen {
                 .and_then(|finding| {
                     finding.harm_example.filter(|offer| Some(*offer) != subject.example())
                 }),
-            numbers: numbers(view, lesson, results, (&topics, topic)),
+            heading: Heading::of(view, lesson, is_elsewhere),
+            topics: Topics::new(view, lesson, topics, &numbers),
+            numbers,
             operation: topic.and_then(|topic| topic.operation.clone()),
             figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
             subject,
             statement,
-            topics,
             is_elsewhere,
         }
     }

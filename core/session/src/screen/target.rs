@@ -2,7 +2,7 @@
 
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget, read_json};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{Lesson, Step};
 use crate::session::simple_view::raised_part_sliders;
@@ -94,7 +94,7 @@ impl Lesson<'_> {
     fn target(&self) -> Option<Target> {
         match self.step {
             Step::Try(_) => Some(target_setting(self.described, self.step)?.1),
-            Step::Page(_) => None,
+            Step::Page(_) => self.page()?.crash.clone().map(Target::Part),
             Step::Introduction(_) => {
                 let faults = self.prepared.map(|_| scripted_faults(self.described))?;
                 Some(Target::Part(faults.first()?["target"].as_str()?.to_owned()))
@@ -120,11 +120,20 @@ impl Lesson<'_> {
     /// The target, until the reader has made that change.
     pub fn pending_target(&self) -> Option<Target> {
         self.target().filter(|target| match target {
+            Target::Part(_) if self.page().is_some() => {
+                scripted_faults(self.described) == scripted_faults(self.design)
+            }
             Target::Part(_) if self.has_moved_part_slider() => {
                 self.prepared.map(scripted_faults) == Some(scripted_faults(self.design))
             }
             _ => !self.agrees_on(target, self.described),
         })
+    }
+
+    /// The fault that a page of the introduction still asks for, as JSON, and its time: that of the page's still frame.
+    pub fn pending_crash(&self) -> Option<(String, f64)> {
+        let page = self.page().filter(|_| self.pending_target().is_some())?;
+        Some((json!({ "fault": "crash", "target": page.crash }).to_string(), page.clip.still))
     }
 
     /// True until the reader has changed the target of a prepared step.

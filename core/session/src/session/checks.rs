@@ -6,6 +6,8 @@ use netsplit_base::summary::{CheckOutcome, Evidence, Metric, Summary, Verdict};
 use netsplit_scenario::internal::cause::Harm;
 use netsplit_scenario::internal::is_accounting;
 
+use crate::screen::check_line::Topics;
+
 /// The number of characters that a line of failed checks has room for.
 const MAX_HEADLINE_LENGTH: usize = 44;
 
@@ -82,19 +84,18 @@ impl Check<'_> {
     /// The worst of the checks that are no plain pass, and the outcome line. A failure among the `topics` is named first.
     pub fn worst<'c>(
         mut checks: Vec<&'c Self>,
-        topics: &[String],
+        topics: &Topics,
         summary: &Summary,
     ) -> Option<(&'c Self, String)> {
         sort::by_key(&mut checks, |check| {
             let ids = [Some(check.subject()), Harm::metric_of_verdict(check.subject())];
-            topics.iter().all(|id| !ids.contains(&Some(id)))
+            topics.of_answer.iter().all(|id| !ids.contains(&Some(id)))
         });
         let find_outcome = |holds| checks.iter().find(|check| check.holds == holds);
         let worst = find_outcome(CheckOutcome::No)
             .or_else(|| find_outcome(CheckOutcome::Undecided))
             .or_else(|| checks.iter().find(|check| !check.is_plain_pass()))?;
-        let headline = Self::failure_headline(&checks, summary);
-        Some((worst, headline.unwrap_or_else(|| format!("{}: {}", worst.name, worst.outcome()))))
+        Some((worst, topics.check_line(&checks, worst, summary)))
     }
 
     /// True if the check has failed, and it bounds the metric or the metric counts its violations.

@@ -19,6 +19,10 @@ const SETTING_KEYS: [&str; 7] =
 /// A page of an introduction.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Page {
+    /// The heading, unless it is the lab's title.
+    pub heading: Option<String>,
+    /// The name of the process that the caption asks the reader to crash.
+    pub crash: Option<String>,
     /// The caption.
     pub text: String,
     /// The loop, until the page's finding is known.
@@ -55,8 +59,8 @@ pub(super) fn pages_of(lab: &Document, original: &Arc<Design>) -> Result<Vec<Pag
                 Design::of(&document, &document)?
             }
         };
-        let ResolvedPage { figure, controls, tiles, .. } = page.clone();
-        pages.push(Page { text, clip, design, figure, controls, tiles });
+        let ResolvedPage { heading, crash, figure, controls, tiles, .. } = page.clone();
+        pages.push(Page { heading, crash, text, clip, design, figure, controls, tiles });
     }
     Ok(pages)
 }

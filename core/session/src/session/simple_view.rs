@@ -13,10 +13,7 @@ const DEFAULT_CONTROL_COUNT: usize = 3;
 
 const DEFAULT_METRIC_COUNT: usize = 2;
 
-/// The headline above every page of an introduction.
-pub const INTRODUCTION_HEADLINE: &str = "First, see how it works.";
-
-/// The subjects that the home page links to, each with the id of its lab.
+/// The learning paths that the home page links to, each with the id of its first lab.
 pub const SUBJECTS: [(&str, &str); 4] = [
     ("Consensus", "raft-election"),
     ("Quorums", "quorum"),

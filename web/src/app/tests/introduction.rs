@@ -6,7 +6,7 @@ use netsplit_session::internal::{coarse_scale, is_slider};
 
 use super::*;
 use crate::store::Environment;
-use netsplit_session::internal::Target;
+use netsplit_session::internal::{Check, Heading, Target, checks};
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, ""))).process_requests()
@@ -206,5 +206,52 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
             netsplit_model::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
         let opened = OpenedLink::of(&Link::to(document.unwrap())).unwrap();
         assert_eq!(State::start(&opened, Environment::default()).heading(), heading);
+    }
+}
+
+#[test]
+fn every_page_has_its_own_heading_and_names_the_server_to_click() {
+    for preset in presets::all() {
+        let pages = netsplit_scenario::internal::ResolvedPage::all(&preset.document());
+        for (index, page) in pages.iter().enumerate() {
+            let is_new = pages[..index].iter().all(|earlier| earlier.heading != page.heading);
+            assert!(page.heading.is_some() && is_new, "{} {index}", preset.id);
+            assert_eq!(
+                page.crash.is_some(),
+                page.text.to_lowercase().contains("click"),
+                "{}",
+                page.text
+            );
+        }
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_click_crashes_the_server_of_a_page_and_playback_starts_there() {
+    for preset in presets::all() {
+        let pages = netsplit_scenario::internal::ResolvedPage::all(&preset.document());
+        let Some(server) = pages.last().and_then(|page| page.crash.clone()) else { continue };
+        let opened = visit(&format!("lab={}&intro={}", preset.id, pages.len()));
+        assert_eq!(opened.pending_target(), Some(Target::Part(server)));
+        let step = opened.place().step;
+        let clicked = settle(opened.after(Action::Step(step)));
+        assert_eq!((clicked.pending_target(), &clicked.screen.heading), (None, &Heading::Fault));
+        let crash = clicked.runs.summary().unwrap().faults.last().unwrap();
+        assert!((clicked.playback.cursor() - crash.from).abs() < 1e-3, "{}", preset.id);
+        assert!(settle(clicked.after(Action::Undo)).pending_target().is_some());
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_check_is_named_from_the_step_that_explains_it() {
+    for (step, is_named) in [(1, false), (2, true), (3, true)] {
+        let state = visit(&format!("lab=outbox&in-step={step}"));
+        let summary = state.runs.summary().unwrap();
+        let all = checks(summary, &[]);
+        let check = all.iter().find(|check| check.subject() == "rows-and-events").unwrap();
+        let (_, line) = Check::worst(vec![check], &state.screen.topics, summary).unwrap();
+        assert_eq!(line.contains(&check.name), is_named, "{line}");
     }
 }

@@ -281,6 +281,7 @@ impl Playback {
         page: Option<Clip>,
         context: &mut PlaybackContext<'_>,
     ) -> Effects {
+        let is_at_still = self.completes_opening(step) && context.runs.summary().is_some();
         self.clip =
             page.map_or_else(|| self.initial_clip(step, context.design, context.view), Shared::new);
         if context.runs.summary().is_some() {
@@ -289,7 +290,11 @@ impl Playback {
         }
         (self.step, self.loop_state) = (step, LoopState::Provisional);
         (self.is_playing, context.view.at) = (context.layout.autoplays(), None);
-        self.return_to_loop(context)
+        let mut effects = self.return_to_loop(context);
+        if self.is_playing && is_at_still {
+            effects.extend(self.seek(self.clip.still, context));
+        }
+        effects
     }
 
     /// A link's time, example or fault takes precedence over the page's.
@@ -454,7 +459,12 @@ impl Playback {
         layout: &Layout,
     ) -> f64 {
         let clip = self.initial_clip(step, design, view);
-        if layout.autoplays() { clip.range.0 } else { clip.still }
+        if layout.autoplays() && !self.completes_opening(step) { clip.range.0 } else { clip.still }
+    }
+
+    /// True if entering `step` starts the home page's crash. The numbers show it at once, so the figure skips the loop's healthy start.
+    fn completes_opening(&self, step: Step) -> bool {
+        step == self.step && step == Step::Introduction(0)
     }
 
     /// The initial loop of a step. The current loop is kept when the reader makes the change that the step asks for.

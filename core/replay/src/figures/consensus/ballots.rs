@@ -29,12 +29,22 @@ pub(super) struct BallotHistory {
     pub acceptors: u32,
     /// The time after which a proposer gives up a ballot.
     pub timeout: Span,
+    /// The longest backoff. It starts again whenever a rival wins a slot.
+    pub max_backoff: Span,
     pub slots: Vec<Slot>,
     /// By member: the start of each of its ballots.
-    pub starts: Vec<Vec<Instant>>,
+    pub starts: Vec<Vec<BallotStart>>,
     pub traffic: Traffic,
     /// The state history of each process.
     pub process_states: Vec<Vec<ProcessState>>,
+}
+
+/// When a ballot starts, and the indexes of its slot and of its first step there.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct BallotStart {
+    pub at: Instant,
+    pub slot: usize,
+    pub step: usize,
 }
 
 /// A log slot, in which one value is chosen.
@@ -133,7 +143,11 @@ impl BallotHistory {
                 let slot = &mut slots[decree as usize - 1];
                 if change == DecreeChange::Begun {
                     slot.ballots.push(slot.steps.len());
-                    starts[(observation.process - processes.start) as usize].push(observation.at);
+                    starts[(observation.process - processes.start) as usize].push(BallotStart {
+                        at: observation.at,
+                        slot: decree as usize - 1,
+                        step: slot.steps.len(),
+                    });
                 }
                 slot.steps.push(BallotEvent {
                     at: observation.at,
@@ -155,6 +169,7 @@ impl BallotHistory {
             traffic,
             process_states: History::of(plan, recording).process_states,
             timeout: settings.timeout,
+            max_backoff: settings.backoff,
             processes,
             acceptors,
             starts,

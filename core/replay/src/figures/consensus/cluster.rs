@@ -11,6 +11,7 @@ use crate::figures::appends::{Append, WritePath};
 use crate::figures::causes::{CauseKey, effect_with_cause};
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Card, Content, Drawing, Label, LogTable, Row, Style};
+use crate::figures::marks::slow_disk;
 use crate::figures::system::cards;
 
 /// The number of log indexes shown, and the maximum number of them after the index in focus.
@@ -116,6 +117,24 @@ impl ClusterPainter<'_> {
         arrived.fold(1_u32 << candidate, |voters, ballot| voters | 1 << ballot.voter).count_ones()
     }
 
+    /// True between the start of a candidacy and its requests for votes, which wait for the candidate's own vote to be durable.
+    fn is_saving_vote(&self, candidate: u32) -> bool {
+        let (store, at) = (self.view.store, self.cursor.at);
+        let state = store.elections.state_at(candidate, at);
+        let requests = store.processes.clone().filter_map(|peer| {
+            let ends = [self.process_of(candidate), peer];
+            store.appends.traffic.first_sent(
+                ends,
+                &[MessageKind::Vote],
+                (state.since, at + store.max_timeout),
+            )
+        });
+        let first = requests.map(|request| request.sent).min();
+        first.is_some_and(|sent| {
+            at < sent && store.elections.state_at(candidate, sent).since == state.since
+        })
+    }
+
     fn entry(&self, replica: u32, index: u32) -> Option<Append> {
         let latest =
             self.view.store.appends.latest_append(self.process_of(replica), index, self.cursor.at);
@@ -191,6 +210,7 @@ impl ClusterPainter<'_> {
                 Style::Plain.label(if has_term { &member.term } else { "" }),
                 self.role_note(replica),
                 self.log_note(replica),
+                Style::Active.label(slow_disk(self.cursor, process).unwrap_or_default()),
             ],
             status,
             is_down: cards::is_down(self.cursor, process),
@@ -210,6 +230,9 @@ impl ClusterPainter<'_> {
                 Err(None) => Style::Bad.label(format!("no {}", view.quorum_word())),
                 Err(Some(_)) => Style::Bad.label("stalled"),
             },
+            (Tone::Busy, Some(_)) if self.is_saving_vote(replica) => {
+                Style::Waiting.label("waits for disk")
+            }
             (Tone::Busy, Some(election)) if self.voted_for(replica) == Some(replica) => {
                 let election_quorum = view.quorum_sizes(replica).0;
                 Style::Waiting.label(format!(
@@ -308,20 +331,19 @@ impl ClusterPainter<'_> {
     /// The stage that a write has reached.
     fn write_stage_label(&self, leader: u32, path: &WritePath) -> Label {
         let at = self.cursor.at;
-        let request = path.request;
         let index = path.entry.index;
         let holders = self.replicas_with_entry(path.entry);
         let quorum = self.view.quorum_word();
         if path.committed <= at {
             return Style::Good
-                .label(format!("A {quorum} has acknowledged: write #{request} is committed"));
+                .label(format!("A {quorum} has acknowledged: the write is committed"));
         }
         Style::Active.label(if at < path.entry.at {
-            format!("The client sends write #{request}")
+            "The client sends a write".to_owned()
         } else if self.view.is_commit_quorum(leader, holders) {
             format!("A {quorum} has entry {index}; the leader awaits their acks")
         } else {
-            format!("The leader appends write #{request} as entry {index} and replicates it")
+            format!("The leader appends the write as entry {index} and replicates it")
         })
     }
 }

@@ -15,7 +15,7 @@ use super::{link_endpoints, time_fraction};
 /// The state of a replica from an instant on.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct ReplicaState {
-    since: Instant,
+    pub(super) since: Instant,
     /// `None` while the replica is down.
     pub(super) role: Option<ReplicaRole>,
     pub(super) term: u32,

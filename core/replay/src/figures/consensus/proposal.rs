@@ -56,9 +56,8 @@ impl Proposal {
         let mut proposal = Self {
             start,
             until: starts
-                .get(starts.partition_point(|at| *at <= start.at))
-                .copied()
-                .unwrap_or(Instant::NEVER),
+                .get(starts.partition_point(|other| other.at <= start.at))
+                .map_or(Instant::NEVER, |next| next.at),
             transits: Vec::new(),
             proposed: None,
             preempted: preemption_time(store, slot, start),
@@ -105,6 +104,34 @@ impl Proposal {
             (at, steps.iter().find_map(|step| step.accepted_value()).unwrap_or(derived_value))
         });
         proposal
+    }
+
+    /// The wait before the proposer's next ballot, from when it learns that a majority is out of reach or that another value has won.
+    pub(super) fn backoff(&self, store: &BallotHistory, slot: &Slot) -> Option<(Instant, Instant)> {
+        let member = self.start.member;
+        let transits = self.transits.iter().map(|(transit, _)| transit);
+        let rejections = transits
+            .filter(|transit| transit.kind == MessageKind::Overtaken && transit.is_delivered);
+        let mut rejections: Vec<_> = rejections.collect();
+        // An acceptor may reject both phases.
+        rejections.dedup_by_key(|transit| transit.ends);
+        let mut times: Vec<_> = rejections.iter().map(|transit| transit.arrives).collect();
+        sort::ascending(&mut times);
+        let mut from = *times.get((store.acceptors as usize - 1) / 2).unwrap_or(&Instant::NEVER);
+        let mut to = self.until;
+        let later = &slot.steps[slot.steps.partition_point(|step| step.at <= self.start.at)..];
+        for step in later
+            .iter()
+            .take_while(|step| step.at < self.until)
+            .filter(|step| step.member == member)
+        {
+            match step.change {
+                DecreeChange::Learned(value) if value.proposed.proposer() == member => to = step.at,
+                DecreeChange::Learned(_) => from = from.min(step.at),
+                _ => {}
+            }
+        }
+        (from < to && to < Instant::NEVER).then_some((from, to))
     }
 
     /// True if the ballot proposes another proposer's value.

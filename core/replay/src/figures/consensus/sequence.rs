@@ -1,6 +1,7 @@
 //! Draws a Paxos ballot as a sequence diagram. Rival ballots appear without their messages.
 
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
+use netsplit_base::unit::Unit;
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -138,6 +139,9 @@ impl<'a> BallotDiagram<'a> {
     pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         for (lane, member) in drawing.lanes.iter_mut().zip(0..) {
             lane.bars = self.state_bars(member);
+            if self.store.max_backoff > Span::ZERO && member >= self.store.acceptors {
+                self.add_backoffs(member, &mut lane.bars);
+            }
             lane.rank =
                 u32::from(member >= self.store.acceptors && member != self.ballot.start.member);
             lane.add_outages(
@@ -201,6 +205,36 @@ impl<'a> BallotDiagram<'a> {
             bars.extend((from < to).then(|| Bar { short, ..label.bar_over(from, to) }));
         }
         bars
+    }
+
+    /// Adds the waits of a proposer, which may follow a ballot for an earlier slot, and ends the bars that they interrupt.
+    fn add_backoffs(&self, member: u32, bars: &mut Vec<Bar>) {
+        let starts = &self.store.starts[member as usize];
+        let [first, end] = [self.time_range.0, self.time_range.1]
+            .map(|at| starts.partition_point(|start| start.at < at));
+        for start in starts[first.saturating_sub(1)..end].iter().take(MAX_STATES) {
+            let slot = &self.store.slots[start.slot];
+            let Some((since, until)) =
+                Proposal::new(self.store, slot, start.step).backoff(self.store, slot)
+            else {
+                continue;
+            };
+            let (from, to) = (self.axis.x_at(since), self.axis.x_at(until));
+            if from < to {
+                bars.retain(|bar| bar.from >= bar.to || !(from..to).contains(&bar.from));
+                for bar in bars.iter_mut().filter(|bar| bar.from < from) {
+                    bar.to = bar.to.min(from);
+                }
+                let length = Unit::Seconds.print((until - since).as_secs());
+                let name = if until - since > self.store.max_backoff {
+                    "repeated backoff"
+                } else {
+                    "backoff"
+                };
+                let bar = Style::Repeat.label(format!("{name}: {length}")).bar_over(from, to);
+                bars.push(Bar { short: "backoff".to_owned(), ..bar });
+            }
+        }
     }
 
     /// Adds the phases of a ballot, which end at position `to`, and marks its fate.

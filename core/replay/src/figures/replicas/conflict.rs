@@ -307,6 +307,12 @@ impl MultiLeaderSource {
         let client = request
             .map_or("", |request| &plan.shape.topology.nodes[usize::from(request.client)].label);
         let verb = if write.update.is_some() { "" } else { "write " };
-        Style::Active.label(format!("{client}: {verb}{}", self.value_label(write)))
+        let value = self.value_label(write);
+        Style::Active.label(
+            match self.timestamps.text(self.store.first_process + write.replica, write.value) {
+                Some(timestamp) => format!("{verb}{value}, {timestamp}"),
+                None => format!("{client}: {verb}{value}"),
+            },
+        )
     }
 }

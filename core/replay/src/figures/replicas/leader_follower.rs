@@ -360,6 +360,8 @@ impl Source for LeaderFollowerSource {
             .map(|replica| self.replica_and_log(replica, leader, at))
             .collect();
         let diverged = replicas.iter().map(|(_, log)| log).find(|log| log.length > log.matched);
+        let has_lease = settings_at::<LeaderFollowerSettings>(moment.plan, self.store.node, at)
+            .is_some_and(|settings| settings.fencing);
         let is_leader_up = moment.status(self.store.first_process + leader) == Status::Up;
         let end = diverged
             .map_or(replicas[leader as usize].1.length, |log| log.matched + MAX_DROPPED_SHOWN);
@@ -379,6 +381,9 @@ impl Source for LeaderFollowerSource {
                 (_, true) if card.is_down => Style::Plain.label("was leader"),
                 (true, true) => Style::Good.label("leader"),
                 (false, true) => Style::Bad.label("old leader"),
+                (true, false) if has_lease && card.is_cut_off && !card.is_down => {
+                    Style::Waiting.label("lease expired")
+                }
                 (true, false) => Style::Waiting.label("not leading"),
                 (false, false) => Style::Plain.label("follower"),
             };

@@ -9,6 +9,7 @@ mod multi_leader;
 mod operations;
 mod quorum;
 mod sequence;
+mod timestamps;
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::{Instant, Span};

@@ -10,6 +10,7 @@ use netsplit_machines::replication::multi_leader::{
 };
 
 use super::operations::VersionNumbers;
+use super::timestamps::Timestamps;
 use super::{Body, Lane, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Style};
@@ -70,6 +71,7 @@ pub(super) struct MultiLeaderSource {
     pub store: StoreReplicas,
     pub settings: MultiLeaderSettings,
     pub versions: VersionNumbers,
+    pub timestamps: Timestamps,
     pub traffic: Traffic,
     pub writes: Vec<Write>,
     /// The history of each key at each replica, by key.
@@ -89,7 +91,14 @@ impl MultiLeaderSource {
         store: StoreReplicas,
         settings: MultiLeaderSettings,
     ) -> Self {
+        let observations = store.observations(recording);
         let mut index = Self {
+            timestamps: Timestamps::new(
+                (plan, recording),
+                &observations,
+                store.first_process,
+                settings,
+            ),
             store,
             settings,
             versions: VersionNumbers::new(recording, store),
@@ -100,7 +109,6 @@ impl MultiLeaderSource {
             sampled_conflicts: Vec::new(),
             applied: vec![Default::default(); store.replica_count as usize],
         };
-        let observations = store.observations(recording);
         let mut by_key = Vec::new();
         for (order, seen) in (0_u32..).zip(&observations) {
             if let Observed::Written { key, .. }

@@ -11,7 +11,7 @@ use super::settings_at;
 use crate::figures::axis::Axis;
 use crate::figures::causes::{CauseKey, effect_with_cause};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Label, LaneSet, Style};
+use crate::figures::drawing::{Bar, Drawing, Label, LaneSet, Style};
 use crate::figures::example::Partner;
 use crate::figures::traffic::Transit;
 use netsplit_scenario::internal::cause::Harm;
@@ -206,6 +206,22 @@ impl<'a> QuorumDiagram<'a> {
         self.index.versions.version_label(self.write.call.key, value)
     }
 
+    /// The phases of the write. If it `reads_first`, it asks for the latest timestamp until it sends its value.
+    fn write_bars(&self, axis: &Axis, reads_first: bool) -> Vec<Bar> {
+        let [from, to] = [self.write.received, self.write.replied].map(|at| axis.x_at(at));
+        let requests = self.write_exchanges.iter().filter_map(|exchange| exchange.request);
+        let sent = requests.map(|request| request.sent).min().filter(|_| reads_first);
+        let middle = sent.map_or(from, |at| axis.x_at(at));
+        let write =
+            Style::Active.label(format!("write {}", self.version_label(self.write.call.value)));
+        let mut bars = vec![write.bar_over(middle, to)];
+        bars.extend(
+            (from < middle)
+                .then(|| Style::Waiting.label("reads timestamps").bar_over(from, middle)),
+        );
+        bars
+    }
+
     /// Fills the lanes: the write, each replica and the read.
     pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
         let axis = self.axis();
@@ -243,9 +259,9 @@ impl<'a> QuorumDiagram<'a> {
                 Style::Bad.label(format!("The write fails: it needs {needed}")),
             )
         };
-        let bar = Style::Active.label(format!("write {name}"));
-        drawing.lanes[0].bars =
-            vec![bar.bar_over(axis.x_at(write.received), replied), mark.marker_at(replied)];
+        let reads_first = settings.is_some_and(|settings| settings.read_before_write);
+        drawing.lanes[0].bars = self.write_bars(&axis, reads_first);
+        drawing.lanes[0].bars.push(mark.marker_at(replied));
         drawing.callout = if cursor.at < write.replied {
             Style::Active.label(format!("Write {name} waits for {needed}"))
         } else {

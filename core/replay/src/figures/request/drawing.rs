@@ -2,12 +2,13 @@
 
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
-use netsplit_engine::vocabulary::Outcome;
+use netsplit_engine::vocabulary::{Outcome, Status};
 use netsplit_scenario::internal::RaceKind;
 
 use super::caption::CaptionTopic;
 use super::examples::Finding;
 use super::row::{Row, RowEnding, RowKind};
+use super::traced::TracedRequest;
 use super::{LatencyCategory, RequestTrace};
 use crate::figures::axis::{Axis, linear_ticks};
 use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
@@ -107,6 +108,39 @@ pub(super) fn of(
         drawing.time_map = axis.time_map(Instant::from_secs(end));
     }
     drawing
+}
+
+/// Adds the outages of the processes on which a request has had an effect. They explain a redelivery, although no call has met them.
+pub(super) fn add_outages(
+    drawing: &mut Drawing,
+    trace: &RequestTrace,
+    request: &TracedRequest<'_>,
+) {
+    let Some(axis) = axis(trace) else { return };
+    for note in &request.notes {
+        let process = &request.plan.shape.topology.processes[note.process as usize];
+        for outage in &request.outages[note.process as usize] {
+            let (mut from, to) = (axis.x_at(outage.from), axis.x_at(outage.to));
+            if to - from < MIN_LANE_FRACTION
+                || !matches!(outage.status, Status::Crashed | Status::HostDown)
+            {
+                continue;
+            }
+            let lanes = &mut drawing.lanes;
+            let index =
+                lanes.iter().position(|lane| lane.id == process.name).unwrap_or_else(|| {
+                    lanes.push(Lane { rank: u32::MAX, ..Lane::new(&process.name, &process.label) });
+                    lanes.len() - 1
+                });
+            let bars = &mut lanes[index].bars;
+            let earlier = bars.iter().filter(|bar| bar.from < bar.to && bar.from < to);
+            from = earlier.map(|bar| bar.to).fold(from, f64::max);
+            if to - from >= MIN_LANE_FRACTION {
+                let bar = Style::Bad.label("down").bar_over(from, to);
+                bars.insert(0, Bar { outage: Some(outage.from), ..bar });
+            }
+        }
+    }
 }
 
 /// Marks the response to a single request as stale, which its successful outcome does not show.
@@ -304,6 +338,7 @@ fn outcome_label(row: &Row) -> Option<Label> {
         RowEnding::Outcome(Outcome::Success) if row.kind == RowKind::Hedge => {
             Style::Repeat.label("hedge answers")
         }
+        RowEnding::Outcome(Outcome::Fallback) => Style::Degraded.label(text),
         RowEnding::Outcome(Outcome::Success) => return None,
         RowEnding::Retransmitted => Style::Repeat.label(text),
         RowEnding::PacketLost => Style::Bad.label(text),

@@ -241,7 +241,10 @@ impl WaterfallSource {
             examples,
             position,
         };
-        let drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
+        let mut drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
+        if let [request] = &traced[..] {
+            super::drawing::add_outages(&mut drawing, &figure, request);
+        }
         Waterfall { example: example.clone(), trace: figure, topic, drawing }
     }
 }

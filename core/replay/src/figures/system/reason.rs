@@ -1,7 +1,7 @@
 //! Why an attempt ended as it did, from the recorded outcome of its response and of the calls that policies rejected.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{FailureSource, traced_failures};
+use netsplit_engine::internal::{FailureSource, settings_at, traced_failures};
 use netsplit_engine::vocabulary::{Outcome, Status};
 use netsplit_scenario::internal::cause::words::tag;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
@@ -60,13 +60,33 @@ pub(super) fn for_attempt(script: &AnimationScript<'_>, index: usize, attempt: &
     }
 }
 
-/// The label of a successful response, which may carry stale data.
-pub(super) fn success_label(script: &AnimationScript<'_>, attempt: &Attempt) -> Label {
+/// The label of a successful response, which may carry stale data or a fallback.
+pub(super) fn success_label(
+    script: &AnimationScript<'_>,
+    index: usize,
+    attempt: &Attempt,
+) -> Label {
+    let is_degraded = script.recording.operations[attempt.request as usize].outcome
+        == Some(Outcome::Fallback)
+        && has_fallback(script, index, attempt);
     let read = script.system.requests.read_of(attempt.request);
     client_outcome_label(
-        Outcome::Success,
+        if is_degraded { Outcome::Fallback } else { Outcome::Success },
         read.filter(|read| (attempt.sent..=attempt.ended).contains(&read.at)),
     )
+}
+
+/// True if a call below an attempt has a fallback and never succeeded. A call that a policy rejects has no attempts.
+fn has_fallback(script: &AnimationScript<'_>, index: usize, attempt: &Attempt) -> bool {
+    let shape = &script.plan.shape;
+    let link = |attempt: &Attempt| &shape.topology.links[attempt.link as usize];
+    let node = shape.processes[link(attempt).to as usize].node;
+    let calls = script.attempts.iter().filter(|(_, call)| call.parent == Some(index));
+    let mut successes = calls.filter(|(_, call)| call.has_succeeded());
+    shape.routes_of[usize::from(node)].iter().any(|route| {
+        settings_at(script.plan, attempt.sent).routes[usize::from(*route)].fallback
+            && successes.clone().all(|(_, call)| link(call).route != u32::from(*route))
+    }) || successes.any(|(index, call)| has_fallback(script, *index, call))
 }
 
 /// The end of a request as its client sees it.
@@ -74,7 +94,8 @@ pub(super) fn client_outcome_label(outcome: Outcome, read: Option<&VersionRead>)
     match (outcome, read) {
         (Outcome::Success, Some(read)) if read.is_stale => Style::Bad.label("stale read"),
         (Outcome::Success, _) => Style::Good.label(""),
-        (Outcome::Fallback | Outcome::Declined, _) => Style::Good.label(outcome.word()),
+        (Outcome::Fallback, _) => Style::Degraded.label(outcome.word()),
+        (Outcome::Declined, _) => Style::Good.label(outcome.word()),
         (Outcome::Timeout | Outcome::GatewayTimeout, _) => {
             Style::Waiting.label(tag(Mechanism::Failed(outcome)))
         }

@@ -292,7 +292,7 @@ impl OutcomeTally {
         const STYLES: [Style; OUTCOME_COUNT] = [
             Style::Good,
             Style::Good,
-            Style::Good,
+            Style::Degraded,
             Style::Bad,
             Style::Waiting,
             Style::Bad,

@@ -461,7 +461,7 @@ impl AnimationScript<'_> {
                 if self.token.label.style == Style::Waiting && attempt.succeeded == Some(false) => {
             }
             _ if attempt.succeeded == Some(true) => {
-                self.token.label = reason::success_label(self, attempt);
+                self.token.label = reason::success_label(self, index, attempt);
             }
             _ => self.token.label.style = Style::Bad,
         }

@@ -185,17 +185,16 @@ impl SystemSource {
         let is_drawn = drawing.focus.is_some();
         // A slowed-down request sets out early, possibly before the fault that harms it.
         if cursor.at < request.arrived {
-            return is_drawn.then(|| Style::Plain.label(format!("Follow request #{id}")));
+            return is_drawn.then(|| Style::Plain.label("A request sets out"));
         }
         // The clients' cards show no harm any more, so a harmed request is past, even while its slowed-down token travels.
         if style == Style::Bad && request.completed < self.recent_time_range(cursor).1 {
             let ended = Unit::Seconds.print(request.completed.as_secs());
             return is_drawn.then(|| {
-                Style::Plain
-                    .label(format!("Earlier, at {ended}, request #{id} {} {latency}", verbs[1]))
+                Style::Plain.label(format!("Earlier, at {ended}, a request {} {latency}", verbs[1]))
             });
         }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];
-        Some(style.label(format!("Request #{id} {verb} {latency}")))
+        Some(style.label(format!("One request {verb} {latency}")))
     }
 }

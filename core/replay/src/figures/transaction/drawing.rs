@@ -3,8 +3,11 @@
 use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
+use netsplit_machines::events::Rule;
+use netsplit_scenario::internal::LedgerSettings;
 use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
 
 use super::index::{self, StateChange, TransactionIndex, TransactionRecord};
@@ -205,7 +208,7 @@ fn add_messages(
         if let Some((topic, due)) = overtaken_event(message, &messages[..position], messages)
             .filter(|_| !arrow.is_lost && lane(message.from) == 0)
         {
-            let mark = Style::Waiting.label("arrives first").marker_at(arrow.bar.to);
+            let mark = early_event_label(plan, record, message, due).marker_at(arrow.bar.to);
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
             // If the saga ends consistent all the same, the order matters only until the late event has arrived.
             let is_stuck = record.ended == Instant::NEVER;
@@ -221,6 +224,25 @@ fn add_messages(
         }
         drawing.arrows.push(arrow);
     }
+}
+
+/// What a ledger does with an event that arrives before the one that is `due`.
+fn early_event_label(
+    plan: &Plan,
+    record: &TransactionRecord,
+    event: &index::Message,
+    due: Instant,
+) -> Label {
+    let node = plan.shape.processes[event.to as usize].node;
+    let settings =
+        settings_at(plan, event.arrives).nodes[usize::from(node)].machine_as::<LedgerSettings>();
+    let has_no_effect = record.state_at(event.to, event.arrives) == record.state_at(event.to, due);
+    Style::Waiting.label(match settings.map(|settings| settings.rule).filter(|_| has_no_effect) {
+        Some(Rule::Sequence) => "arrives first: held back",
+        // In an order that ends well, the event may have changed a state that is not recorded.
+        Some(Rule::State) if record.ended == Instant::NEVER => "arrives first: dropped",
+        _ => "arrives first",
+    })
 }
 
 /// Names a message, and sets it off if it repeats an earlier one.
