@@ -246,12 +246,21 @@ fn a_click_crashes_the_server_of_a_page_and_playback_starts_there() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_check_is_named_from_the_step_that_explains_it() {
-    for (step, is_named) in [(1, false), (2, true), (3, true)] {
-        let state = visit(&format!("lab=outbox&in-step={step}"));
-        let summary = state.runs.summary().unwrap();
-        let all = checks(summary, &[]);
-        let check = all.iter().find(|check| check.subject() == "rows-and-events").unwrap();
-        let (_, line) = Check::worst(vec![check], &state.screen.topics, summary).unwrap();
-        assert_eq!(line.contains(&check.name), is_named, "{line}");
+    let mut cases = Vec::new();
+    for (_, lab) in netsplit_session::internal::SUBJECTS {
+        let mut explained = Vec::new();
+        for step in 1..=3 {
+            let state = visit(&format!("lab={lab}&step={step}"));
+            explained.extend(state.place().topics());
+            let summary = state.runs.summary().unwrap();
+            for check in checks(summary, &[]).iter().filter(|check| check.evidence.is_some()) {
+                if let Some((_, line)) = Check::worst(vec![check], &state.screen.topics, summary) {
+                    let is_explained = explained.iter().any(|id| id == check.subject());
+                    assert_eq!(line.contains(&check.name), is_explained, "{lab} {step}: {line}");
+                    cases.push(is_explained);
+                }
+            }
+        }
     }
+    assert!(cases.contains(&true) && cases.contains(&false));
 }
