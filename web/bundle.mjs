@@ -27,16 +27,23 @@ export async function bundle(site) {
   writeFileSync(path.join(site, "licences.txt"), licences.join("\n\n"));
 }
 
+/** The page's style sheets, joined and minified. */
+export function joinedStyle() {
+  const links = [...readFileSync("web/index.html", "utf8").matchAll(/rel="css" href="([^"]+)"/g)];
+  const sheets = links.map(([, name]) => readFileSync(path.join("web", name), "utf8"));
+  return transformSync(sheets.join("\n"), { loader: "css", minify: true }).code;
+}
+
 /**
- * Joins the page's style sheets, which compress a quarter better as one file.
+ * Replaces the page's style sheets by one file, which compresses a quarter better.
  * @param {string} site
  */
-function joinStyleSheets(site) {
+function linkJoinedStyle(site) {
   const page = path.join(site, "index.html");
   const html = readFileSync(page, "utf8");
   const link = /<link rel="stylesheet" href="\.\/([\w-]+\.css)"\/>/g;
   const names = [...html.matchAll(link)].map(([, name]) => name);
-  const style = names.map((name) => readFileSync(path.join(site, name), "utf8")).join("\n");
+  const style = joinedStyle();
   const joined = `style-${createHash("sha256").update(style).digest("hex").slice(0, 16)}.css`;
   for (const name of names) rmSync(path.join(site, name));
   writeFileSync(path.join(site, joined), style);
@@ -48,10 +55,10 @@ function joinStyleSheets(site) {
  * @param {string} site
  */
 export function minifyPage(site) {
-  joinStyleSheets(site);
-  const links = readFileSync(path.join(site, "index.html"), "utf8").matchAll(/(?:href|src)="\.\/([\w-]+\.(css|js))"/g);
-  for (const [, name, type] of links) {
+  linkJoinedStyle(site);
+  const links = readFileSync(path.join(site, "index.html"), "utf8").matchAll(/(?:href|src)="\.\/([\w-]+\.js)"/g);
+  for (const [, name] of links) {
     const file = path.join(site, name);
-    writeFileSync(file, transformSync(readFileSync(file, "utf8"), { loader: type === "css" ? "css" : "js", minify: true }).code);
+    writeFileSync(file, transformSync(readFileSync(file, "utf8"), { minify: true }).code);
   }
 }

@@ -5,7 +5,6 @@ import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { bundle, minifyPage } from "./bundle.mjs";
 import { reorderFunctions } from "./function-order.mjs";
-import { numberImports } from "./import-names.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
 import { compress, generate, withoutVerbatimPrefix } from "./site.mjs";
@@ -15,10 +14,7 @@ const site = withoutVerbatimPrefix(process.env.TRUNK_STAGING_DIR);
 const serving = process.env.NETSPLIT_SERVING;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
-if (process.env.TRUNK_PROFILE === "release") {
-  reorderFunctions(path.join(site, program));
-  numberImports([program, program.replace("_bg.wasm", ".js")].map((name) => path.join(site, name)));
-}
+if (process.env.TRUNK_PROFILE === "release") reorderFunctions(path.join(site, program));
 
 // Without a hash, a new page could load cached tools of an older build. While serving, the tools are built later.
 const hash = createHash("sha256");

@@ -4,7 +4,8 @@ import { createHash } from "node:crypto";
 import { cpSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { gzipSync } from "node:zlib";
-import { buildSync, transformSync } from "esbuild";
+import { buildSync } from "esbuild";
+import { joinedStyle } from "./bundle.mjs";
 import { hash } from "./element/poster-name.js";
 import { filesIn } from "./site.mjs";
 
@@ -64,13 +65,6 @@ function frameScript(engine, labs) {
     });`);
 }
 
-/** The page's style sheets as one. */
-function frameStyle() {
-  const links = [...readFileSync("web/index.html", "utf8").matchAll(/rel="css" href="([^"]+)"/g)];
-  const sheets = links.map(([, name]) => readFileSync(path.join("web", name), "utf8"));
-  return transformSync(sheets.join("\n"), { loader: "css", minify: true }).code;
-}
-
 /** @param {string} site */
 export function writeRuntime(site) {
   const runtime = path.join(site, "runtime");
@@ -78,7 +72,7 @@ export function writeRuntime(site) {
   const labs = addLabs(path.join(runtime, "labs"));
   const engine = /pub const ENGINE: &str = "(.*)";/.exec(readFileSync("core/engine/src/lib.rs", "utf8"))?.[1];
   const frame = frameScript(addBinary(site), Object.keys(labs));
-  const style = frameStyle();
+  const style = joinedStyle();
   const version = createHash("sha256").update(frame + style).digest("hex").slice(0, 16);
   for (const folder of [site, runtime]) {
     const options = { isRuntime: folder === runtime, site: process.env.NETSPLIT_SITE_URL ?? "", version, engine, labs };
