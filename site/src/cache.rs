@@ -7,6 +7,7 @@ use std::{env, fs};
 use netsplit_core::presets::{self, Preset};
 
 use crate::lab::{Lab, Snapshot};
+use crate::progress::run_step;
 
 /// Returns every lab, then every challenge. Simulates them only if this build has no cached results.
 pub(crate) fn load_labs() -> Result<Vec<Lab>, String> {
@@ -30,7 +31,7 @@ fn load_or_simulate(
     {
         return Ok(snapshots);
     }
-    let snapshots: Vec<_> = presets.iter().map(Snapshot::simulate).collect::<Result<_, _>>()?;
+    let snapshots = run_step("Simulating the labs", presets, |_, lab| Snapshot::simulate(lab))?;
     let bytes = postcard::to_extend(&snapshots, build_id.as_bytes().to_vec());
     crate::write_file(file, bytes.map_err(|cause| cause.to_string())?)?;
     Ok(snapshots)

@@ -1,8 +1,7 @@
 //! Precomputes the curves that each lab shows when it opens.
 
+use std::env;
 use std::path::Path;
-use std::sync::atomic::{AtomicUsize, Ordering};
-use std::{env, thread};
 
 use netsplit_core::internal::scenario::ResolvedPage;
 use netsplit_core::internal::session::{DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX};
@@ -31,22 +30,7 @@ pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
     };
     let home_curves = DefaultCurves::of_home(&presets::first().document());
     save_curves(folder, HOME_CURVES, home_curves)?;
-    let labs = presets::all();
-    let next_index = AtomicUsize::new(0);
-    let run_worker = || {
-        let indices = std::iter::repeat_with(|| next_index.fetch_add(1, Ordering::Relaxed));
-        indices
-            .map_while(|index| Some((index, labs.get(index)?)))
-            .try_for_each(|(index, lab)| write_lab(index, lab))
-    };
-    thread::scope(|scope| {
-        let threads: Vec<_> = (0..thread::available_parallelism().map_or(1, usize::from))
-            .map(|_| scope.spawn(run_worker))
-            .collect();
-        threads.into_iter().try_for_each(|worker| {
-            worker.join().map_err(|_| "a run of a curve panicked".to_owned())?
-        })
-    })
+    crate::progress::run_step("Computing the curves", presets::all(), write_lab).map(drop)
 }
 
 fn save_curves(

@@ -31,6 +31,7 @@ mod posters;
 mod preview;
 #[cfg(feature = "preview-images")]
 mod preview_image;
+mod progress;
 mod reference;
 mod search;
 

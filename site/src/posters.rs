@@ -19,7 +19,8 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
             |(suffix, text)| crate::write_file(&folder.join(format!("{name}{suffix}")), text);
         files.into_iter().try_for_each(save_file)
     };
-    for (index, (preset, lab)) in presets::all().iter().zip(labs).enumerate() {
+    crate::progress::run_step("Drawing the posters", labs, |index, lab| {
+        let preset = &presets::all()[index];
         let files = if is_release || index == 0 {
             animated_poster(preset, "")?
         } else {
@@ -33,7 +34,8 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
                 animated_poster(preset, &keys)?,
             )?;
         }
-    }
+        Ok(())
+    })?;
     let first_lab = presets::first();
     save_poster(
         &format!("{}.home", first_lab.id),

@@ -1,8 +1,6 @@
 //! The PNG that chat and social sites show for a shared page.
 
-use std::num::NonZero;
 use std::path::Path;
-use std::thread;
 
 use netsplit_picture::svg;
 use netsplit_picture::theme::Theme;
@@ -14,20 +12,13 @@ use crate::markup::escape_html;
 use crate::preview::{HEIGHT, WIDTH};
 use crate::write_file;
 
-/// Writes `<id>.png` for every lab. This is the slowest step, so it uses every core.
+/// Writes `<id>.png` for every lab.
 pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
-    let render = |labs: &[Lab]| {
-        let renderer = Renderer::new();
-        let file = |lab: &Lab| folder.join(format!("{}.png", lab.gallery_entry.id));
-        labs.iter().try_for_each(|lab| write_file(&file(lab), renderer.render_png(lab)?))
+    let write_lab = |_, lab: &Lab| {
+        let file = folder.join(format!("{}.png", lab.gallery_entry.id));
+        write_file(&file, Renderer::new().render_png(lab)?)
     };
-    let cores = thread::available_parallelism().map_or(1, NonZero::get);
-    thread::scope(|scope| {
-        let chunks = labs.chunks(labs.len().div_ceil(cores));
-        let threads: Vec<_> = chunks.map(|chunk| scope.spawn(move || render(chunk))).collect();
-        let mut results = threads.into_iter().map(thread::ScopedJoinHandle::join);
-        results.try_for_each(|result| result.map_err(|_| "the preview renderer panicked")?)
-    })
+    crate::progress::run_step("Drawing the link previews", labs, write_lab).map(drop)
 }
 
 /// Renders previews with a bundled font, so that they do not depend on the fonts of the build machine.
