@@ -53,11 +53,11 @@ fn narration(state: &State) -> Option<String> {
     Some(format!("{} s: {text}{pace}", trimmed(&format!("{at:.3}"))))
 }
 
-/// The hint that says which parts can be clicked. It does not depend on the playback cursor, so that it does not flicker.
+/// The hint that says which parts can be clicked, until the reader has acted. It does not depend on the playback cursor, so that it does not flicker.
 fn click_hint(state: &State) -> &'static str {
     let figure = state.stage().drawn_figure();
     match figure.as_deref().map(drawing::of) {
-        _ if state.view.pictures == Pictures::Charts => "",
+        _ if state.view.pictures == Pictures::Charts || state.layout.has_acted() => "",
         Some(drawing)
             if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
         {

@@ -159,7 +159,7 @@ pub(super) fn check_summary(
     };
     html! {
         <Popup class="c-checks" {is_open}>
-            <summary {class}>{ icon.draw() }<span>{ text }{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
+            <summary {class}>{ icon.draw() }<span>{ text }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.to_string()) }</li> }) }
