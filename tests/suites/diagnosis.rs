@@ -159,7 +159,7 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         statement.contains("users \u{2192} Orders") && !statement.contains("api"),
         "{statement}"
     );
-    assert!(statement.ends_with("% more calls to Orders."), "{statement}");
+    assert!(statement.contains("It raises p99 latency from"), "{statement}");
     // The fix also survives three times the error rate.
     let mut settings: Vec<_> =
         fix.set.iter().filter_map(|setting| setting.split_once('=')).collect();
@@ -168,4 +168,26 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         settings.iter().map(|(name, text)| ((*name).to_owned(), (*text).to_owned())).collect();
     change(&mut document, &settings).expect("the fix applies");
     assert_eq!(labs::run(&document, 1).summary.outcome(), CheckOutcome::Yes);
+}
+
+#[test]
+fn a_step_without_a_compensation_gets_one() {
+    let steps = json!([{ "call": "stock", "endpoint": "reserve" }, { "call": "ship", "compensate": "ship" }]);
+    let mut document = labs::document(json!({
+        "v": 1, "duration": "5s",
+        "nodes": {
+            "users": { "kind": "client" }, "saga": { "kind": "orchestrator", "steps": steps }, "ship": { "kind": "service" },
+            "stock": { "kind": "service", "label": "Inventory", "handlers": { "reserve": [{ "work": "2ms" }] } },
+        },
+        "workload": { "users": { "loop": "open", "to": "saga", "rate": "30/s", "mix": { "reads": "0%" } } },
+        "slos": ["all-or-compensated"],
+    }));
+    change(&mut document, &[("errors@ship".to_owned(), "6%".to_owned())]).expect("the part exists");
+    let fix =
+        diagnose(&document, &labs::run(&document, 1)).0.remove(0).fix.expect("an undo cures it");
+    assert!(
+        fix.statement.starts_with("Add a compensation to the step at Inventory."),
+        "{}",
+        fix.statement
+    );
 }

@@ -177,7 +177,7 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::FailingEvent => (&[DeadLetterQueue], &[]),
         M::FaultyHandler => (&[FreshSnapshots], &[]),
         M::RepeatedStep | M::ExtraCompensation | M::RejectedStep => (&[IdempotentSteps], &[]),
-        M::UncompensatedStep => (&[CompensateUnknown, PersistentCompensation], &[]),
+        M::UncompensatedStep => (&[CompensateUnknown, PersistentCompensation, Compensation], &[]),
         M::LateStep => (&[AwaitSteps, IdempotentSteps], &[]),
         M::Unknown => (&[], &[]),
     })

@@ -63,6 +63,7 @@ cures! {
     IdempotencyKeys: Guarantee, "Idempotency keys", "idempotency-keys", Downstream(transactions::idempotency_keys);
     SafeRetries: Guarantee, "Safe retries", "retry-rules", Upstream(retries::safe_retries);
     IdempotentSteps: Guarantee, "Idempotent steps", "idempotency-keys", AnyNode(transactions::idempotent_steps);
+    Compensation: Guarantee, "Compensation", "saga-orchestration", AnyNode(transactions::missing_compensations);
     CompensateUnknown: Guarantee, "Compensate unknown steps", "", AnyNode(transactions::compensate_unknown);
     AwaitSteps: Guarantee, "Wait for running steps", "", AnyNode(transactions::await_steps);
     PersistentCompensation: Guarantee, "Retry compensations", "", AnyNode(transactions::persistent_compensation);

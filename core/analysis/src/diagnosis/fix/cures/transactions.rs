@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, only_if, together};
 use super::retries::retry_conflicts;
+use crate::guidance::advisor::Change;
 
 pub(super) fn idempotency_keys(node: &Node<'_>) -> Alternatives {
     const TEXT: &str = "Deduplicate writes at {} with idempotency keys";
@@ -48,6 +49,27 @@ pub(super) fn idempotent_steps(node: &Node<'_>) -> Alternatives {
         let action = name(["endpoint", "transaction"]).unwrap_or("saga");
         let callee = name(["call", "at"]).unwrap_or(node.name);
         step.switch("idempotent", true, &format!("Make the {action} step at {callee} idempotent"))
+    }))
+}
+
+/// Compensates each step at a service that has no compensation. The undo is assumed to do the same work as its step.
+pub(super) fn missing_compensations(node: &Node<'_>) -> Alternatives {
+    let steps = node.children("steps");
+    together(steps.iter().filter(|step| !step.has("compensate")).filter_map(|step| {
+        let callee = step.get("call").as_str()?;
+        let mut settings = vec![(format!("{}.compensate", step.path), json!(callee))];
+        if let Some(action) = step.get("endpoint").as_str() {
+            let undo = format!("cancel-{action}");
+            let handlers = format!("nodes.{callee}.handlers");
+            let written = node.system.document.get(&handlers)?;
+            let handler = written.get(&undo).or(written.get(action))?;
+            settings.push((format!("{handlers}.{undo}"), handler.clone()));
+            settings.push((format!("{}.compensate_endpoint", step.path), json!(undo)));
+        }
+        Some(vec![vec![Change::new(
+            format!("Add a compensation to the step at {callee}"),
+            settings,
+        )]])
     }))
 }
 
