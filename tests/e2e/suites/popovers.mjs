@@ -11,7 +11,7 @@ import { afterRun, button, fromHeader, node, panel, popover, settled, shared, sh
 
 const UNDO = "Undo if a later step fails";
 
-/** A user who counts each click, drag and typed value as one action. */
+/** A user who counts each click, drag, choice and typed value as one action. The click that opens a field or list is part of it. */
 class Designer {
   actions = 0;
 
@@ -196,7 +196,7 @@ export const tests = {
     await user.press("US", "Europe", "Asia");
     await user.add("Database");
     await user.choose("Replication", "quorum");
-    await user.press("US", "Europe", "Asia");
+    await user.press("Europe", "Asia");
     await user.open("api->store");
     await user.slide("Timeout", "400ms");
     await user.press("Breaker", "Nearest replica");
@@ -205,7 +205,7 @@ export const tests = {
     await user.choose("Distance to regions", "20 ms");
     await user.slo("Availability", "99.9");
     await user.slo("p99", "250");
-    assert.equal(user.actions, 20);
+    assert.equal(user.actions, 19);
     assert.equal(await user.page.locator(".c-slo.is-missed").count(), 0);
 
     await user.open(user.page.locator('[data-link="store/1->store/3"]'));

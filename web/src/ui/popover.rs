@@ -26,8 +26,8 @@ const SHEET_MEDIA: &str = "(max-width: 540px)";
 pub(crate) enum Anchor {
     /// The button that opened it, and a box in the viewport.
     Button(Element, Rect),
-    /// The element with this selector, in a drawing whose parts have these boxes. The popover moves with them, though never from under the pointer,
-    /// and goes as far as it must to cover nothing.
+    /// The element with this selector, in a drawing whose parts have these boxes. The popover goes as far as it must to cover none.
+    /// Under the pointer, it moves only if it hides that element.
     Element(&'static str, Vec<Rect>),
 }
 
@@ -75,6 +75,10 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
     let dialog = html! {
         <dialog class={props.class} aria-label={props.label.clone()} ref={props.node_ref.clone()} {onkeydown} {onpointerleave}>{ props.children.clone() }</dialog>
     };
+    // Yew never frees a portal's listeners, and an editor opens a popover with every click.
+    if matches!(props.anchor, Anchor::Element(..)) {
+        return dialog;
+    }
     // An ancestor of the source may be dimmed or clipped.
     create_portal(dialog, browser::find("body").unwrap_or_else(browser::root))
 }
@@ -111,11 +115,17 @@ fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
     });
     let (node_ref, anchor) = (props.node_ref.clone(), props.anchor.clone());
     let make_way = Callback::from(move |()| {
-        let is_free = |dialog: &Element| dialog.matches("[open]:not(:hover, :active)") == Ok(true);
-        if let Some(dialog) = node_ref.cast().filter(is_free)
-            && matches!(anchor, Anchor::Element(..))
-            && covered_area(bounds(&dialog), &boxes_of(avoids)) > 0.0
-        {
+        let (Some(dialog), Anchor::Element(selector, _)) = (node_ref.cast::<Element>(), &anchor)
+        else {
+            return;
+        };
+        let area = bounds(&dialog);
+        let is_in_the_way = if dialog.matches(":hover") == Ok(true) {
+            boxes_of(selector).iter().any(|part| area.holds(part.center()))
+        } else {
+            covered_area(area, &boxes_of(avoids)) > 0.0
+        };
+        if is_in_the_way && dialog.matches("[open]:not(:active)") == Ok(true) {
             place(&dialog, &anchor, avoids);
         }
     });

@@ -29,7 +29,7 @@ use crate::workers::reader::queries;
 const SELECTED_PART: &str = ".viewport [aria-pressed=true]";
 
 /// The design, the results and the tools that the next action may need.
-const KEPT_VISIBLE: &str = ".viewport :is(.f-card, text), .c-results, .workspace .toolbar button, .top, .messages, netsplit-text, .explore";
+const KEPT_VISIBLE: &str = ".viewport :is(.f-card, .is-band, text), .c-results, .workspace .toolbar button, .top, .messages, netsplit-text, .explore";
 
 /// The selected part with its design.
 #[derive(Clone, PartialEq)]
@@ -90,7 +90,7 @@ pub(super) fn DesignPopover(DesignPopoverProps { part, layout }: &DesignPopoverP
                 }
             </div>
             if !controls.is_empty() && !is_challenge {
-                <h3>{ "Conditions" }if selection.name() != name { { " of " }{ label } }</h3>
+                <h3>{ "Conditions" }if selection.name() != name { { " of " }{ label } }if selection.is_call() { { ", each way" } }</h3>
                 <PartSliders {controls} is_brief=true design={design.clone()} entries={part.entries.clone()} dispatch={dispatch.clone()} />
             }
         </Popover>

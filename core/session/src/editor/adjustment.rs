@@ -26,6 +26,8 @@ pub enum Adjustment {
     Count(String, i32),
     /// Deploys a node in a region, or withdraws it.
     ToggleRegion(String),
+    /// Appends a step at a new service to an orchestrator.
+    AddStep,
     /// Swaps an orchestrator's step at this index with the next one.
     SwapSteps(u32),
     /// Adds or removes the compensation of an orchestrator's step at this index.
@@ -54,6 +56,7 @@ impl DraftDesign {
                 self.with_count(part, key, count)?
             }
             Adjustment::ToggleRegion(region) => self.toggle_region(part, region)?,
+            Adjustment::AddStep => self.add_node("service", Some(part))?.0,
             Adjustment::SwapSteps(index) => self.clone().swap_steps(part, *index)?,
             Adjustment::ToggleUndo(index) => self.clone().toggle_undo(part, *index)?,
             Adjustment::NameEndpoint(index, call, name) => {

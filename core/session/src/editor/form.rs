@@ -189,6 +189,12 @@ impl Builder<'_> {
         } else {
             entries.extend(if kind == "service" { SERVICE } else { NODE });
         }
+        let is_saga =
+            design.value["nodes"][node]["protocol"].as_str().is_none_or(|word| word == "saga");
+        if kind == "orchestrator" && is_saga && self.locks.is_none() {
+            let add = button("Add a step", node, Some(Adjustment::AddStep));
+            self.form.fields.push(FormField::Buttons("Steps".to_owned(), vec![add]));
+        }
         if let Some((key, _)) = design.replicas(node) {
             let has_quorums = design.value["nodes"][node]["replication"]["mode"] == "quorum";
             entries.push((
@@ -305,10 +311,15 @@ impl Builder<'_> {
                     if *editor == Widget::Part { control.text != off } else { control.text == on };
                 let toggle =
                     Adjustment::Set(key.to_owned(), if is_on { off } else { on }.to_owned());
+                self.design.adjust(part, &toggle).ok()?;
                 let switch = FormButton { is_on: Some(is_on), ..button(label, part, Some(toggle)) };
                 return Some(FormField::Switch(switch));
             }
             (Style::Slider(from, to), Widget::Slider { min, max, .. }) => {
+                // A time's listed maximum may be only the length of the run.
+                if self.locks.is_none() {
+                    *max = to;
+                }
                 (*min, *max) = (from.clamp(*min, *max), to.clamp(*min, *max));
             }
             (Style::Times(prefix, suffix), editor) => {

@@ -41,7 +41,8 @@ fn press(mut document: Document, part: &str, labels: &[&str]) -> Document {
 }
 
 #[test]
-fn every_button_of_every_new_node_and_call_changes_its_form() {
+#[ignore = "slow: cargo xtask test"]
+fn every_button_of_every_new_node_and_call_changes_the_design() {
     let mut failures = Vec::new();
     for kind in Kind::WORDS {
         let document = drawn(&[kind]);
@@ -50,11 +51,7 @@ fn every_button_of_every_new_node_and_call_changes_its_form() {
                 for button in buttons(&document, &part) {
                     let name = format!("{kind}, {part}, {}", button.label);
                     match click(&document, button) {
-                        Ok(new) => assert_ne!(
-                            PartForm::of(&new, &part),
-                            PartForm::of(&document, &part),
-                            "{name}"
-                        ),
+                        Ok(new) => assert_ne!(new.scenario(), document.scenario(), "{name}"),
                         Err(issues) => failures.push(format!("{name}: {issues}")),
                     }
                 }
@@ -95,7 +92,7 @@ fn regions_add_replicas_and_fewer_replicas_drop_regions_and_shrink_quorums() {
 #[test]
 fn a_challenge_offers_no_locked_setting() {
     let challenge = presets::find("challenge-region-outage").unwrap().document();
-    assert_eq!(PartForm::of(&challenge, "users").unwrap().fields, []);
+    assert_eq!(PartForm::of(&challenge, "east").unwrap().fields, []);
     assert!(
         buttons(&challenge, "db")
             .iter()

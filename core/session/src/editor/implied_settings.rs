@@ -45,7 +45,7 @@ impl DraftDesign {
         Ok(self)
     }
 
-    /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region.
+    /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region. For a server, clients do not count.
     pub(super) fn place_new_nodes(mut self, selected: Option<&str>) -> Result<Self, Issues> {
         let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
         let first_zone_of = |node| node_kinds::of(node).hosting().zones.first();
@@ -54,7 +54,9 @@ impl DraftDesign {
         let target_zone = neighbour.or(before.nodes.values().next()).and_then(first_zone_of);
         let mut document = (*self.document()?).clone();
         for (name, node) in &after.nodes {
-            if before.nodes.values().all(|old| region_of(old) != region_of(node)) {
+            let is_client = |node| node_kinds::of(node).traits().sends;
+            let mut peers = before.nodes.values().filter(|old| is_client(node) || !is_client(old));
+            if peers.all(|old| region_of(old) != region_of(node)) {
                 document.set(&format!("nodes.{name}.zone"), target_zone.cloned().into())?;
             }
         }

@@ -323,8 +323,7 @@ fn a_saga_gains_and_loses_steps_and_compensations() {
     ]);
     let document = connect(&remove(&document, "b"), "saga", "db").unwrap();
     let document = connect(&document, "saga", "service").unwrap();
-    let steps =
-        json!([{ "call": "a" }, { "transaction": "add", "at": "db" }, { "call": "service" }]);
+    let steps = json!([{ "call": "a" }, { "transaction": "add", "at": "db" }, { "call": "service", "compensate": "service" }]);
     assert_eq!(document.get("nodes.saga.steps"), Some(&steps));
     assert!(!call_names(&remove(&document, "db")).contains(&"saga->db".to_owned()));
 }

@@ -277,6 +277,12 @@ fn belongs_to_loop(statement: &Statement, topic: Option<&StatementTopic>, view: 
     }
 }
 
+fn slo_numbers(summary: &Summary) -> Vec<String> {
+    let slos = checks(summary, &[]).into_iter().filter(|check| check.is_slo);
+    let bounded: Vec<_> = slos.map(|slo| slo.subject().to_owned()).collect();
+    default_metrics(summary, &bounded).iter().map(|metric| metric.id.clone()).collect()
+}
+
 /// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`.
 fn numbers(
     view: &View,
@@ -300,6 +306,10 @@ fn numbers(
             RaceKind::Step if lesson.topics().iter().any(is_measured) => lesson.topics(),
             RaceKind::Step | RaceKind::Authors => [&lesson.topics(), race.metrics].concat(),
         },
+        // The workspace keeps the numbers of its first SLOs in place, whatever an edit changes.
+        (None, None, _) if lesson.venue == Venue::Editor && is_own(lesson.design) => {
+            return results.summary.map(slo_numbers).unwrap_or_default();
+        }
         (None, None, Some(page)) if !page.tiles.is_empty() => page.tiles.clone(),
         (None, None, _) => {
             let defaults =

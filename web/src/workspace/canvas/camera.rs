@@ -8,6 +8,9 @@ const MAX_SCALE: f64 = 3.0;
 /// Fitting enlarges a small diagram by at most this factor.
 const MAX_FIT_SCALE: f64 = 1.05;
 
+/// On a canvas narrower than this, a tall diagram keeps a legible scale and is panned.
+const PHONE_WIDTH: f64 = 480.0;
+const MIN_PHONE_SCALE: f64 = 0.92;
 /// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
 
@@ -21,8 +24,11 @@ pub(super) struct Camera {
 impl Camera {
     /// Fits an area of the diagram to a canvas of this size. A low area stands near the top, which leaves room for a popover.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
-        let scale = (width / area.width).min(height / area.height).clamp(MIN_SCALE, MAX_FIT_SCALE);
-        let top = ((height - area.height * scale) / 2.0).min(MARGIN);
+        let floor = if width < PHONE_WIDTH { MIN_PHONE_SCALE } else { 0.0 };
+        let scale = (width / area.width)
+            .min((height / area.height).max(floor))
+            .clamp(MIN_SCALE, MAX_FIT_SCALE);
+        let top = ((height - area.height * scale) / 2.0).clamp(0.0, MARGIN);
         let origin = Point::new(width / 2.0 - area.center().x * scale, top - area.y * scale);
         Self { origin, scale }
     }

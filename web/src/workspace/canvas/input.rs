@@ -149,12 +149,20 @@ impl Interaction {
         self.camera = Some(view.camera.zoomed(factor, centre));
     }
 
-    /// Pans to a node, unless a pointer is pressed or the camera fits everything anyway.
+    /// Pans to a node, unless a pointer is pressed or the camera already fits it.
     pub(super) fn pan_to_node(&mut self, view: &CanvasView, node: Option<usize>) {
         if let Some(area) =
             node.and_then(|node| view.node_bounds(node)).filter(|_| self.pointers.is_empty())
         {
-            self.camera = self.camera.map(|camera| camera.panned_to_show(area, view.size));
+            let camera = self.camera.unwrap_or(view.camera);
+            let is_cut_off = view.size.1 > 0.0 && camera.project(area).bottom() > view.size.1;
+            if self.camera.is_some() || is_cut_off {
+                let panned = Some(camera.panned_to_show(area, view.size));
+                if self.camera.is_none() {
+                    self.frozen_camera = panned;
+                }
+                self.camera = panned;
+            }
         }
     }
 
