@@ -191,3 +191,18 @@ fn a_step_without_a_compensation_gets_one() {
         fix.statement
     );
 }
+
+#[test]
+fn a_latency_slider_is_stated_as_an_increase() {
+    let mut document = labs::document(json!({
+            "v": 1, "duration": "3s",
+            "nodes": { "users": { "kind": "client" }, "api": { "kind": "service" } },
+            "workload": { "users": { "loop": "open", "to": "api", "rate": "30/s" } },
+            "slos": ["p50 <= 100ms"],
+    }));
+    change(&mut document, &[("latency@users->api".to_owned(), "60ms".to_owned())])
+        .expect("the link exists");
+    let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
+    let text = answer.triggers.text.expect("the slider is the trigger");
+    assert!(text.contains("latency is raised by 60.0 ms."), "{text}");
+}

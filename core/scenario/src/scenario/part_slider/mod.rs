@@ -208,8 +208,12 @@ impl PartSlider {
 
     /// States the value in a sentence without a full stop: "App 2 error rate is 30 %".
     pub fn sentence(&self, faults: &[Value], topology: &Topology) -> String {
-        let unit = if self.setting == PartSetting::Latency { Unit::Seconds } else { Unit::Share };
-        format!("{} is {}", self.label(topology), unit.print(self.value(faults)))
+        let (verb, unit) = if self.setting == PartSetting::Latency {
+            ("is raised by", Unit::Seconds)
+        } else {
+            ("is", Unit::Share)
+        };
+        format!("{} {verb} {}", self.label(topology), unit.print(self.value(faults)))
     }
 
     /// The display name of the part, such as "App 1 ↔ Database". A caller precedes its callee.
