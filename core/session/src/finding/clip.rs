@@ -144,10 +144,11 @@ impl Clip {
         Query { id: id.to_owned(), is_playing, focus: focus.filter(|_| example.is_none()), example }
     }
 
-    /// True for an instant of the loop, at the precision of a link.
+    /// True for an instant of the loop, at the precision of a link. The reader's lost message belongs to it, even if it outlasts its operation.
     pub fn includes(&self, at: f64) -> bool {
         let margin = Span(LINK_PRECISION).as_secs();
-        (self.range.0 - margin..=self.range.1 + margin).contains(&at)
+        let end = self.range.1.max(self.message_time.unwrap_or_default());
+        (self.range.0 - margin..=end + margin).contains(&at)
     }
 
     /// True if the figure shows the loop's example at this instant.
