@@ -144,6 +144,14 @@ fn a_diagram_is_laid_out_for_a_given_width() {
 }
 
 #[test]
+fn five_nodes_stay_in_a_row_in_a_low_embed() {
+    let run = labs::run(&five_node_design(), 1);
+    let figure = Replay::new(run.plan, run.recording).figure("system", Instant::from_secs(5.0));
+    let scene = netsplit_picture::figure::draw(&figure.expect("offered"), 644.0, 220.0);
+    assert!(scene.height <= 220.0 && scene.width < 730.0, "{} by {}", scene.width, scene.height);
+}
+
+#[test]
 fn five_nodes_fit_a_blog_column_and_a_phone() {
     let run = labs::run(&five_node_design(), 1);
     let frame = Replay::first_frame(&run.plan, &run.recording, Instant::from_secs(5.0));

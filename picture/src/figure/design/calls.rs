@@ -155,7 +155,8 @@ impl CallLabel<'_> {
     }
 
     fn draw(&self, canvas: &mut Canvas, drawing: &Drawing, font: Font, spot: &Spot) {
-        let pill = Rect::around(spot.rect.center(), spot.rect.width + 9.0, spot.rect.height + 5.0);
+        let (dx, dy) = if canvas.is_narrow() { (10.0, 5.0) } else { (14.0, 8.0) };
+        let pill = Rect::around(spot.rect.center(), spot.rect.width + dx, spot.rect.height + dy);
         if self.style == Style::Active {
             canvas.draw_rect(Paint::Class("f-row is-changed"), pill, 8.0);
         } else if drawing.is_dense && drawing.zones.len() < 2 {

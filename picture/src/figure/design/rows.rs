@@ -60,12 +60,13 @@ impl CardPainter<'_> {
                 draw_step_number(canvas, step, Point::new(row.x + canvas.em * 1.1, row.center().y));
             }
             let text = row.shifted(self.density.padding() + self.content.step_indent(), 0.0);
-            canvas.draw_text_lines(
-                self.density.font(),
-                class,
-                (text, Anchor::Start),
-                &self.content.step_block(step, row.width).lines,
-            );
+            let lines = self.content.step_block(step, row.width).lines;
+            let font = if step.has_undo {
+                self.density.font()
+            } else {
+                self.emphasised(&lines, row.right() - text.x - 3.0)
+            };
+            canvas.draw_text_lines(font, class, (text, Anchor::Start), &lines);
         }
     }
 

@@ -138,6 +138,10 @@ impl Density {
         let is_short = self == Self::Noted || self.is_short() && policies.len() > 1;
         let usual = self.em() * [11.5, 8.5, 4.8, 4.8, 4.8][self as usize];
         let mut block = TextBlock::wrap(policies, is_short, font, width.unwrap_or(usual));
+        if let Some(width) = width.filter(|_| is_short && is_upright) {
+            let long = TextBlock::wrap(policies, false, font, width);
+            block = if long.size.y <= block.size.y { long } else { block };
+        }
         if block.lines.len() > MAX_NARROW_LINES && width.is_none() {
             block = TextBlock::wrap(policies, is_short, font, 2.0 * usual);
         }

@@ -41,8 +41,10 @@ pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, widt
     let contents: Vec<_> =
         drawing.cards.iter().map(|card| CardContent::new(card, density, true)).collect();
     let wide = (width - 2.0 * em * f64::from(has_bands)).min(WIDE_CARD * em).floor();
+    // A label that stays on one line keeps both sides of a comparison at one height.
+    let reach = if has_bands { wide } else { width.min(2.0 * wide) };
     let label_widths: Vec<_> = (0..contents.len())
-        .map(|card| (is_vertical && has_own_row(drawing, card)).then_some(wide / 2.0 - 1.5 * em))
+        .map(|card| (is_vertical && has_own_row(drawing, card)).then_some(reach / 2.0 - 1.5 * em))
         .collect();
     let mut column_widths = vec![0.0_f64; drawing.cells.len()];
     for (card, content) in contents.iter().enumerate().filter(|_| !is_vertical) {
@@ -133,7 +135,12 @@ impl Block {
         let labels = self.inlets.room(None);
         let width = content.natural_width().max(2.0 * reach).max(wide.unwrap_or(0.0));
         self.plan = content.plan(width, true);
-        self.port = (width - labels.after).max(labels.before).min(width / 2.0).max(reach);
+        let is_centred = wide.is_some() && self.inlets.has_one_call();
+        self.port = if is_centred {
+            width / 2.0
+        } else {
+            (width - labels.after).max(labels.before).min(width / 2.0).max(reach)
+        };
         let margin = if wide.is_some() { 0.0 } else { density.padding() };
         [(self.port + margin).max(labels.before), (width - self.port + margin).max(labels.after)]
     }

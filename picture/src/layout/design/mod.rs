@@ -33,6 +33,10 @@ pub(crate) use density::{Density, TextBlock, WIRE_CLEARANCE};
 /// A design with more nodes than this may be wider than its sheet, and is read by zooming.
 const MAX_FITTED_NODES: usize = 40;
 
+/// On a sheet below this height, as in an embed, a row that is shown at [`MIN_SCALE`] reads better than a column that scrolls.
+const LOW_SHEET: f64 = 300.0;
+const MIN_SCALE: f64 = 0.88;
+
 /// The width of a card that has a row of the sheet to itself, in ems.
 const WIDE_CARD: f64 = 30.0;
 
@@ -219,8 +223,12 @@ fn misfit(draft: &Draft, drawing: &Drawing, sheet: &Sheet, room: Point) -> f64 {
     let is_free = sheet.direction.is_none();
     let tall = excess(draft.full_height(drawing, sheet.width) / room.y) * f64::from(is_free);
     let is_narrow = sheet.width < NARROW_WIDTH;
-    let may_zoom =
-        is_free && (sheet.is_canvas && !is_narrow || drawing.cards.len() > MAX_FITTED_NODES);
+    // The diagram, which has no callout, keeps to the width that it is given.
+    let may_shrink = !drawing.callout.text.is_empty()
+        && sheet.heights.1 < LOW_SHEET
+        && draft.size.x * MIN_SCALE <= room.x;
+    let may_zoom = is_free
+        && (may_shrink || sheet.is_canvas && !is_narrow || drawing.cards.len() > MAX_FITTED_NODES);
     let overflow = if may_zoom { tall.max(1.3 * wide) } else { tall + 1e4 * wide };
     let lacks_bands = drawing.zones.len() > 1 && !draft.plan.has_bands;
     let needs_order = is_narrow || drawing.cards.iter().any(|card| !card.design.steps.is_empty());

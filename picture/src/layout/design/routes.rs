@@ -226,7 +226,7 @@ impl Layers<'_> {
                 lacks[layer].max(wanted - (sections[layer].fork - sections[layer].inlets));
         }
         for lack in &mut lacks {
-            *lack *= f64::from(*lack <= spare);
+            *lack = lack.min(spare.floor()).max(0.0);
             spare -= *lack;
         }
         let share = (spare / (sections.len() - 1) as f64).floor().clamp(0.0, MAX_STRETCH * em);
