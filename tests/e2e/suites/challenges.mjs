@@ -74,7 +74,7 @@ export const tests = {
     assert.ok(goals && goals.y + goals.height <= 844);
   },
 
-  "the gallery opens on its learning paths, shows progress and loads no wasm": async (world) => {
+  "the gallery opens on its pictures, shows progress and loads no wasm": async (world) => {
     world.moves = true;
     const page = await world.open();
     await page.evaluate(() => localStorage.setItem("netsplit.completed", "retry-jitter bulkhead"));
@@ -85,7 +85,7 @@ export const tests = {
     await gallery.goto(new URL("labs/", world.address()).href);
     await shows(gallery.locator(".progress").first(), "2 of 8 done");
     const [paths, featured] = await Promise.all([".paths", ".featured"].map((part) => gallery.locator(part).boundingBox()));
-    assert.ok(paths && featured && paths.y < featured.y);
+    assert.ok(paths && featured && featured.y < paths.y);
     const widths = await gallery.$$eval(".featured img", (all) => all.map((one) => /** @type {HTMLImageElement} */ (one).naturalWidth));
     assert.deepEqual(widths.map(Boolean), [true, true, true, true]);
     assert.deepEqual(urls.filter((url) => url.endsWith(".wasm")), []);

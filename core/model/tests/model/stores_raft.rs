@@ -239,7 +239,7 @@ fn the_log_reports_elections_and_step_downs() {
     let partition_log = log_at(4.2);
     let has_line = |lines: &[String], phrase: &str| lines.iter().any(|line| line.contains(phrase));
     for phrase in [
-        "(leader), Database ",
+        "(leader), Server ",
         "starts an election in term 2",
         "becomes leader of term 2",
         "vote request",

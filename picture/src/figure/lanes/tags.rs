@@ -17,7 +17,9 @@ pub(super) fn draw(
     let layer = canvas.layer;
     for tag in &drawing.tags {
         let arrows = tag.arrows.iter().filter_map(|index| drawing.arrows.get(*index as usize));
-        let drawn = arrows.filter_map(|arrow| {
+        // A lost message shows best what the link does.
+        let has_loss = arrows.clone().any(|arrow| arrow.is_lost);
+        let drawn = arrows.filter(|arrow| arrow.is_lost == has_loss).filter_map(|arrow| {
             tracks.iter().find(|(bar, _)| std::ptr::eq(*bar, &raw const arrow.bar))
         });
         // A pill hides the least of the longest arrow.

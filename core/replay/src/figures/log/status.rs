@@ -159,8 +159,10 @@ fn capacity_status(
     partitions: &[Partition],
     moment: &Cursor<'_>,
 ) -> LagStatus {
-    let name = &history.subscriber;
     let consumer = history.processes.start;
+    let shape = &moment.plan.shape;
+    let node = &shape.topology.nodes[usize::from(shape.processes[consumer as usize].node)];
+    let name = words::subject(&history.subscriber, &node.kind);
     let (lag, total_produce_rate, total_consume_rate) = total_lag_and_rates(partitions);
     let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
     let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {

@@ -208,11 +208,12 @@ fn add_messages(
         if let Some((topic, due)) = overtaken_event(message, &messages[..position], messages)
             .filter(|_| !arrow.is_lost && lane(message.from) == 0)
         {
-            let mark = early_event_label(plan, record, message, due).marker_at(arrow.bar.to);
-            drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
+            let mark = early_event_label(plan, record, message, due)
+                .map(|label| label.marker_at(arrow.bar.to));
+            drawing.lanes[arrow.lanes[1] as usize].bars.extend(mark);
             // If the saga ends consistent all the same, the order matters only until the late event has arrived.
             let is_stuck = record.ended == Instant::NEVER;
-            if message.arrives <= until && (is_stuck || until < due) {
+            if due < Instant::NEVER && message.arrives <= until && (is_stuck || until < due) {
                 drawing.callout_cause = None;
                 drawing.callout =
                     if is_stuck { Style::Bad } else { Style::Waiting }.label(format!(
@@ -232,17 +233,20 @@ fn early_event_label(
     record: &TransactionRecord,
     event: &index::Message,
     due: Instant,
-) -> Label {
+) -> Option<Label> {
     let node = plan.shape.processes[event.to as usize].node;
     let settings =
         settings_at(plan, event.arrives).nodes[usize::from(node)].machine_as::<LedgerSettings>();
     let has_no_effect = record.state_at(event.to, event.arrives) == record.state_at(event.to, due);
-    Style::Waiting.label(match settings.map(|settings| settings.rule).filter(|_| has_no_effect) {
-        Some(Rule::Sequence) => "arrives first: held back",
-        // In an order that ends well, the event may have changed a state that is not recorded.
-        Some(Rule::State) if record.ended == Instant::NEVER => "arrives first: dropped",
-        _ => "arrives first",
-    })
+    Some(Style::Waiting.label(
+        match settings.map(|settings| settings.rule).filter(|_| has_no_effect) {
+            Some(Rule::Sequence) => "arrives first: held back",
+            _ if due == Instant::NEVER => return None,
+            // In an order that ends well, the event may have changed a state that is not recorded.
+            Some(Rule::State) if record.ended == Instant::NEVER => "arrives first: dropped",
+            _ => "arrives first",
+        },
+    ))
 }
 
 /// Names a message, and sets it off if it repeats an earlier one.
@@ -272,7 +276,7 @@ fn arrow_label(
     }
 }
 
-/// The topic and the arrival of an event that was sent before `event`, but reaches their receiver after it. Only the first copy to arrive counts.
+/// The topic and the arrival of an event that was sent before `event`, but reaches their receiver after it or never. Only the first copy to arrive counts.
 fn overtaken_event(
     event: &index::Message,
     earlier: &[index::Message],
@@ -287,6 +291,7 @@ fn overtaken_event(
     let topics =
         earlier.iter().filter(|other| other.to == event.to).filter_map(|other| other.topic);
     topics
-        .filter_map(|topic| Some((topic, first_arrival(topic)?)))
-        .find(|(_, arrives)| event.arrives < *arrives)
+        .map(|topic| (topic, first_arrival(topic).unwrap_or(Instant::NEVER)))
+        .filter(|(_, arrives)| event.arrives < *arrives)
+        .min_by_key(|(_, arrives)| *arrives == Instant::NEVER)
 }
