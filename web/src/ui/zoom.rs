@@ -1,5 +1,7 @@
 //! Shows a picture that is larger than its container: in part and legibly, or shrunk as a whole.
 
+use std::cell::Cell;
+
 use netsplit_picture::internal::Drawn;
 use web_sys::Element;
 use yew::prelude::*;
@@ -19,7 +21,7 @@ pub(crate) struct Zoomed {
     pub svg: Html,
     /// The container's class while it scrolls.
     pub class: Option<&'static str>,
-    /// Switches between the two views. It belongs beside the container.
+    /// Switches between the two views, and lets an embed grow to its diagram. It belongs beside the container.
     pub button: Html,
 }
 
@@ -57,9 +59,14 @@ pub(crate) fn use_zoom(
             }
         },
     );
+    // The height that a diagram has lacked at this width. It never falls, or the page around an embed would jump during playback.
+    let needed_height = use_memo(size.0 as u32, |_| Cell::new(0.0_f64));
     let Some(Drawn { scene: picture, .. }) = drawn else {
         return Zoomed::default();
     };
+    if is_diagram && picture.height > size.1.ceil() {
+        needed_height.set(needed_height.get().max(picture.height));
+    }
     let scale = if scrolls { 1.0 } else { fit.min(1.0) };
     let lengths = [("width", picture.width), ("height", picture.height)];
     let mut attributes =
@@ -70,7 +77,10 @@ pub(crate) fn use_zoom(
         svg: scene::draw(picture, attributes),
         class: scrolls.then_some("in-part"),
         button: html! {
-            if fit < UNNOTICED_SCALE { <button type="button" class="size" {onclick}>{ if scrolls { "Show all" } else { "Enlarge" } }</button> }
+            <>
+                if needed_height.get() > 0.0 { <div class="strut" style={format!("height:{}px", needed_height.get())} /> }
+                if fit < UNNOTICED_SCALE { <button type="button" class="size" {onclick}>{ if scrolls { "Show all" } else { "Enlarge" } }</button> }
+            </>
         },
     }
 }
