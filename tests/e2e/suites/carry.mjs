@@ -4,7 +4,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { firefoxCannot } from "../harness.mjs";
+import { FULL, firefoxCannot } from "../harness.mjs";
 import { afterRun, alert, button, dialog, share, shows, slider, stageMetrics, violations } from "../page.mjs";
 import { SHOP } from "../workspace.mjs";
 
@@ -38,7 +38,7 @@ export const tests = {
     const numbers = await stageMetrics(page);
     assert.match(await dialog(page).getByRole("textbox", { name: "Markdown" }).inputValue(), /^\[!\[.+\]\([\w-]+\.png\)\]\(http.+attempts=2.+\)$/);
     assert.equal(await dialog(page).getByRole("combobox", { name: "Animation" }).inputValue(), "attempts");
-    assert.equal((await saved(page, "GIF")).subarray(0, 6).toString(), "GIF89a");
+    if (FULL) assert.equal((await saved(page, "GIF")).subarray(0, 6).toString(), "GIF89a");
     await dialog(page).getByRole("switch", { name: "Include the link", checked: true }).click();
     const plain = await saved(page, "SVG");
 
