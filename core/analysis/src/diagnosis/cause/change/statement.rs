@@ -128,9 +128,12 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
     };
     let id = stated.subject.id();
     let (says, cause) = word(study, stated, opposed)?;
-    causes.retain(|other| other.subject != id);
-    if let Some(cause) = cause {
-        causes.insert(0, cause);
+    let unstated: Vec<_> = causes.extract_if(.., |other| other.subject == id).collect();
+    match cause {
+        Some(cause) => causes.insert(0, cause),
+        // The figure can still show a cause for which the price has left no room.
+        None if opposed.is_some() && !causes.is_empty() => causes.extend(unstated),
+        None => {}
     }
     Ok(Change {
         says,
