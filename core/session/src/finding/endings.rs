@@ -12,7 +12,7 @@ use super::clip::episode_time_range;
 use super::witness::WitnessPicker;
 
 /// An example whose times change by less than this factor looks the same.
-const VISIBLE_FACTOR: f64 = 1.1;
+const VISIBLE_FACTOR: f64 = 1.05;
 
 /// Where no outcome changes, an operation counts as affected if its duration changes by this factor.
 const CLEAR_FACTOR: f64 = 2.0;
@@ -114,6 +114,9 @@ impl WitnessPicker<'_> {
         })?;
         let recording = self.replay.recording();
         let requests = (0..).map_while(|id| Focus::request(recording, id));
+        // The end of the run may cut off a late operation in only one of the runs.
+        let last_start = recording.end.as_secs() - CLEAR_FACTOR * length(&drawn);
+        let requests = requests.take_while(|focus| focus.at.as_secs() < last_start);
         let operations = requests.filter_map(|focus| Some((focus, endings_of(focus)?)));
         let first_where = |differs: &dyn Fn(&[Ending; 2]) -> bool| {
             let affected = operations.clone().filter(|(_, endings)| differs(endings));

@@ -171,10 +171,11 @@ impl<'a> FindingSearch<'a> {
             .is_some_and(|(old, new)| old.routes == new.routes && old.objectives != new.objectives)
     }
 
-    /// The operation to follow after a drag that has not changed the kept example.
+    /// The operation to follow after a drag that has not changed the kept example. A page of an introduction is about its own.
     fn changed_example(&self, picker: &WitnessPicker<'_>, store: &RunStore) -> Option<Example> {
         let Subject::Example(kept) = self.inputs.brief.subject else { return None };
-        let (document, seed) = self.inputs.before.as_ref()?;
+        let (document, seed) =
+            self.inputs.before.as_ref().filter(|_| self.inputs.brief.page.is_none())?;
         let (plan, recording) = store.recording(document, *seed)?;
         let earlier = Replay::new(plan, recording);
         let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };
