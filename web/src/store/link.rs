@@ -194,7 +194,10 @@ impl State {
     fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
         self.runs.summary()?;
         let is_default = if self.race.is_of_step() {
+            let topics = self.place().topics();
             !is_embed
+                && (self.settings.has_step_settings()
+                    || self.screen.numbers.iter().all(|id| topics.contains(id)))
         } else if is_embed || self.race.is_active() {
             self.is_plain_lab()
         } else {
