@@ -148,7 +148,11 @@ pub(super) fn check_summary(
     let has_chip = state.shows_own_design()
         && !state.race.is_active()
         && worst.is_some_and(|check| check.is_slo);
-    let text = if has_chip { Some("Checks".to_owned()) } else { text };
+    let text = match worst.filter(|_| has_chip) {
+        Some(slo) if slo.holds == CheckOutcome::No => Some("Checks".to_owned()),
+        Some(slo) => Some(format!("SLO {}", slo.outcome())),
+        None => text,
+    };
     let text = text.as_deref().unwrap_or(match current_checks[..] {
         _ if has_later_checks => "Checks are decided later",
         [] => "No checks",
