@@ -10,7 +10,10 @@ const MAX_FIT_SCALE: f64 = 1.05;
 
 /// On a canvas narrower than this, a tall diagram keeps a legible scale and is panned.
 const PHONE_WIDTH: f64 = 480.0;
-const MIN_PHONE_SCALE: f64 = 0.92;
+
+/// The scale at which the smallest label has 11 pixels.
+const LEGIBLE_SCALE: f64 = 0.92;
+
 /// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
 
@@ -24,13 +27,22 @@ pub(super) struct Camera {
 impl Camera {
     /// Fits an area of the diagram to a canvas of this size. A low area stands near the top, which leaves room for a popover.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
-        let floor = if width < PHONE_WIDTH { MIN_PHONE_SCALE } else { 0.0 };
+        let floor = if width < PHONE_WIDTH { LEGIBLE_SCALE } else { 0.0 };
         let scale = (width / area.width)
             .min((height / area.height).max(floor))
             .clamp(MIN_SCALE, MAX_FIT_SCALE);
         let top = ((height - area.height * scale) / 2.0).clamp(0.0, MARGIN);
         let origin = Point::new(width / 2.0 - area.center().x * scale, top - area.y * scale);
         Self { origin, scale }
+    }
+
+    /// Zooms in until the labels are legible, with the node `entry` in view and as much as possible of what follows it.
+    pub(super) fn legible_from(self, entry: Rect, size: (f64, f64)) -> Self {
+        if self.scale >= LEGIBLE_SCALE {
+            return self;
+        }
+        let centre = Point::new(size.0 / 2.0, size.1 / 2.0);
+        self.zoomed(LEGIBLE_SCALE / self.scale, centre).panned_to_show(entry, size)
     }
 
     pub(super) fn project(self, area: Rect) -> Rect {

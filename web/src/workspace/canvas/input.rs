@@ -155,7 +155,8 @@ impl Interaction {
             node.and_then(|node| view.node_bounds(node)).filter(|_| self.pointers.is_empty())
         {
             let camera = self.camera.unwrap_or(view.camera);
-            let is_cut_off = view.size.1 > 0.0 && camera.project(area).bottom() > view.size.1;
+            let is_cut_off = view.size.1 > 0.0
+                && (view.overview.is_some() || camera.project(area).bottom() > view.size.1);
             if self.camera.is_some() || is_cut_off {
                 let panned = Some(camera.panned_to_show(area, view.size));
                 if self.camera.is_none() {
@@ -187,7 +188,7 @@ impl Interaction {
             "ArrowDown" => on_arrow(0.0, KEY_STEP),
             "+" | "=" => self.zoom(view, ZOOM_STEP),
             "-" => self.zoom(view, 1.0 / ZOOM_STEP),
-            "0" => self.camera = None,
+            "0" => self.camera = view.overview,
             "F2" => self.renamed = view.targeted_node(event),
             "Enter" | " " if is_on_item => select(view, event),
             "Escape" if self.dragged.is_some() => self.cancel_gesture(),

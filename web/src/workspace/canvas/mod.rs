@@ -34,6 +34,8 @@ const SIDE_MARGIN: f64 = 0.015;
 const POPOVER_WIDTH: f64 = 372.0;
 /// A larger design needs the whole canvas.
 const MAX_NODES_BESIDE_POPOVER: usize = 12;
+/// A design of this size opens at a legible scale, and is panned. A larger one opens as an overview.
+const PANNED_NODE_COUNTS: std::ops::RangeInclusive<usize> = 20..=40;
 
 /// The centres of the nodes that the user has placed, by name.
 type NodePositions = Vec<(String, [f64; 2])>;
@@ -154,10 +156,17 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
         ))
     });
     let bounds = view::bounds(&drawn, props, positions);
+    let whole = Camera::fit(bounds, room).panned(side_margin(size), 0.0);
+    let is_called =
+        |node: usize| props.topology.routes.iter().any(|route| route.to as usize == node);
+    let nodes =
+        if PANNED_NODE_COUNTS.contains(&drawn.nodes.len()) { &drawn.nodes[..] } else { &[] };
+    let entry = nodes.iter().enumerate().find(|(node, _)| !is_called(*node));
+    let opening =
+        entry.map_or(whole, |(_, card)| whole.legible_from(card.shifted(bounds.x, bounds.y), size));
     Rc::new(CanvasView {
-        camera: interaction
-            .camera
-            .unwrap_or_else(|| Camera::fit(bounds, room).panned(side_margin(size), 0.0)),
+        camera: interaction.camera.unwrap_or(opening),
+        overview: (opening != whole).then_some(whole),
         props: props.clone(),
         drawn: (*drawn).clone(),
         element,
@@ -224,7 +233,7 @@ fn camera_buttons(handlers: &Handlers) -> Html {
             }
             { icon_button(Icon::ZoomOut, "Zoom out", false, handlers.callback(|canvas, view, _| canvas.zoom(view, 1.0 / ZOOM_STEP))) }
             { icon_button(Icon::ZoomIn, "Zoom in", false, handlers.callback(|canvas, view, _| canvas.zoom(view, ZOOM_STEP))) }
-            <button type="button" class="quiet" onclick={handlers.callback(|canvas, _, _: &MouseEvent| canvas.camera = None)}>{ "Fit" }</button>
+            <button type="button" class="quiet" onclick={handlers.callback(|canvas, view, _: &MouseEvent| canvas.camera = view.overview)}>{ "Fit" }</button>
         </div>
     }
 }

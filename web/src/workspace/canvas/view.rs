@@ -21,6 +21,8 @@ pub(super) struct CanvasView {
     /// The area of the layout, in diagram coordinates.
     pub bounds: Rect,
     pub camera: Camera,
+    /// The camera that shows the whole diagram, if the canvas opens on a part of it.
+    pub overview: Option<Camera>,
 }
 
 /// The area of a layout in diagram coordinates. A layout's own coordinates start at 0, so its offset is derived from a node's saved position.
