@@ -73,7 +73,7 @@ export const tests = {
     assert.ok(evidence > 4 && evidence < still, `the cursor goes to the partition's first stale read, not to ${evidence} s`);
     await go(page, "back");
     assert.deepEqual([await metrics(page), await cursor(page)], [defaults, 6]);
-    await button(page, "Inspect Database").click();
+    await button(page, "Inspect Server").click();
     await inspector(page).waitFor();
     assert.ok(await page.locator(".figure").isVisible(), "the figure stays");
     await afterRun(page, () => slider(page, "election").press("PageUp"));
