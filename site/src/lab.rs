@@ -6,7 +6,7 @@ use netsplit_core::experiment::{self, Run};
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::frame::Frame;
 use netsplit_core::internal::model::Subject;
-use netsplit_core::internal::replay::figure_for;
+use netsplit_core::internal::replay::{Blueprint, figure_for};
 use netsplit_core::internal::scenario::{ResolvedPage, opening_text, question};
 use netsplit_core::internal::session::{Finding, FindingOptions, page_document};
 use netsplit_core::link::DEFAULT_SEED;
@@ -18,7 +18,7 @@ use netsplit_core::time::Instant;
 use netsplit_core::topology::Topology;
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::export::scale_to_fit;
-use netsplit_picture::internal::{Diagram, Sheet, draw_figure, with_fragments};
+use netsplit_picture::internal::{Sheet, design_diagram, draw_figure, with_fragments};
 use netsplit_picture::scene::Scene;
 use netsplit_picture::svg;
 use serde::{Deserialize, Serialize};
@@ -50,6 +50,7 @@ pub(crate) struct Lab {
 #[derive(Serialize, Deserialize)]
 struct Still {
     topology: Topology,
+    blueprint: Blueprint,
     frame: Frame,
     /// `None` for the architecture diagram.
     figure: Option<Figure>,
@@ -64,6 +65,7 @@ impl Still {
             .inspect(|replay| netsplit_core::internal::analysis::measure_causes(replay, run));
         Ok(Self {
             topology: run.summary.topology.clone(),
+            blueprint: Blueprint::of(document, Some(&run.plan)),
             frame: Replay::first_frame(&run.plan, &run.recording, at),
             figure: replay
                 .and_then(|replay| figure_for(&replay, &clip.query(&figure, clip.still, true), at)),
@@ -145,7 +147,7 @@ impl Lab {
     fn draw(&self, still: &Still, size: (f64, f64)) -> Scene {
         let sheet = Sheet::fixed(size, &self.positions);
         let diagram = || {
-            Diagram::new(still.topology.clone(), Vec::new()).draw(
+            design_diagram(still.topology.clone(), still.blueprint.clone(), Vec::new()).draw(
                 &sheet,
                 &still.frame,
                 &Marks::default(),
@@ -220,7 +222,11 @@ mod tests {
         let mut too_wide = Vec::new();
         for preset in netsplit_core::presets::all() {
             let plan = experiment::plan(&preset.document()).unwrap();
-            let diagram = Diagram::new(plan.shape.topology.clone(), Vec::new());
+            let diagram = design_diagram(
+                plan.shape.topology.clone(),
+                Blueprint::of(&preset.document(), Some(&plan)),
+                Vec::new(),
+            );
             for card_width in CARD_WIDTHS {
                 let sheet = Sheet::document((card_width, 220.0), &plan.shape.topology, &[]);
                 let Scene { width, .. } =
