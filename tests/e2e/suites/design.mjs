@@ -88,7 +88,12 @@ export const tests = {
     const page = await world.open("", PHONE);
     const press = (target) => target.tap();
     await begin(page, press);
-    await draw(page, { press, select: (name) => node(page, name).tap({ position: { x: 20, y: 12 } }), connect: listed(page) });
+    // A phone's canvas pans to each new node, and Fit returns to the top.
+    const select = async (name) => {
+      await page.getByRole("button", { name: "Fit", exact: true }).tap();
+      await node(page, name).tap({ position: { x: 20, y: 12 } });
+    };
+    await draw(page, { press, select, connect: listed(page) });
   },
 
   "a part is renamed, duplicated and removed, and undo brings it back": async (world) => {
