@@ -55,7 +55,9 @@ impl Topics {
             ([], count) => format!("{count} checks fail"),
             (_, 0) => Check::failure_headline(&named, summary).unwrap_or_default(),
             ([first, others @ ..], count) => {
-                format!("{}, and {} more", first.failure, others.len() + count)
+                let count = others.len() + count;
+                let noun = if count == 1 { "failure" } else { "failures" };
+                format!("{}, and {count} more {noun}", first.failure)
             }
         }
     }
