@@ -342,9 +342,7 @@ fn a_saga_that_keeps_a_duplicate_reservation_is_not_undone() {
     let doubled: Vec<_> =
         stills.iter().filter(|drawing| has_label(drawing, "reserved twice")).collect();
     assert!(
-        doubled
-            .iter()
-            .any(|drawing| drawing.callout.text == "Stock has reserved twice for one order")
+        doubled.iter().any(|drawing| drawing.callout.text == "Stock reserved twice for one order")
     );
     for drawing in doubled.iter().filter(|drawing| !has_label(drawing, "released")) {
         assert_eq!(drawing.callout.style, Style::Bad, "{:?}", drawing.callout);

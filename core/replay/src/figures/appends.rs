@@ -170,18 +170,17 @@ impl AppendHistory {
 impl WritePath {
     /// One of the write's messages, with its meaning for the write.
     pub(super) fn message(&self, plan: &Plan, transit: &Transit) -> Message {
-        let write = format!("write #{}", self.request);
         let meaning = match transit.kind {
-            MessageKind::Write => return transit.message(plan, &write, self.focus),
-            MessageKind::Success => format!("It confirms {write}."),
+            MessageKind::Write => return transit.message(plan, "write", self.focus),
+            MessageKind::Success => "It confirms the write.".to_owned(),
             kind if APPEND_KINDS.contains(&kind) => {
-                format!("It carries {write}, which is log entry {}.", self.entry.index)
+                format!("It carries the write, which is log entry {}.", self.entry.index)
             }
             kind if !ACK_KINDS.contains(&kind) => String::new(),
             _ if transit.arrives == self.committed => {
-                format!("It completes the quorum, so {write} commits.")
+                "It completes the quorum, so the write commits.".to_owned()
             }
-            _ => format!("The follower has stored {write}."),
+            _ => "The follower has stored the write.".to_owned(),
         };
         let name = message_label(plan, transit.link, transit.kind).0;
         transit.message(plan, name, self.focus).meaning(meaning)

@@ -40,6 +40,8 @@ pub struct NodeDesign {
     pub conditions: Vec<Label>,
     /// True if the node differs from that of the design beside it.
     pub is_changed: bool,
+    /// True if its role states that difference.
+    pub has_new_role: bool,
 }
 
 impl NodeDesign {
@@ -123,16 +125,6 @@ pub struct CallDesign {
     pub is_changed: bool,
 }
 
-/// The display name of a region.
-pub fn region_title(name: &str) -> &str {
-    match name {
-        "us" => "US",
-        "eu" => "Europe",
-        "asia" => "Asia",
-        other => other,
-    }
-}
-
 impl Drawing {
     /// A text alternative to the labels of a design. Each sentence starts with a space.
     pub fn describe_design(&self) -> String {
@@ -170,6 +162,9 @@ impl Drawing {
         for card in &mut self.cards {
             let change = change_of(DesignPart::Node(card.id.clone()));
             card.design.is_changed = change.is_some();
+            card.design.has_new_role = change.is_some_and(|change| {
+                card.design.role.iter().any(|phrase| change.added.contains(&phrase.long.text))
+            });
             for step in &mut card.design.steps {
                 step.is_changed = change.is_some_and(|change| change.added.contains(&step.undo));
             }

@@ -19,7 +19,7 @@ struct Marks<'a> {
     tags: &'a mut Vec<Tag>,
 }
 
-/// Adds the marks of a drawing to the tags of its sliders. A part has at most one tag.
+/// Adds the marks of a drawing to its other tags.
 pub(super) fn add(moment: &RunSnapshot<'_>, drawing: &Drawing, tags: &mut Vec<Tag>) {
     let mut marks = Marks { moment, drawing, tags };
     marks.add_faults();
@@ -37,35 +37,21 @@ pub(super) fn slow_disk(moment: &RunSnapshot<'_>, process: u32) -> Option<String
 }
 
 /// A duration without trailing zeros, such as `50 ms`.
-fn duration(seconds: f64) -> String {
+pub(super) fn duration(seconds: f64) -> String {
     let (value, unit) = if seconds < 1.0 { (seconds * 1e3, "ms") } else { (seconds, "s") };
     format!("{} {unit}", (value * 100.0).round() / 100.0)
 }
 
 impl Marks<'_> {
-    /// Tags a part, given the name and the label of each of its ends.
-    fn tag(&mut self, ends: &[(&str, &str)], text: &str) {
-        let names: Vec<_> = ends.iter().map(|(name, _)| (*name).to_owned()).collect();
-        if let Some(tag) = self.tags.iter_mut().find(|tag| tag.ends == names) {
-            tag.text.extend([", ", text]);
-            return;
-        }
-        let labels: Vec<_> = ends.iter().map(|(_, label)| *label).collect();
-        let part = labels.join(" \u{2194} ");
-        self.tags.push(Tag {
-            ends: names,
-            part,
-            text: text.to_owned(),
-            arrows: Vec::new(),
-            has_errors: false,
-        });
-    }
-
     fn tag_processes(&mut self, ends: &[u32], text: &str) {
         if ends.iter().all(|end| self.is_drawn(*end)) {
             let processes = &self.moment.plan.shape.topology.processes;
             let ends = ends.iter().map(|end| &processes[*end as usize]);
-            self.tag(&ends.map(|end| (&*end.name, &*end.label)).collect::<Vec<_>>(), text);
+            Tag::add(
+                self.tags,
+                &ends.map(|end| (&*end.name, &*end.label)).collect::<Vec<_>>(),
+                text,
+            );
         }
     }
 
@@ -156,7 +142,7 @@ impl Marks<'_> {
                 ("sends deadline", calls.any(|call| call.propagate)),
             ] {
                 if applies {
-                    self.tag(&[(&node.name, &node.label)], text);
+                    Tag::add(self.tags, &[(&node.name, &node.label)], text);
                 }
             }
         }

@@ -60,6 +60,22 @@ impl Tag {
         tags
     }
 
+    /// Adds a text to the tag of a part, given the name and the label of each of its ends. A part has at most one tag.
+    pub(super) fn add(tags: &mut Vec<Self>, ends: &[(&str, &str)], text: &str) {
+        let (names, labels): (Vec<_>, Vec<_>) =
+            ends.iter().map(|(name, label)| ((*name).to_owned(), *label)).unzip();
+        match tags.iter_mut().find(|tag| tag.ends == names) {
+            Some(tag) => tag.text.extend([", ", text]),
+            None => tags.push(Self {
+                ends: names,
+                part: labels.join(" \u{2194} "),
+                text: text.to_owned(),
+                arrows: Vec::new(),
+                has_errors: false,
+            }),
+        }
+    }
+
     /// The part and its values, for a figure that does not draw the part itself.
     pub fn full_text(&self) -> String {
         format!("{}: {}", self.part, self.text)
@@ -129,6 +145,9 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     });
     let mut tags = Tag::all(sliders, &moment.plan.shape.topology);
     let slider_count = tags.len();
+    for figure_tag in std::mem::take(&mut drawing.tags) {
+        Tag::add(&mut tags, &[(&figure_tag.ends[0], &figure_tag.part)], &figure_tag.text);
+    }
     super::marks::add(moment, drawing, &mut tags);
     if tags.is_empty() || drawing.cards.is_empty() {
         return add_to_lanes(tags, &moment.plan.shape.topology, drawing);

@@ -41,9 +41,7 @@ fn named_message(cursor: &Cursor<'_>, sent: &Transit, is_cluster: bool) -> Messa
         return sent.message(plan, message_label(plan, sent.link, sent.kind).0, None);
     }
     let request = Focus::request(cursor.recording, sent.request);
-    let meaning = request.map(|_| format!("It belongs to request #{}.", sent.request));
     sent.message(plan, message_name(&plan.shape, sent.link, sent.kind), request)
-        .meaning(meaning.unwrap_or_default())
 }
 
 /// The first message that is sent on a link at an instant.

@@ -14,8 +14,9 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Place, Vacancy};
+pub(crate) use names::is_member_noun;
 use names::node_name;
-pub use names::{of_request_type, subject};
+pub use names::{of_request_type, process_subject, subject};
 
 /// The replicas of a node that a cause involves.
 #[derive(Clone, Copy, Debug)]

@@ -180,7 +180,7 @@ pub(super) fn check(facts: &EvaluationContext<'_>) -> CheckResult {
         findings.iter().find(|(_, finding)| matches!(finding, Finding::Unknown))
     {
         return CheckResult::inconclusive(format!(
-            "Fault containment cannot be checked, because {} exhausts its thread pool without faults too.",
+            "Fault containment cannot be checked, because the thread pool of {} is exhausted without faults too.",
             node.label
         ));
     }

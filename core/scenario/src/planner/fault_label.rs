@@ -5,6 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::deployments::strategy_name;
+use crate::cause::words;
 use crate::scenario::extension::FaultKeys;
 use crate::scenario::fault_sentence::MESSAGE_LOSS;
 use crate::scenario::part_slider::PartSlider;
@@ -16,6 +17,12 @@ pub const NOT_STARTED: &str = "not started";
 /// A short label for the fault with this index in the scenario, or for one that it has generated.
 pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Shape) -> String {
     let hits_disk = FaultKeys::hits_disk(scenario, index);
+    let subject = |target: &str| {
+        let topology = &shape.topology;
+        let node = topology.nodes.iter().find(|node| target.split('/').next() == Some(&node.name));
+        let name = display_name(target, shape);
+        node.map(|node| words::subject(&name, &node.kind)).unwrap_or(name)
+    };
     let display_name = |target: &str| display_name(target, shape);
     let label_list = |targets: &[String]| {
         let display_name = targets.iter().map(|target| display_name(target));
@@ -27,7 +34,7 @@ pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Sh
         FaultKind::Crash(Crash { target, .. }) | FaultKind::Restart(Restart { target, .. })
             if hits_disk =>
         {
-            format!("{} loses its disk", display_name(target))
+            format!("{} loses its disk", subject(target))
         }
         FaultKind::Slow(fault) if hits_disk => {
             format!("disk of {} slowed {}x", display_name(&fault.target), fault.factor)
@@ -37,19 +44,19 @@ pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Sh
             format!("{} {NOT_STARTED}{name}", display_name(&crash.target))
         }
         FaultKind::Crash(fault) => match fault.scope {
-            Scope::Process => format!("{} crashes", display_name(&fault.target)),
+            Scope::Process => format!("{} crashes", subject(&fault.target)),
             Scope::Host if fault.target.contains(':') => {
                 format!("{} down", display_name(&fault.target))
             }
             Scope::Host => format!("host of {} down", display_name(&fault.target)),
         },
-        FaultKind::Restart(fault) => format!("{} restarts", display_name(&fault.target)),
+        FaultKind::Restart(fault) => format!("{} restarts", subject(&fault.target)),
         FaultKind::Rollout(fault) => {
             let strategy = strategy_name(scenario, fault);
             format!("{strategy} of {}", display_name(&fault.target))
         }
         FaultKind::Flush(fault) => format!("{} flushed", display_name(&fault.target)),
-        FaultKind::Outages(fault) => format!("{} fails at random", display_name(&fault.target)),
+        FaultKind::Outages(fault) => format!("{} fails at random", subject(&fault.target)),
         FaultKind::Chaos(fault) => format!("chaos in {}", label_list(&fault.targets)),
         FaultKind::Pause(fault) => format!("{} paused", display_name(&fault.target)),
         FaultKind::Slow(fault) => {

@@ -3,12 +3,13 @@
 use std::ops::Range;
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::{Issue, Issues};
+use netsplit_base::params::{Issue, Issues, capitalize};
 use netsplit_base::random::Entity;
 use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, Topology};
 use netsplit_engine::plan::{Distance, ProcessPlan, RoutePlan, Shape};
 
 use super::{calls, deployments};
+use crate::cause::words::is_member_noun;
 use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, NodeContext};
 use crate::scenario::{Node, Scenario};
@@ -230,6 +231,9 @@ fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
         }
         None if is_numbered => format!("{label}.{}", replica + 1),
         None => format!("{label} {}", replica + 1),
+        Some(index) if is_member_noun(label) => {
+            format!("{} {}", capitalize(&hosting.auxiliaries.role), index + 1)
+        }
         Some(index) => format!("{label} {} {}", hosting.auxiliaries.role, index + 1),
     }
 }

@@ -22,6 +22,16 @@ pub struct Wording {
     pub placeholder: String,
 }
 
+/// The display name of a region.
+pub fn region_title(name: &str) -> &str {
+    match name {
+        "us" => "US",
+        "eu" => "Europe",
+        "asia" => "Asia",
+        other => other,
+    }
+}
+
 impl Phrase {
     /// A fact that no slider changes.
     pub fn new(text: &str) -> Self {

@@ -1,13 +1,13 @@
 //! The main settings of a node, a call or a saga step, as the workspace's popover shows them. Only names need typing.
 
 use netsplit_base::params::Issues;
-use netsplit_scenario::internal::Locks;
+use netsplit_scenario::internal::{Locks, region_title};
 use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
 use serde::{Deserialize, Serialize};
 
 use super::DraftDesign;
 use super::adjustment::{Adjustment, STORE_REPLICAS, part_path};
-use super::regions::{region_label, region_of};
+use super::regions::region_of;
 use super::steps::StepCall;
 use super::zones::zones_of;
 
@@ -217,7 +217,7 @@ impl Builder<'_> {
         let is_in = |region: &String| zones.iter().any(|zone| region_of(zone) == region);
         let toggle = |region: &String| FormButton {
             is_on: Some(is_in(region)),
-            ..button(region_label(region), node, Some(Adjustment::ToggleRegion(region.clone())))
+            ..button(region_title(region), node, Some(Adjustment::ToggleRegion(region.clone())))
         };
         let buttons = self.design.offered_regions()?.iter().map(toggle).collect();
         self.form.fields.push(FormField::Buttons("Regions".to_owned(), buttons));

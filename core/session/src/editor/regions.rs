@@ -9,8 +9,8 @@ use super::{DraftDesign, distinct, edit_error};
 /// The region of a node that names none.
 const DEFAULT_REGION: &str = "home";
 
-/// The name and label of the regions that are offered to a design without others.
-const PRESETS: [(&str, &str); 3] = [("us", "US"), ("eu", "Europe"), ("asia", "Asia")];
+/// The regions that are offered to a design without others.
+const PRESETS: [&str; 3] = ["us", "eu", "asia"];
 
 /// Typical one-way latencies between the presets.
 const LATENCIES: [([&str; 2], &str); 3] =
@@ -18,10 +18,6 @@ const LATENCIES: [([&str; 2], &str); 3] =
 
 pub(super) fn region_of(zone: &str) -> &str {
     zone.split('/').next().unwrap_or(zone)
-}
-
-pub(super) fn region_label(region: &str) -> &str {
-    PRESETS.iter().find(|(name, _)| *name == region).map_or(region, |(_, label)| label)
 }
 
 impl DraftDesign {
@@ -41,7 +37,7 @@ impl DraftDesign {
     /// The presets, or the design's regions if it names others.
     pub(super) fn offered_regions(&self) -> Result<Vec<String>, Issues> {
         let mut named = self.named_regions()?;
-        let presets = PRESETS.map(|(name, _)| name.to_owned());
+        let presets = PRESETS.map(str::to_owned);
         netsplit_base::sort::by(&mut named, Ord::cmp);
         Ok(if named.iter().all(|region| presets.contains(region)) { presets.into() } else { named })
     }

@@ -122,12 +122,7 @@ impl<'a> CardPainter<'a> {
         let room = Rect { width: role.width + em, ..role };
         let place =
             if self.plan.aside.is_some() { (role, Anchor::End) } else { (room, Anchor::Start) };
-        let style =
-            if card.design.is_changed && !card.design.steps.iter().any(|step| step.is_changed) {
-                Style::Active
-            } else {
-                Style::Plain
-            };
+        let style = if card.design.has_new_role { Style::Active } else { Style::Plain };
         canvas.draw_text_lines(self.density.font(), color_class(style), place, &lines);
     }
 

@@ -1,6 +1,7 @@
 //! The cards of a design at their author's positions. They keep the sizes of an automatic layout, so the first drag resizes nothing.
 
-use netsplit_replay::internal::drawing::{Drawing, region_title};
+use netsplit_replay::internal::drawing::Drawing;
+use netsplit_scenario::internal::region_title;
 
 use super::card::CardContent;
 use super::density::Density;

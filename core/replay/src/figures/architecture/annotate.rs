@@ -3,7 +3,7 @@
 use netsplit_base::params::counted;
 use netsplit_base::sort;
 use netsplit_base::topology::{NodeShape, Topology};
-use netsplit_scenario::internal::Phrase;
+use netsplit_scenario::internal::{Phrase, region_title};
 
 use super::bands::{Latency, distinct, region};
 use super::blueprint::Blueprint;
@@ -11,7 +11,7 @@ use super::graph::Graph;
 use super::replicas::Health;
 use super::spans::zones_of;
 use crate::figures::design::{
-    DesignView, MAX_REPLICA_ROWS, NodeDesign, Replica, ReplicaLink, StepRow, region_title,
+    DesignView, MAX_REPLICA_ROWS, NodeDesign, Replica, ReplicaLink, StepRow,
 };
 use crate::figures::drawing::{Cell, Drawing, Label, Tag};
 

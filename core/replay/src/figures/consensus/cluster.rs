@@ -6,7 +6,7 @@ use netsplit_scenario::internal::cause::{Delay, Mechanism};
 
 use super::elections::Election;
 use super::leaders::{HIGHLIGHT_DURATION, StoreView};
-use super::{Consensus, network};
+use super::{Consensus, network, policies};
 use crate::figures::appends::{Append, WritePath};
 use crate::figures::causes::{CauseKey, effect_with_cause};
 use crate::figures::cursor::{Cursor, playback_second};
@@ -66,6 +66,7 @@ pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus)
     };
     let votes: Vec<_> = view.replicas().map(|voter| cluster.voted_for(voter)).collect();
     network::add_to_drawing(&mut drawing, cursor, &store.processes, &votes, active_write);
+    policies::tag_leaders(view, cursor, &mut drawing);
     let committers =
         leaders.filter(|leader| view.check_can_commit(*leader, &state.members).is_ok());
     let sides: Vec<_> = committers.map(|leader| drawing.cards[leader as usize].side).collect();

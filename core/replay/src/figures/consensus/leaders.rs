@@ -35,7 +35,7 @@ pub(super) struct LeadershipHistory {
     pub quorums: Option<(u32, u32)>,
     pub max_timeout: Span,
     /// False if the trace is sampled, so that votes and timers are unknown.
-    is_traced: bool,
+    pub is_traced: bool,
     pub elections: Elections,
     pub logs: ReplicaGroup,
     pub appends: AppendHistory,

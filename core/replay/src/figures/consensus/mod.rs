@@ -6,6 +6,7 @@ mod elections;
 mod leaders;
 mod network;
 mod pace;
+mod policies;
 mod proposal;
 mod sequence;
 mod stale_reads;

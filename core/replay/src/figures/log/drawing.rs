@@ -41,7 +41,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
                     card.notes = vec![staleness_label(lag)];
                 }
                 if lag > 0 && state.tone != Tone::Bad {
-                    let reader = &history.subscriber;
+                    let reader = super::status::subscriber_subject(history, moment.plan);
                     status = Style::Waiting.label(format!("{reader} lacks the newest events"));
                 }
             }

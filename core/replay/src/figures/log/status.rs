@@ -154,15 +154,19 @@ fn blocked_status(
     })
 }
 
+/// The subscriber as the subject of a singular verb.
+pub(super) fn subscriber_subject(history: &SubscriptionHistory, plan: &Plan) -> String {
+    let node = plan.shape.processes[history.processes.start as usize].node;
+    words::subject(&history.subscriber, &plan.shape.topology.nodes[usize::from(node)].kind)
+}
+
 fn capacity_status(
     history: &SubscriptionHistory,
     partitions: &[Partition],
     moment: &Cursor<'_>,
 ) -> LagStatus {
     let consumer = history.processes.start;
-    let shape = &moment.plan.shape;
-    let node = &shape.topology.nodes[usize::from(shape.processes[consumer as usize].node)];
-    let name = words::subject(&history.subscriber, &node.kind);
+    let name = subscriber_subject(history, moment.plan);
     let (lag, total_produce_rate, total_consume_rate) = total_lag_and_rates(partitions);
     let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
     let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {
@@ -307,7 +311,7 @@ pub(super) fn text_alternative(
     let separator = if counters.is_empty() { "" } else { "; " };
     format!(
         "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}.",
-        history.subscriber,
+        subscriber_subject(history, plan),
         counters.join(", "),
         status.label(plan),
     )

@@ -15,6 +15,12 @@ struct Slot {
 /// The `index` value that marks a slot as unused.
 const VACANT: u32 = u32::MAX;
 
+/// This many consecutive requests have neighbouring slots. Their messages are close in time, so most lookups hit the processor's cache.
+const GROUP: u32 = 8;
+
+/// It leaves the colliding group, and is odd so that it visits every slot.
+const PROBE_STEP: usize = GROUP as usize + 1;
+
 /// A hash table with open addressing and linear probing. The number of slots is a power of two, and at least a third of them stay vacant.
 pub struct Latest(Vec<Slot>);
 
@@ -45,12 +51,13 @@ impl Latest {
     pub fn position(&self, key: Key) -> usize {
         let (link, request, attempt) = key;
         let mask = self.0.len() - 1;
-        let packed_key = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request);
-        // Fibonacci hashing spreads consecutive request numbers evenly, so collisions are rare.
-        let hash = packed_key.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
-        let mut position = ((hash * self.0.len() as u64) >> 32) as usize;
+        let group = u64::from(link) << 40 ^ u64::from(attempt) << 32 ^ u64::from(request / GROUP);
+        // Fibonacci hashing spreads consecutive groups evenly, so collisions are rare.
+        let hash = group.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32;
+        let first = (hash * self.0.len() as u64) >> 32;
+        let mut position = (first as usize + (request % GROUP) as usize) & mask;
         while self.0[position].index != VACANT && self.0[position].key != key {
-            position = (position + 1) & mask;
+            position = (position + PROBE_STEP) & mask;
         }
         position
     }

@@ -145,6 +145,14 @@ impl MultiLeaderSource {
         dropped.copied().chain(delivered).collect()
     }
 
+    /// True for writes that a replica sends because a peer's digest lacks them.
+    fn answers_digest(&self, transit: &Transit) -> bool {
+        let [from, to] = transit.ends;
+        let digests = self.traffic.sent_between([to, from], (Instant::ZERO, transit.sent)).iter();
+        let mut recent = digests.rev().take(MAX_EXAMINED);
+        recent.any(|sent| sent.kind == MessageKind::Digest && sent.arrives == transit.sent)
+    }
+
     fn has_dropped_message(&self, pair: [u32; 2]) -> bool {
         let [left, right] = self.conflict_sides(pair);
         let directions = [[&left, &right], [&right, &left]].into_iter();
@@ -256,7 +264,9 @@ impl MultiLeaderSource {
             let other = &sides[1 - position as usize];
             let owner = Focus::request(recording, requests[position as usize]);
             for transit in self.replication_transits([side, other]) {
-                let label = Style::Network.label("replicate");
+                let is_repair = self.answers_digest(&transit);
+                let label =
+                    Style::Network.label(if is_repair { "anti-entropy" } else { "replicate" });
                 let arrow = transit.arrow(&axis, label, [position, 1 - position]);
                 let message = transit.message(plan, &self.value_label(side.write), owner);
                 drawing.arrows.push(arrow.carrying(message));

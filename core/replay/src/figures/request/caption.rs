@@ -140,12 +140,8 @@ fn describe_finding(
         Finding::Fenced(process) => {
             return Some((stale_write_reason(*process, "rejected"), Tone::Good));
         }
-        Finding::MissingEvent => format!(
-            "Request #{number} committed its row, but its event was not published. The row stays, and no subscriber learns of it."
-        ),
-        Finding::PhantomEvent => format!(
-            "Request #{number} published its event, but its row was not committed or was lost. The event describes a write that does not exist."
-        ),
+        Finding::MissingEvent => "This request committed its row, but its event was not published. The row stays, and no subscriber learns of it.".to_owned(),
+        Finding::PhantomEvent => "This request published its event, but its row was not committed or was lost. The event describes a write that does not exist.".to_owned(),
         Finding::Evidence(check, says) => format!("{check}: {says}"),
     };
     Some((reason, Tone::Bad))
@@ -161,8 +157,7 @@ fn duplicate_reason(request: &TracedRequest<'_>, node: usize) -> String {
         1 + notes.filter(|note| matches!(note.kind, NoteKind::Duplicate)).count(),
     );
     let store = &request.plan.shape.topology.nodes[node].label;
-    let number = request.request_id;
-    format!("{store} executed the write of request #{number} {times}.")
+    format!("{store} executed the write of this request {times}.")
 }
 
 /// A request without an anomaly.
@@ -222,9 +217,8 @@ impl OrdinaryRequest<'_> {
     fn deduplication_caption(&self) -> Option<Caption> {
         let task = self.traced.call_tree.tasks.iter().find(|task| task.is_deduplicated)?;
         let store = self.process_label(task.process);
-        let number = self.traced.request_id;
         let reason = format!(
-            "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
+            "{store} received the write of this request again, recognised its idempotency key and did not execute the duplicate."
         );
         let has_duplicate =
             self.traced.notes.iter().any(|note| matches!(note.kind, NoteKind::Duplicate));
@@ -262,7 +256,7 @@ impl OrdinaryRequest<'_> {
             .map(|(_, attempt)| (throttled_nanos(attempt), attempt.to))
             .max()?;
         let process = process.filter(|_| time > 0)?;
-        let name = self.process_label(process);
+        let name = words::process_subject(&self.traced.plan.shape.topology, process);
         let quota = self.describe_cpu_quota(process)?;
         let time = format_duration(Span(time));
         let reason = format!(

@@ -267,11 +267,11 @@ impl Painter<'_> {
                 if self.has_duplicate && self.handled_event_lanes.contains(&index) =>
             {
                 label = Style::Bad.label("handled twice");
-                *callout = Style::Bad.label(format!("{name} handles one request twice"));
+                *callout = Style::Bad.label(format!("{name} handled one request twice"));
             }
             RowEnding::EventHandled => self.handled_event_lanes.push(index),
             RowEnding::DuplicateWrite => {
-                *callout = Style::Bad.label(format!("{name} executes one write more than once"));
+                *callout = Style::Bad.label(format!("{name} executed one write more than once"));
             }
             RowEnding::Other
                 if label.style == Style::Bad

@@ -148,7 +148,10 @@ impl<'a> RowBuilder<'a> {
         if is_race && !traced.type_name.is_empty() {
             traced.type_name.clone_into(name);
         }
-        head.label = format!("#{} {}", traced.request_id, head.label);
+        // Only the texts of a race refer to its requests by number.
+        if is_race {
+            head.label = format!("#{} {}", traced.request_id, head.label);
+        }
         head.text = join_non_empty(traced.type_name, ": ", &head.text);
         if let Some((committed, published)) = traced.outbox_notes() {
             self.add_wait(

@@ -255,7 +255,7 @@ fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
     let at = request.arrived.as_secs();
     let name = example.finding.name();
     let latency = format_duration(request.latency_until(recording.end));
-    let text = format!("{at:.2} s: {name} #{}, {latency}", example.request);
+    let text = format!("{at:.2} s: {name}, {latency}");
     (example.until.as_secs(), text)
 }
 

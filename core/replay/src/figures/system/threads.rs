@@ -190,7 +190,7 @@ impl CardBuilder<'_> {
             if type_count * 3 > served.len() * 2 && sampled_count * sample_stride * 3 < kinds.len()
             {
                 let text = if holds_threads {
-                    format!("{name} holds {}", counted(type_count, "thread"))
+                    format!("{} held by {name}", counted(type_count, "thread"))
                 } else {
                     format!("{type_count} from {name}")
                 };

@@ -6,6 +6,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_machines::detection::MemberStatus;
 use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::internal::cause::words;
 
 use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
 use crate::figures::axis::{Axis, linear_ticks};
@@ -219,7 +220,11 @@ impl ReplicaTimeline {
             (_, down @ 2..) => (Style::Bad, format!("{down} replicas are down")),
             (Some((process, replica)), _) => (
                 state_label(replica).style,
-                format!("{} is {}", moment.name(*process), state_label(replica).text),
+                format!(
+                    "{} is {}",
+                    words::process_subject(&moment.plan.shape.topology, *process),
+                    state_label(replica).text
+                ),
             ),
             _ if starting > 0 => (Style::Waiting, format!("{up} up, {starting} still starting")),
             _ if process_states.first().map(node) != process_states.last().map(node) => {

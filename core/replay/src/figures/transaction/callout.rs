@@ -38,7 +38,7 @@ pub(super) fn build(
     };
     if let Some(vote) = change(State::VotedNo).filter(|_| stage == Stage::Aborted) {
         return (
-            Style::Bad.label(format!("Aborted: {} votes no", moment.name(vote.process))),
+            Style::Bad.label(format!("Aborted: {} voted no", moment.name(vote.process))),
             veto,
         );
     }
@@ -102,7 +102,7 @@ fn participant_label(
         ledgers.find(|ledger| record.state_at(**ledger, at) == Some(State::Duplicated))
     {
         return Some(
-            Style::Bad.label(format!("{} has reserved twice for one order", moment.name(*ledger))),
+            Style::Bad.label(format!("{} reserved twice for one order", moment.name(*ledger))),
         );
     }
     let (silent, _) = record.missing_vote().filter(|_| stage == Stage::Aborted)?;

@@ -90,9 +90,9 @@ impl TransactionRecord {
 pub(super) fn clause(defect: StepDefect, name: &str) -> String {
     match defect {
         StepDefect::Missing => format!("the write at {name} is missing"),
-        StepDefect::Repeated => format!("{name} applies its step twice"),
+        StepDefect::Repeated => format!("{name} applied its step twice"),
         StepDefect::NotUndone => format!("the write at {name} is never undone"),
-        StepDefect::Late => format!("{name} applies its step after the compensation"),
-        StepDefect::Overcompensated => format!("{name} undoes more than its step has done"),
+        StepDefect::Late => format!("{name} applied its step after the compensation"),
+        StepDefect::Overcompensated => format!("{name} undid more than its step did"),
     }
 }

@@ -1,18 +1,23 @@
 //! Fits the user's labels into the grammar of a phrase, whose verbs are singular.
 
 use netsplit_base::params::capitalize;
-use netsplit_base::topology::NodeShape;
+use netsplit_base::topology::{NodeShape, Topology};
 
 /// Labels that name one member of a node, as in "Server 5", and cannot stand for all of them.
-const MEMBER_NOUNS: [&str; 4] = ["server", "node", "replica", "member"];
+const MEMBER_NOUNS: [&str; 5] = ["server", "node", "replica", "member", "acceptor"];
 
 /// The words after which a clause starts.
 const CONJUNCTIONS: [&str; 6] = ["because", "before", "but", "so", "that", "while"];
 
+/// True for a label that names one member of a node.
+pub(crate) fn is_member_noun(label: &str) -> bool {
+    MEMBER_NOUNS.iter().any(|noun| label.eq_ignore_ascii_case(noun))
+}
+
 /// The name of a whole node, between the texts `before` and `after`.
 pub(super) fn node_name(node: &NodeShape, before: &str, after: &str) -> String {
     let label = &node.label;
-    if node.replicas > 1 && MEMBER_NOUNS.iter().any(|noun| label.eq_ignore_ascii_case(noun)) {
+    if node.replicas > 1 && is_member_noun(label) {
         let article = if before.is_empty() { "" } else { "the " };
         return format!("{article}{label} cluster");
     }
@@ -32,6 +37,12 @@ pub fn subject(label: &str, kind: &str) -> String {
         _ => "service",
     };
     format!("{label} {noun}")
+}
+
+/// The label of a process as the subject of a singular verb.
+pub fn process_subject(topology: &Topology, process: u32) -> String {
+    let process = &topology.processes[process as usize];
+    subject(&process.label, &topology.nodes[process.node as usize].kind)
 }
 
 /// Restricts a plural noun to one request type. A mere letter is no adjective, so it follows, as in the names of metrics.

@@ -62,7 +62,7 @@ pub(in crate::node_kinds) fn money_conserved(facts: &EvaluationContext<'_>) -> C
         requests: vec![*number],
         processes: vec![node.first],
         says: format!(
-            "{} has taken too much for order {number} (units taken: {}, due: {allowed_units}).",
+            "{} took too much for order {number} (units taken: {}, due: {allowed_units}).",
             node.label, order_state.reserved_units
         ),
     });
