@@ -1,11 +1,13 @@
 //! The diagnosis on a screen agrees with the numbers and the figure beside it.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::analysis::measure_causes;
+use netsplit_core::guidance::Job;
+use netsplit_core::internal::analysis::{Diagnosis, measure_causes};
 use netsplit_core::internal::replay::drawing::{self, Style};
 use netsplit_core::internal::replay::set_highlight;
 use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::replay::Replay;
+use netsplit_core::scenario::Document;
 use netsplit_core::time::Instant;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -64,4 +66,43 @@ fn a_harmless_crash_is_quiet_in_a_cluster_and_in_lanes() {
     let timeline = draw("timeline:replicas", 7.0);
     let outages = timeline.lanes[2].bars.iter().filter(|bar| bar.label.text == "down");
     assert_eq!(outages.map(|bar| bar.label.style).collect::<Vec<_>>(), styles);
+}
+
+/// A quorum of two is 80 ms away from Europe and the US, and 240 ms from Asia.
+fn three_regions(faults: &Value) -> Document {
+    let zones = ["us/a", "eu/a", "asia/a"];
+    super::document(&json!({
+        "v": 1, "duration": "12s", "slos": ["p99 <= 200ms"], "faults": faults,
+        "nodes": {
+            "users": { "kind": "client" },
+            "api": { "kind": "service", "replicas": 3, "zones": zones, "handlers": { "any": [{ "call": "db" }] } },
+            "db": { "kind": "store", "zones": zones, "replication": { "mode": "quorum", "replicas": 3, "read": 2, "write": 2, "read_before_write": false } },
+        },
+        "calls": { "users->api": { "timeout": "1s" }, "api->db": { "timeout": "900ms", "balance": "nearest" } },
+        "network": { "inter_region": "10ms", "regions": { "us~eu": "40ms", "us~asia": "120ms", "eu~asia": "130ms" } },
+        "workload": { "users": { "loop": "open", "to": "api", "rate": "30/s" } },
+    }))
+}
+
+#[test]
+fn a_distant_quorum_is_shown_among_the_regions() {
+    let document = three_regions(&json!([]));
+    let finding = Finding::of(&document, &labs::run(&document, 1), &FindingOptions::default());
+    assert_eq!(finding.expect("valid").figure, "system");
+}
+
+#[test]
+fn a_service_leaves_a_region_that_is_far_away_but_not_one_that_fails() {
+    let fix = |faults| {
+        let document = three_regions(&faults);
+        let run = labs::run(&document, 1);
+        let mut diagnosis = Diagnosis::of(&run, 1);
+        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        diagnosis.experiment(&document, (&run, 1), &run_jobs, &|| false);
+        json!(diagnosis.answers)[0]["fix"]["set"].clone()
+    };
+    let without_asia = json!([r#"nodes.api.zones=["us/a","eu/a"]"#]);
+    assert_eq!(fix(json!([])), without_asia);
+    let slow_asia = json!({ "fault": "slow", "target": "region:asia", "at": "0s", "factor": 2 });
+    assert_ne!(fix(json!([slow_asia])), without_asia);
 }

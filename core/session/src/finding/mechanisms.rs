@@ -19,6 +19,7 @@ pub(super) struct CauseLocation<'a> {
     /// The call at which the cause arises, or else a call to its node.
     call: &'a str,
     caller: &'a str,
+    spans_regions: bool,
 }
 
 impl<'a> CauseLocation<'a> {
@@ -34,7 +35,10 @@ impl<'a> CauseLocation<'a> {
                 (route.to, Some(route))
             }
         };
+        let processes = topology.processes.iter().filter(|process| process.node == node);
+        let regions: Vec<_> = processes.map(|process| process.zone.split('/').next()).collect();
         Self {
+            spans_regions: regions.windows(2).any(|pair| pair[0] != pair[1]),
             mechanism: cause.mechanism,
             node: &topology.nodes[node as usize].name,
             call: route.map_or("", |route| &route.name),
@@ -91,8 +95,9 @@ fn families_of_harm(harm: Harm) -> Option<&'static [&'static str]> {
 }
 
 /// The figure families that can show a mechanism. The system figure is best for queues, calls and crashes.
-fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]> {
+fn families_of_mechanism(location: &CauseLocation<'_>) -> Option<&'static [&'static str]> {
     use Mechanism as M;
+    let mechanism = location.mechanism;
     Some(match mechanism {
         M::LaggingProjection => &["log"],
         M::Vetoed | M::PresumedAbort | M::UnilateralDecision => &["transaction"],
@@ -105,6 +110,8 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
         | M::Failed(Outcome::Unavailable) => STORE_FIGURES,
         _ => match mechanism.delay()? {
             Delay::Throttled | Delay::HedgeDelay => &["request"],
+            // Only the system figure shows the distances between regions.
+            Delay::Replication | Delay::Replica if location.spans_regions => return None,
             Delay::Leaderless(_)
             | Delay::NoQuorum
             | Delay::Replication
@@ -128,7 +135,7 @@ pub(super) fn figure_for_subject(
     let families = Harm::of(subject)
         .or_else(|| Harm::behind(subject).first().copied())
         .and_then(families_of_harm)
-        .or_else(|| families_of_mechanism(location?.mechanism))
+        .or_else(|| families_of_mechanism(location?))
         .or_else(|| families_of_harm(diagnosed_harm?))
         .or((is_verdict && Family::of(subject) != Family::Resilience).then_some(PROTOCOL_FIGURES))?;
     // The figure of a saga belongs to the caller of its faulty step.

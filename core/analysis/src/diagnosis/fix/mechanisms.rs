@@ -212,7 +212,7 @@ fn of_delay<T: Column>(delay: Delay) -> &'static [T] {
         D::Backoff => (&[Ejection], &[Relevant(Call, "retry.backoff"), Decisive(Call, "retry.base"), Decisive(Call, "retry.cap")]),
         D::HedgeDelay => (&[Hedging], &[Relevant(Call, "hedge.after")]),
         D::Disk => (&[MajorityQuorums, Pipelining], &[Decisive(Node, "fsync")]),
-        D::Replica | D::Replication => (&[MajorityQuorums, SpeculativeReads, Pipelining, LeaseReads], &[
+        D::Replica | D::Replication => (&[MajorityQuorums, SpeculativeReads, Pipelining, LeaseReads, DrainRegion], &[
             READ_QUORUM, REPLICATION_FACTOR, WRITE_QUORUM, Relevant(Node, "read"), Relevant(Node, "write"),
         ]),
         D::NoQuorum => (&[Spread, MajorityQuorums, SpeculativeReads, CheckQuorum, Voters, SecondAttempt, Ejection], &[WRITE_QUORUM, REPLICATION_FACTOR, READ_QUORUM]),

@@ -26,7 +26,7 @@ pub(super) enum Class {
     Policy,
     /// Adds replicas that take over from a failed one.
     Redundancy,
-    /// Serves a worse response instead of none.
+    /// Gives something up: a full response, or a region.
     Degradation,
     /// Raises a timeout or a limit.
     Headroom,
@@ -175,6 +175,7 @@ cures! {
     Voters: Redundancy, "More voters", "two-is-not-enough", Node(stores::voters);
     Redundancy: Redundancy, "Redundancy", "nines", Node(placement::redundancy);
     Fallback: Degradation, "Fallback", "graceful-degradation", Call(calls::fallback);
+    DrainRegion: Degradation, "Drain a region", "multi-region", Call(placement::drain_region);
     LongerTimeout: Headroom, "Longer timeout", "timeouts-and-deadlines", Upstream(retries::longer_timeout);
     PatientRetry: Headroom, "Retries with backoff", "retry-rules", Call(retries::patient_retry);
     SlowerElections: Headroom, "Longer election timeout", "raft-election", Node(stores::slower_elections);

@@ -1,10 +1,12 @@
-//! Cures that let a node survive a fault: more replicas, in more zones or regions.
+//! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
+use netsplit_scenario::internal::region_title;
 use serde_json::{Value, json};
 
 use super::capacity::{has_replicated_log, scalable_replica_count, with_replicas};
-use super::part::{Alternatives, Node, only_if, together};
+use super::part::{Alternatives, Node, Route, only_if, together};
 use super::retries::retry_once;
+use crate::distinct::distinct;
 use crate::guidance::advisor::UNTRACED_CONSUMERS;
 use crate::guidance::advisor::system::System;
 
@@ -48,6 +50,44 @@ pub(super) fn redundancy(node: &Node<'_>) -> Alternatives {
     let calls = node.system.calls_to(node.index).filter(|_| node.is_service());
     let retries = together(calls.map(|call| retry_once(&node.context.route(call.route))));
     only_if(!replicas.is_empty(), together([replicas, retries]))
+}
+
+/// Moves a service out of one of its regions, from which a quorum of its store is far away. It stays in two regions or more.
+pub(super) fn drain_region(route: &Route<'_>) -> Alternatives {
+    let [caller, store] = [route.caller(), route.callee()];
+    let regions = |node: &Node<'_>| distinct(zones_of(node).iter().map(|zone| region(zone)));
+    let drain = |drained: &String| {
+        let mut zones = zones_of(&caller);
+        zones.retain(|zone| region(zone) != *drained);
+        let text = format!(
+            "Move {{}} out of {}, which is too far from a quorum of {}",
+            region_title(drained),
+            store.name
+        );
+        caller.set("zones", zones, &text)
+    };
+    let applies = caller.is_service()
+        && regions(&caller).len() >= FAILURE_DOMAINS
+        && regions(&store).len() > 1;
+    let faults = route.system.expanded_json["faults"].as_array().map_or(&[][..], Vec::as_slice);
+    let is_spared = |region: &&String| !faults.iter().any(|fault| names_region(fault, region));
+    only_if(applies, regions(&caller).iter().filter(is_spared).flat_map(drain).collect())
+}
+
+/// True if a fault names the region or one of its zones. To leave that region would only dodge the fault.
+fn names_region(fault: &Value, name: &str) -> bool {
+    let sides = ["from", "to", "targets"].into_iter().filter_map(|key| fault[key].as_array());
+    let targets = sides.flatten().chain([&fault["target"]]).filter_map(Value::as_str);
+    let mut places = targets.filter_map(|target| target.split_once(':'));
+    places.any(|(kind, place)| matches!(kind, "region" | "zone") && region(place) == name)
+}
+
+fn zones_of<'a>(node: &Node<'a>) -> Vec<&'a str> {
+    node.get("zones").as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+}
+
+fn region(zone: &str) -> String {
+    zone.split('/').next().unwrap_or(zone).to_owned()
 }
 
 /// Completes a change that adds replicas. It offers nothing if each fault would hit the new replicas too.
@@ -94,7 +134,6 @@ fn spread_zones(
     let node = system.node(index);
     let members = node.first..node.first + system.initial_replicas(index);
     let own_zones: Vec<_> = members.map(|member| processes[member as usize].zone.clone()).collect();
-    let region = |zone: &str| zone.split('/').next().unwrap_or(zone).to_owned();
     let is_hit = |target: String| {
         faults.iter().any(|fault| {
             // A new domain would bridge a partition that lists both its sides.
