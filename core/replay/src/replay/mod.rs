@@ -1,6 +1,7 @@
 //! Reconstructs the state of a run at any instant by folding its trace.
 //!
-//! Keyframes every few thousand entries make seeking cheap; the entries after a keyframe are applied one by one.
+//! Keyframes every few thousand entries make seeking cheap; the entries after a keyframe are applied one by one. They are made only
+//! up to the latest instant that has been asked for.
 
 #[doc(hidden)]
 pub(crate) mod impairment;
@@ -11,7 +12,7 @@ pub(crate) mod retries;
 pub(crate) mod spares;
 
 use std::cell::OnceCell;
-use std::sync::{Arc, OnceLock};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
 
 use netsplit_base::frame::{Frame, InFlightMessage, ProcessFrame, RouteFrame};
 use netsplit_base::panel::{Mark, StateTable, Tone};
@@ -45,15 +46,15 @@ pub struct Replay {
     tables: OnceLock<Vec<(u32, Box<dyn NodeTable>)>>,
     figures: Figures,
     request_causes: OnceLock<Arc<CauseIndex>>,
-    keyframes: Vec<State>,
+    keyframes: Mutex<Vec<State>>,
 }
 
 impl Clone for Replay {
     fn clone(&self) -> Self {
         Self {
             request_causes: self.request_causes.clone(),
-            keyframes: self.keyframes.clone(),
-            ..Self::without_keyframes(self.plan.clone(), self.recording.clone())
+            keyframes: Mutex::new(self.keyframes().clone()),
+            ..Self::new(self.plan.clone(), self.recording.clone())
         }
     }
 }
@@ -71,20 +72,19 @@ fn build_tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTab
 impl Replay {
     /// Indexes a recording for seeking.
     pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
-        let mut replay = Self::without_keyframes(plan, recording);
-        let mut state = State::start(&replay.plan);
-        for entry in &replay.recording.entries {
-            state.apply(&replay.plan, entry, Instant::ZERO);
-            if state.applied.is_multiple_of(KEYFRAME_INTERVAL) {
-                replay.keyframes.push(state.clone());
-            }
+        Self {
+            tables: OnceLock::new(),
+            figures: Figures::of(&plan),
+            request_causes: OnceLock::new(),
+            keyframes: Mutex::new(vec![State::start(&plan)]),
+            plan,
+            recording,
         }
-        replay
     }
 
     /// The system's state at `at`, without building a seekable replay. It reads the recording only up to `at`, so use it when one frame is enough.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
-        Self::without_keyframes(plan.clone(), recording.clone()).frame(at)
+        Self::new(plan.clone(), recording.clone()).frame(at)
     }
 
     /// Like [`Self::first_frame`], plus a figure from the same pass over the recording.
@@ -104,7 +104,7 @@ impl Replay {
         at: Instant,
         query: &Query,
     ) -> (Frame, Option<Figure>) {
-        let replay = Self::without_keyframes(plan.clone(), recording.clone());
+        let replay = Self::new(plan.clone(), recording.clone());
         if let Some((example, _)) = query.example
             && let Some(found) = replay.occurrence(&query.id, example)
             && (example.moment != Some(found.still) || found.episode.is_excerpt)
@@ -119,15 +119,21 @@ impl Replay {
         })
     }
 
-    fn without_keyframes(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
-        Self {
-            tables: OnceLock::new(),
-            figures: Figures::of(&plan),
-            request_causes: OnceLock::new(),
-            keyframes: vec![State::start(&plan)],
-            plan,
-            recording,
+    fn keyframes(&self) -> MutexGuard<'_, Vec<State>> {
+        self.keyframes.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The state after a number of whole intervals.
+    fn keyframe(&self, index: usize) -> State {
+        let mut keyframes = self.keyframes();
+        while keyframes.len() <= index {
+            let mut state = keyframes[keyframes.len() - 1].clone();
+            for entry in &self.recording.entries[state.applied..][..KEYFRAME_INTERVAL] {
+                state.apply(&self.plan, entry, Instant::ZERO);
+            }
+            keyframes.push(state);
         }
+        keyframes[index].clone()
     }
 
     /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
@@ -239,8 +245,7 @@ impl Replay {
     fn state_at(&self, at: Instant) -> State {
         let entries = &self.recording.entries;
         let entry_count = entries.partition_point(|entry| entry.at <= at);
-        let keyframe_index = (entry_count / KEYFRAME_INTERVAL).min(self.keyframes.len() - 1);
-        let mut state = self.keyframes[keyframe_index].clone();
+        let mut state = self.keyframe(entry_count / KEYFRAME_INTERVAL);
         for entry in &entries[state.applied..entry_count] {
             state.apply(&self.plan, entry, at);
         }
