@@ -178,7 +178,9 @@ impl WorkerState {
                 self.finding_count += 1;
                 return self.controls_playback.then_some(Action::Updated(found));
             }
-            Report::Update(Update::Checkpoint(_)) => return None,
+            Report::Update(Update::Checkpoint(_) | Update::Delegate(..) | Update::Measured(_)) => {
+                return None;
+            }
             Report::Failed(reason) => {
                 // Stop also ends the job that waits, which would otherwise start at once.
                 self.current_job = self.current_job.take().and(self.wanted_job.clone());

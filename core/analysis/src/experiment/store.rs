@@ -43,6 +43,8 @@ const ITEM_BYTES: usize = 128;
 pub struct RunKey {
     /// The seed of the run.
     pub seed: u32,
+    /// Compared before `scenario`, because the texts of a slider's positions differ in only a few bytes.
+    checksum: u64,
     /// The scenario's JSON without node positions, which do not affect the run.
     pub scenario: ScenarioText,
     /// The number of events after which the run was cut short by its caller.
@@ -52,12 +54,19 @@ pub struct RunKey {
 impl RunKey {
     /// The key of the complete run of a design.
     pub fn of(document: &Document, seed: u32) -> Self {
-        let json = without_positions(document).unwrap_or_else(|| document.text()).into();
+        let json: Arc<str> = without_positions(document).unwrap_or_else(|| document.text()).into();
         Self {
             seed,
+            checksum: json
+                .bytes()
+                .fold(0, |sum, byte| sum.wrapping_mul(31).wrapping_add(byte.into())),
             scenario: ScenarioText { json, is_lab: is_lab(document) },
             stopped_after: None,
         }
+    }
+
+    fn has_design_of(&self, other: &Self) -> bool {
+        self.checksum == other.checksum && self.scenario == other.scenario
     }
 }
 
@@ -256,14 +265,20 @@ impl RunStore {
     /// Those of `planner`.
     pub fn plan_with(
         &self,
-        key: RunKey,
+        mut key: RunKey,
         planner: &dyn Fn() -> Result<Arc<Plan>, Issues>,
     ) -> Result<PlannedRun, Issues> {
+        // Keys that share their text compare without reading it.
+        let mut keys =
+            self.runs.iter().map(|(key, _)| key).chain(self.task.iter().map(|task| &task.run.key));
+        if let Some(known) = keys.find(|other| other.has_design_of(&key)) {
+            key.scenario.clone_from(&known.scenario);
+        }
         let recorded =
             self.runs.iter().filter_map(|(key, run)| Some((key, &run.recorded.as_ref()?.plan)));
         let mut plans =
             recorded.chain(self.task.iter().map(|task| (&task.run.key, &task.run.plan)));
-        let known = plans.find(|(other, _)| other.scenario == key.scenario);
+        let known = plans.find(|(other, _)| other.has_design_of(&key));
         Ok(PlannedRun { plan: known.map_or_else(planner, |(_, plan)| Ok(Arc::clone(plan)))?, key })
     }
 
@@ -319,6 +334,12 @@ impl RunStore {
         self.trim();
     }
 
+    /// Adds the metrics and check outcomes of a run that was simulated elsewhere.
+    pub fn insert_answers(&mut self, key: &RunKey, answers: RunResults) {
+        self.entry(key).answers.get_or_insert_with(|| Arc::new(answers));
+        self.trim();
+    }
+
     /// The results of a run that a [`Simulator`](crate::guidance::Simulator) has added. It marks the run as recently used.
     pub(crate) fn measured(&mut self, key: &RunKey) -> Option<Arc<MeasuredRun>> {
         self.find(key)?;
@@ -342,6 +363,11 @@ impl RunStore {
             Task { stage: Stage::Simulate(simulation), events, .. } => Some((simulation, *events)),
             _ => None,
         }
+    }
+
+    /// True for the run that the work in progress belongs to.
+    pub fn is_computing(&self, key: &RunKey) -> bool {
+        self.task.as_ref().is_some_and(|task| task.run.key == *key)
     }
 
     /// Truncates a run that is being simulated, and changes its key so that it never stands in for the complete run.

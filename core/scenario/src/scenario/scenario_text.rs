@@ -13,12 +13,20 @@ use super::built_in::{as_lab, is_lab};
 const RELEASED_LAB_MARK: &str = "\t";
 
 /// An unparsed scenario with its origin.
-#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ScenarioText {
     /// The scenario as JSON.
     pub json: Arc<str>,
     /// True for a built-in lab, with no changes but those that it offers.
     pub is_lab: bool,
+}
+
+impl PartialEq for ScenarioText {
+    fn eq(&self, other: &Self) -> bool {
+        // `Arc<str>` would compare the bytes even of one allocation.
+        self.is_lab == other.is_lab
+            && (Arc::ptr_eq(&self.json, &other.json) || self.json == other.json)
+    }
 }
 
 impl ScenarioText {

@@ -32,7 +32,9 @@ mod witness;
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore, Scope};
+use netsplit_analysis::internal::{
+    Change, ChangeStudy, Detail, PlannedRun, Profile, RunStore, Scope,
+};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{CheckOutcome, Summary};
@@ -262,6 +264,17 @@ impl FindingJob {
         let confirms_change = !brief.subject.is_written();
         let inputs = FindingInputs { document: document.clone(), design, brief, before };
         Ok(Self { inputs, study, diagnosing: Diagnosing::NotStarted, confirms_change })
+    }
+
+    /// The runs on further seeds that may have to confirm the change, each with its side.
+    pub(crate) fn further_runs(&self) -> impl Iterator<Item = (usize, PlannedRun)> {
+        let may_need_seeds = self.confirms_change && self.inputs.is_comparison();
+        may_need_seeds.then(|| self.study.further_runs()).into_iter().flatten()
+    }
+
+    /// The run without which the change cannot be stated.
+    pub(crate) fn awaited_run(&self) -> Option<PlannedRun> {
+        self.study.awaited_run()
     }
 
     /// Simulates up to `events` events, and returns the finding once it is complete.

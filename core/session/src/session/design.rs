@@ -76,7 +76,7 @@ pub struct Design {
 
 impl PartialEq for Design {
     fn eq(&self, other: &Self) -> bool {
-        self.is_lab == other.is_lab && self.text == other.text
+        ScenarioText::from(self) == ScenarioText::from(other)
     }
 }
 

@@ -1,11 +1,12 @@
 //! Computes the finding (the one-sentence explanation of the results) for the run on screen. The work is incremental, and
 //! uses the session's store of runs.
 
-use netsplit_analysis::internal::RunStore;
+use netsplit_analysis::internal::{Detail, RunStore};
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::Documents;
+use super::delegation::Helper;
 use super::moves::Update;
 use crate::finding::{FindingJob, FindingOptions};
 
@@ -49,20 +50,27 @@ impl Explainer {
         self.pending_request.is_none()
     }
 
-    /// Simulates up to `events` events, and returns the finding once it is complete.
+    /// Simulates up to `events` events. Returns a run for the helper, or the finding once it is complete.
     pub(super) fn advance(
         &mut self,
         events: u32,
         store: &mut RunStore,
         documents: &Documents,
+        helper: &mut Helper,
     ) -> Option<Update> {
         let request = self.pending_request.take()?;
         let mut job = self.job.take().or_else(|| request.start(store, documents))?;
-        if let Some(finding) = job.advance(events, store) {
+        let before = request.before.as_ref().unwrap_or(&request.run);
+        let delegation = helper.delegate(&job, [&before.0, &request.run.0], store);
+        if let Some(run) = helper.run_meanwhile(&job, store) {
+            store.advance(&run, Detail::Answers, events);
+        } else if delegation.is_none()
+            && let Some(finding) = job.advance(events, store)
+        {
             return Some(Update::Found(Box::new((request.key, finding))));
         }
         (self.pending_request, self.job) = (Some(request), Some(job));
-        None
+        delegation
     }
 }
 

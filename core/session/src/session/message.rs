@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::internal::{RunStore, View};
 use netsplit_analysis::views::{OperationsQuery, RequestQuery, SpaceTimeQuery};
 use netsplit_base::panel::LogFilter;
@@ -34,6 +35,12 @@ pub enum Message {
     Prefetch(Prefetch),
     /// Computes a finding.
     Find(FindingRequest),
+    /// Says that the page can pass on an [`Update::Delegate`](super::moves::Update::Delegate).
+    OfferHelper,
+    /// Asks a helper for the results of a scenario and a seed.
+    Measure(ScenarioText, u32),
+    /// The helper's results of the run that was last delegated.
+    Measured(RunResults),
     /// Asks for the request from which a new session can resume. There is none while work remains, or if the last run is not reproducible.
     Checkpoint,
     /// Repeats another session's last run, without sending its result.

@@ -9,6 +9,7 @@
 
 pub(crate) mod checks;
 pub(crate) mod curves;
+mod delegation;
 pub(crate) mod design;
 mod documents;
 pub(crate) mod edit_command;
@@ -54,6 +55,7 @@ use netsplit_scenario::internal::ScenarioText;
 use netsplit_scenario::runner::Run;
 use serde::Serialize;
 
+use delegation::Helper;
 use edit_command::EditRequest;
 use explainer::Explainer;
 use message::{Message, RunQuery, RunRequest};
@@ -131,6 +133,9 @@ pub struct Session {
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     tracing_rerun: Option<(u32, Box<TracedRerun>, ResponseBuilder)>,
     explainer: Explainer,
+    helper: Helper,
+    /// The run that this session computes as the helper of another.
+    measured_run: Option<PlannedRun>,
     prefetcher: Prefetcher,
     ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
@@ -380,7 +385,14 @@ impl Session {
         } else if self.tracing_rerun.is_some() {
             self.advance_tracing_rerun(events);
         } else if !self.explainer.is_idle() {
-            self.updates.extend(self.explainer.advance(events, &mut self.store, &self.documents));
+            let Self { explainer, documents, store, updates, helper, .. } = self;
+            updates.extend(explainer.advance(events, store, documents, helper));
+        } else if let Some(run) = self.measured_run.take() {
+            let stored = self.store.advance(&run, Detail::Answers, events);
+            match stored.and_then(|run| run.answers.as_deref()) {
+                Some(results) => self.updates.push_back(Update::Measured(results.clone())),
+                None => self.measured_run = Some(run),
+            }
         } else if !self.prefetcher.is_idle() {
             let Self { prefetcher, documents, store, updates, .. } = self;
             let is_stored = prefetcher.advance(events, documents, store, updates);
@@ -469,9 +481,6 @@ impl Session {
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
         let should_restore = !self.expects_move && self.missing_recording().is_some();
-        !self.is_awaited()
-            && self.explainer.is_idle()
-            && self.prefetcher.is_idle()
-            && !should_restore
+        !self.is_awaited() && !self.is_finding() && self.prefetcher.is_idle() && !should_restore
     }
 }

@@ -1,11 +1,13 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
+use netsplit_analysis::experiment::seeds::RunResults;
 use netsplit_analysis::internal::{Detail, View};
 use netsplit_base::internal::Caveat;
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::curves::Point;
+use super::delegation::Helper;
 use super::edit_command::EditRequest;
 use super::explainer::{Explainer, FindingKey};
 use super::message::{Message, Reading, RunRequest};
@@ -65,6 +67,10 @@ pub enum Update {
     },
     /// The answer to a [`Message::Find`].
     Found(Box<(FindingKey, Finding)>),
+    /// A scenario and a seed for the helper.
+    Delegate(ScenarioText, u32),
+    /// The answer to a [`Message::Measure`].
+    Measured(RunResults),
     /// The answer to a [`Message::Checkpoint`].
     Checkpoint(RunRequest),
 }
@@ -80,7 +86,7 @@ pub trait PageSession {
     fn progress(&self) -> Option<f64>;
     /// The number of simulations that the session has started.
     fn simulation_count(&self) -> u32;
-    /// True while a finding is being computed.
+    /// True while a finding, or a helper's run for one, is being computed.
     fn is_finding(&self) -> bool;
     /// The next update that is ready.
     fn next_update(&mut self) -> Option<Update>;
@@ -139,6 +145,15 @@ impl PageSession for Session {
                     self.explainer = Explainer::new(request);
                 }
             }
+            Message::OfferHelper => self.helper = Helper::Idle,
+            Message::Measure(scenario, seed) => {
+                self.measured_run = self.plan_run(&scenario, seed).ok();
+            }
+            Message::Measured(results) => {
+                if let Some(key) = self.helper.finish() {
+                    self.store.insert_answers(&key, results);
+                }
+            }
             Message::Checkpoint => self.updates.extend(self.checkpoint().map(Update::Checkpoint)),
             Message::Resume(request) => {
                 if let Ok(run) = self.plan_run(&request.scenario, request.seed) {
@@ -169,7 +184,7 @@ impl PageSession for Session {
     }
 
     fn is_finding(&self) -> bool {
-        !self.explainer.is_idle()
+        !self.explainer.is_idle() || self.measured_run.is_some()
     }
 
     fn next_update(&mut self) -> Option<Update> {

@@ -4,6 +4,7 @@
 //! An embed far outside the viewport saves a checkpoint and releases its worker. The next request starts a new worker from that checkpoint.
 
 mod codec;
+mod delegation;
 mod lane;
 pub(crate) mod long_runs;
 pub mod server;
@@ -69,6 +70,8 @@ pub struct SessionClient(Rc<RefCell<SessionState>>);
 
 struct SessionState {
     client: Option<Client<Simulator>>,
+    /// It lasts no longer than `client`, for whose worker it computes.
+    helper: Option<Client<Simulator>>,
     lanes: [LaneState; Lane::COUNT],
     /// The number of the last run that a move started in this worker.
     last_started_run: Option<u32>,
@@ -94,8 +97,8 @@ impl SessionClient {
     pub fn start(worker: Option<Worker>, on_report: Callback<Report>) -> Self {
         let client = Self(Rc::new(RefCell::new(SessionState {
             client: None,
+            helper: None,
             lanes: Default::default(),
-
             last_started_run: None,
             last_completed_run: None,
             awaits_checkpoint: Cell::default(),
@@ -117,6 +120,9 @@ impl SessionClient {
         });
         let mut state = self.0.borrow_mut();
         state.client = Some(client);
+        if delegation::is_useful() {
+            state.send(&Message::OfferHelper);
+        }
         if let Some(checkpoint) = state.checkpoint.take() {
             state.send(&Message::Resume(checkpoint));
         } else {
@@ -136,6 +142,14 @@ impl SessionClient {
             Event::Progress(Output::Reports(reports))
             | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
+                    if let Report::Update(Update::Delegate(scenario, seed)) = report {
+                        let mut state = self.0.borrow_mut();
+                        let helper = state
+                            .helper
+                            .get_or_insert_with(|| delegation::start(Rc::downgrade(&self.0)));
+                        helper.request(&Message::Measure(scenario, seed));
+                        continue;
+                    }
                     self.0.borrow_mut().record(&report);
                     let on_report = self.0.borrow().on_report.clone();
                     on_report.emit(report);
@@ -149,6 +163,7 @@ impl SessionClient {
         long_runs::set_progress(self, None);
         let mut state = self.0.borrow_mut();
         let had_started = state.client.take().is_some_and(|client| client.is_ready());
+        state.helper = None;
         let pending_lanes = std::mem::take(&mut state.lanes);
         let on_report = state.on_report.clone();
         drop(state);
@@ -245,7 +260,7 @@ impl SessionState {
         if let Report::Update(Update::Checkpoint(run)) = report
             && self.awaits_checkpoint.get()
         {
-            (self.client, self.checkpoint) = (None, Some(run.clone()));
+            (self.client, self.helper, self.checkpoint) = (None, None, Some(run.clone()));
         }
         let Some((lane, run)) = Lane::of_report(report) else { return };
         match report {

@@ -178,6 +178,45 @@ fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
     assert_eq!(show_rate(&mut session, 4, Some(5), 30).1[0], 0, "an earlier position is known");
 }
 
+/// The finding of a move from 10/s to 30/s, and the session's number of simulations. A helper answers after every `delay` slices of work.
+fn find_with_helper(delay: Option<u32>) -> (Finding, u32) {
+    let (mut session, mut helper) = (Session::new(), Session::new());
+    let [before, after] =
+        ["10/s", "30/s"].map(|rate| (ScenarioText::from(&lab_with_rate(rate)), 1));
+    session.receive(Message::OfferHelper);
+    let key =
+        FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };
+    let scenario = after.0.clone();
+    session.receive(Message::Run(RunRequest { run: 2, scenario, seed: 1, view: View::default() }));
+    next_response(&mut session);
+    session.receive(Message::Find(FindingRequest { key, run: after, before: Some(before) }));
+    let finding = (1..100_000).find_map(|slice| {
+        session.work(2_000);
+        match session.next_update() {
+            Some(Update::Found(found)) => return Some(found.1),
+            Some(Update::Delegate(text, seed)) => helper.receive(Message::Measure(text, seed)),
+            _ => {}
+        }
+        if delay.is_some_and(|delay| slice % delay == 0)
+            && let Some(Update::Measured(results)) = drain_updates(&mut helper).pop()
+        {
+            session.receive(Message::Measured(results));
+        }
+        None
+    });
+    (finding.expect("the finding is complete"), session.simulation_count())
+}
+
+#[test]
+fn a_helper_takes_runs_and_never_changes_or_blocks_the_finding() {
+    let (alone, all_runs) = find_with_helper(None);
+    for delay in [1, 3, 11] {
+        let (finding, own_runs) = find_with_helper(Some(delay));
+        assert_eq!(finding, alone, "with a delay of {delay}");
+        assert!(delay > 1 || own_runs < all_runs, "{own_runs} of {all_runs} runs");
+    }
+}
+
 #[test]
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();

@@ -10,6 +10,7 @@ use netsplit_base::params::Issues;
 use netsplit_engine::plan::Slo;
 use netsplit_scenario::scenario::Document;
 
+use super::evidence::MAX_SEEDS;
 use super::{Change, Profile, sentence, settings, statement};
 use crate::experiment::seeds::RunResults;
 use crate::experiment::store::{Detail, PlannedRun, RunStore};
@@ -133,10 +134,26 @@ impl ChangeStudy {
         self.profile(DesignId(side), 0).ok()
     }
 
+    /// The runs on further seeds that the statement has not read, in the order in which it would need them. Each comes with its side.
+    pub fn further_runs(&self) -> impl Iterator<Item = (usize, PlannedRun)> {
+        let runs = (1..MAX_SEEDS)
+            .flat_map(|index| [BEFORE, AFTER].map(|design| self.results(design, index)));
+        runs.filter_map(Result::err).map(|need| (need.design.0, self.planned(need)))
+    }
+
+    /// The run that [`Self::advance`] works towards.
+    pub fn awaited_run(&self) -> Option<PlannedRun> {
+        self.awaited_run.map(|need| self.planned(need))
+    }
+
+    fn planned(&self, need: RequiredRun) -> PlannedRun {
+        self.designs[need.design.0].first_run.with_seed(need.seed)
+    }
+
     /// Works towards a run, and returns true once it has arrived.
     fn fetch(&mut self, need: RequiredRun, events: u32, store: &mut RunStore) -> bool {
+        let run = self.planned(need);
         let runs = &mut self.designs[need.design.0];
-        let run = runs.first_run.with_seed(need.seed);
         let Some(stored) = store.advance(&run, need.detail, events) else {
             return false;
         };

@@ -1,0 +1,34 @@
+//! The second worker of a session, which simulates further seeds of a finding. It starts with its first run.
+
+use std::cell::RefCell;
+use std::rc::Weak;
+
+use netsplit_session::internal::{Message, Update};
+
+use super::codec::{Output, Simulator};
+use super::{Report, SessionState};
+use crate::browser;
+use crate::workers::client::{Client, Event};
+
+/// True if a second worker would have a core of its own.
+pub(super) fn is_useful() -> bool {
+    browser::window().navigator().hardware_concurrency() > 1.0
+}
+
+/// Starts a helper that passes its results to the session's worker. That worker never waits for them, so a helper's failure needs no handling.
+pub(super) fn start(session: Weak<RefCell<SessionState>>) -> Client<Simulator> {
+    Client::start(None, move |event| {
+        let (Event::Progress(Output::Reports(reports)) | Event::Response(Output::Reports(reports))) =
+            event
+        else {
+            return;
+        };
+        for report in reports {
+            if let (Report::Update(Update::Measured(results)), Some(session)) =
+                (report, session.upgrade())
+            {
+                session.borrow().send(&Message::Measured(results));
+            }
+        }
+    })
+}
