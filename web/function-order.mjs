@@ -1,9 +1,7 @@
 // Orders the functions of a WebAssembly binary so that similar code falls within gzip's 32 KB window.
-// This script only chooses the order; wasm-opt applies it.
+// This script names the functions of the binary in its argument, which has no name section; wasm-opt then sorts them by name.
 
-import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
-import path from "node:path";
 
 const CODE_SECTION = 10;
 
@@ -12,8 +10,6 @@ const WINDOW = 28_000;
 
 /** An n-gram in more functions than this is always within the window. */
 const MAX_FREQUENCY = 600;
-
-const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
 
 /** @typedef {{ functions: number[], inWindow: number }} NGram */
 
@@ -112,18 +108,7 @@ function nameSection(order, imports) {
   return Buffer.from([0, ...sized([...sized(Buffer.from("name")), 1, ...sized([...leb128(names.length), ...entries])])]);
 }
 
-/**
- * Rewrites a binary that has no name section.
- * @param {string} file
- */
-export function reorderFunctions(file) {
-  const binary = readFileSync(file);
-  const imports = WebAssembly.Module.imports(new WebAssembly.Module(binary)).filter(({ kind }) => kind === "function");
-  appendFileSync(file, nameSection(similarityOrder(functionBodies(binary)), imports.length));
-  const features = FEATURES.map((name) => `--enable-${name}`);
-  // The Stack IR flags keep the instruction sequences that the first pass chose.
-  const passes = ["--reorder-functions-by-name", "--generate-stack-ir", "--optimize-stack-ir", "--shrink-level=2"];
-  const { dir: cwd, base } = path.parse(file);
-  // On Windows, npm installs wasm-opt as a batch file.
-  execFileSync("wasm-opt", [base, ...passes, ...features, "-o", base], { cwd, shell: process.platform === "win32" });
-}
+const file = process.argv[2];
+const binary = readFileSync(file);
+const imports = WebAssembly.Module.imports(new WebAssembly.Module(binary)).filter(({ kind }) => kind === "function");
+appendFileSync(file, nameSection(similarityOrder(functionBodies(binary)), imports.length));

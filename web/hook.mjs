@@ -9,4 +9,4 @@ const exitCode = (program, args) => spawnSync(program, args, { stdio: ["ignore",
 
 // xtask sets the variable when it starts Trunk, and has then installed the tools and put them on PATH.
 if (!process.env.NETSPLIT_PROFILE) process.exitCode = exitCode("cargo", ["xtask", "trunk-hook", ...script]);
-else if (script.length > 0) process.exitCode = exitCode(process.execPath, script);
+else process.exitCode = exitCode(process.execPath, script);

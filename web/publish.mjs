@@ -3,22 +3,21 @@
 import { createHash } from "node:crypto";
 import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { PAGE, TOOLS, contentsOf, copyBinary } from "./binaries.mjs";
 import { bundle, minifyPage } from "./bundle.mjs";
-import { reorderFunctions } from "./function-order.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
-import { compress, generate, withoutVerbatimPrefix } from "./site.mjs";
-import { TOOL_FILES, copyTools } from "./tools.mjs";
+import { generatePages, withoutVerbatimPrefix } from "./site.mjs";
 
 const site = withoutVerbatimPrefix(process.env.TRUNK_STAGING_DIR);
 const serving = process.env.NETSPLIT_SERVING;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
-if (process.env.TRUNK_PROFILE === "release") reorderFunctions(path.join(site, program));
+if (process.env.TRUNK_PROFILE === "release") copyBinary(PAGE, site, program.replace("_bg.wasm", ""));
 
 // Without a hash, a new page could load cached tools of an older build. While serving, the tools are built later.
 const hash = createHash("sha256");
-for (const { file } of TOOL_FILES) hash.update(serving ? String(Date.now()) : readFileSync(file));
+for (const content of serving ? [String(Date.now())] : contentsOf(TOOLS)) hash.update(content);
 const tools = `netsplit-tools-${hash.digest("hex").slice(0, 16)}`;
 
 // Files with stable names have placeholders for the values that change with each build.
@@ -32,8 +31,7 @@ await bundle(site);
 if (process.env.TRUNK_PROFILE === "release") minifyPage(site);
 if (serving) writeProvisional(site);
 else {
-  copyTools(site, tools);
+  copyBinary(TOOLS, site, tools);
   writeRuntime(site);
-  if (process.env.TRUNK_PROFILE === "release") compress(site);
-  await generate(site);
+  await generatePages(site);
 }

@@ -4,10 +4,10 @@
 import { copyFileSync, existsSync, readFileSync, statSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
+import { TOOLS, buildBinary, copyBinary } from "./binaries.mjs";
 import { CHECKER_PAGE, TEMPLATE } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
-import { filesIn, generate } from "./site.mjs";
-import { buildTools, copyTools } from "./tools.mjs";
+import { filesIn, generateAssets, generatePages } from "./site.mjs";
 
 const POLL_MS = 300;
 
@@ -55,21 +55,22 @@ async function serverStarted() {
   while (!(await fetch(address, { method: "HEAD" }).then(({ ok }) => ok, () => false))) await delay(POLL_MS);
 }
 
-async function generatePages() {
+async function completeSite() {
   if (!existsSync(path.join(site, "runtime"))) writeRuntime(site);
   await serverStarted();
   console.log(`The playground is ready at ${address}\nBuilding the tools, the gallery and the manual in the background.`);
   const [[tools]] = links(template, /data-tools="([^"]+)"/g);
   if (!existsSync(path.join(site, `${tools}.js`))) {
-    await buildTools();
-    copyTools(site, tools);
+    await buildBinary(TOOLS);
+    copyBinary(TOOLS, site, tools);
     copyFileSync(path.join("static", CHECKER_PAGE), path.join(site, CHECKER_PAGE));
     console.log("The tools are ready.");
   }
-  await generate(site, template);
+  await generateAssets(site);
+  await generatePages(site, template);
   console.log("The gallery and the manual are ready.");
 }
 
 process.stdin.on("close", () => process.exit()).resume();
 watch(() => sheets, copySheets);
-watch(() => ["docs", "site"].flatMap((folder) => filesIn(folder).map((name) => path.join(folder, name))), generatePages);
+watch(() => ["docs", "site"].flatMap((folder) => filesIn(folder).map((name) => path.join(folder, name))), completeSite);

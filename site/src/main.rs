@@ -46,14 +46,16 @@ use preview::SiteUrl;
 
 fn main() -> ExitCode {
     let arguments: Vec<_> = env::args().skip(1).collect();
-    let [folder, template] = arguments.as_slice() else {
-        eprintln!(
-            "error: expected two arguments, the site folder and the page template, found {}",
-            arguments.len()
-        );
-        return ExitCode::FAILURE;
+    let outcome = match arguments.as_slice() {
+        [command, folder] if command == "assets" => write_assets(Path::new(folder)),
+        [command, folder, template] if command == "pages" => {
+            write_pages(Path::new(folder), Path::new(template))
+        }
+        found => {
+            Err(format!("expected `assets FOLDER` or `pages FOLDER TEMPLATE`, found {found:?}"))
+        }
     };
-    match write_site(Path::new(folder), Path::new(template)) {
+    match outcome {
         Ok(()) => ExitCode::SUCCESS,
         Err(problem) => {
             eprintln!("error: {problem}");
@@ -62,7 +64,16 @@ fn main() -> ExitCode {
     }
 }
 
-fn write_site(folder: &Path, template: &Path) -> Result<(), String> {
+/// Writes the files that take long and need no template, so that a build can make them while it compiles the page.
+fn write_assets(folder: &Path) -> Result<(), String> {
+    let labs_and_challenges = cache::load_labs()?;
+    posters::write(&folder.join("posters"), &labs_and_challenges[..presets::all().len()])?;
+    #[cfg(feature = "preview-images")]
+    preview_image::write(&folder.join("labs"), &labs_and_challenges)?;
+    curves::write_all(&folder.join("labs"))
+}
+
+fn write_pages(folder: &Path, template: &Path) -> Result<(), String> {
     let site = SiteUrl::from_environment()?;
     write_manual(&folder.join("docs"))?;
     let one_page = read_file(&manual::repository_root().join("docs/one-page.md"))?;
@@ -97,7 +108,6 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     let index = folder.join("index.html");
     let template = page::mark_without_poster(&read_file(template)?, challenges);
     write_file(&index, page::render_home(&template, &labs[0], site)?)?;
-    posters::write(&folder.join("posters"), labs)?;
     let bundle_path = folder.join("labs.json");
     let folder = folder.join("labs");
     let entry = |lab: &Lab| {
@@ -112,8 +122,6 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     write_file(&folder.join("index.json"), serialize_json(&entries)?)?;
     write_file(&folder.join("index.html"), gallery::render_page(labs))?;
     write_file(&folder.join("search.json"), serialize_json(&gallery::search_index(labs))?)?;
-    #[cfg(feature = "preview-images")]
-    preview_image::write(&folder, &labs_and_challenges)?;
     for lab in &labs_and_challenges {
         let file = |suffix: &str| folder.join(format!("{}{suffix}", lab.gallery_entry.id));
         write_file(&file(".json"), lab.scenario_json)?;
@@ -121,7 +129,6 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         write_file(&file(".narrow.svg"), lab.themed_svg(lab::NARROW_SIZE))?;
         write_file(&file("/index.html"), page::render_lab(&template, lab, site)?)?;
     }
-    curves::write_all(&folder)?;
     let mut revisions = Vec::new();
     for revision in presets::revisions() {
         let file = revision.file_name();

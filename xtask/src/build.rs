@@ -18,7 +18,7 @@ pub(crate) enum OptimisationScope {
 }
 
 impl OptimisationScope {
-    /// The Cargo profile. `web/tools.mjs` reads it from `NETSPLIT_PROFILE`.
+    /// The Cargo profile. `web/binaries.mjs` reads it from `NETSPLIT_PROFILE`.
     fn profile(self) -> &'static str {
         match self {
             Self::Nothing => "draft",
@@ -85,14 +85,12 @@ pub(crate) fn trunk_command(
 }
 
 /// Serves a hook of a Trunk that the user has started: installs the missing tools, and runs `script` with them.
-pub(crate) fn run_trunk_hook(script: Option<&str>) -> TaskResult {
+pub(crate) fn run_trunk_hook(script: &str) -> TaskResult {
     let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
     let optimised =
         if is_release { OptimisationScope::Everything } else { OptimisationScope::Engine };
-    let Some(script) = script else {
-        setup::for_users_trunk()?;
-        return optimised.install_tools();
-    };
+    setup::for_users_trunk()?;
+    optimised.install_tools()?;
     let mut node = toolchain::page_command("node")?;
     run(node.arg(script).env("NETSPLIT_PROFILE", optimised.profile()), "See the message above.")
 }

@@ -56,8 +56,8 @@ enum Task {
     /// Serves a hook of plain `trunk serve` or `trunk build`; `web/hook.mjs` calls it.
     #[command(hide = true)]
     TrunkHook {
-        /// The script to run with the pinned tools. Without one, it installs them.
-        script: Option<String>,
+        /// The script to run with the pinned tools.
+        script: String,
     },
     /// Runs the native, Python and main browser tests; or the named stages; or all stages with `--full`.
     Test(test::Options),
@@ -119,7 +119,7 @@ fn run_task(task: Task) -> TaskResult {
         }
         Task::Serve { port, .. } => serve::serve(port, OptimisationScope::Engine),
         Task::Build => build::build(),
-        Task::TrunkHook { script } => build::run_trunk_hook(script.as_deref()),
+        Task::TrunkHook { script } => build::run_trunk_hook(&script),
         Task::Test(options) => test::test(&options),
         Task::Lint => lint::lint(),
         Task::Tidy => tidy::tidy(),

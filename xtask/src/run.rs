@@ -2,8 +2,12 @@
 
 use crate::{TaskResult, paths};
 use std::process::{Child, Command, Output, Stdio};
-use std::thread::sleep;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::thread::{self, sleep};
 use std::time::Duration;
+
+/// The time between two reports of a step that is still running.
+const REPORT_INTERVAL: Duration = Duration::from_secs(20);
 
 /// A command that runs in the root of the checkout.
 pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Command {
@@ -28,6 +32,25 @@ pub(crate) fn run_step(command: &mut Command, advice: &str) -> TaskResult {
     let start = std::time::Instant::now();
     let outcome = run(command, advice);
     println!("== {} s for {}", start.elapsed().as_secs(), command_line(command));
+    outcome
+}
+
+/// Prints the name of a set-up step, its time so far at intervals, and its total time.
+#[expect(clippy::disallowed_types, reason = "an installation takes real time")]
+pub(crate) fn with_progress<T>(name: &str, work: impl FnOnce() -> T) -> T {
+    println!("{name}");
+    let start = std::time::Instant::now();
+    let (is_running, has_ended) = mpsc::channel::<()>();
+    let outcome = thread::scope(|scope| {
+        scope.spawn(move || {
+            while has_ended.recv_timeout(REPORT_INTERVAL) == Err(RecvTimeoutError::Timeout) {
+                println!("{name}: running for {} s", start.elapsed().as_secs());
+            }
+        });
+        let _is_running = is_running;
+        work()
+    });
+    println!("{name}: took {} s", start.elapsed().as_secs());
     outcome
 }
 

@@ -2,7 +2,7 @@
 
 use super::{is_on_path, root};
 use crate::TaskResult;
-use crate::run::run;
+use crate::run::{run, with_progress};
 use std::sync::OnceLock;
 
 /// Installs `packages`. Error messages refer to them by `description`.
@@ -22,8 +22,8 @@ pub(crate) fn install(packages: &[&str], description: &str) -> TaskResult {
     };
     let refresh = || run(&mut apt_get("update"), "Is the package archive reachable?");
     REFRESHED.get_or_init(refresh).clone()?;
-    println!("installing {names}, under a minute, once");
     let mut apt = apt_get("install");
     apt.args(["--yes", "--no-install-recommends"]).args(packages);
-    run(&mut apt, &format!("Install {description} another way."))
+    let advice = format!("Install {description} another way.");
+    with_progress(&format!("Installing {names}"), || run(&mut apt, &advice))
 }

@@ -3,7 +3,7 @@
 
 use super::conda;
 use super::prebuilt::Release;
-use crate::run::{command, run};
+use crate::run::{command, run, with_progress};
 use crate::{TaskResult, paths};
 use std::env::consts::EXE_SUFFIX;
 use std::fs;
@@ -192,19 +192,16 @@ impl CargoTool {
     fn install_prebuilt(&self) -> TaskResult<bool> {
         let package = self.package;
         let version = self.version;
-        if let Some(release) = &self.prebuilt {
-            println!("downloading {package} {version}, once");
-            if release.install(&self.bin_folder()?, self.program) {
-                return Ok(true);
-            }
-        }
-        Ok(self.is_on_conda_forge
-            && conda::install(package, version, &paths::tool_folder(self.name, version)?))
+        let Some(release) = &self.prebuilt else { return Ok(false) };
+        with_progress(&format!("Downloading {package} {version}"), || {
+            Ok(release.install(&self.bin_folder()?, self.program)
+                || self.is_on_conda_forge
+                    && conda::install(package, version, &paths::tool_folder(self.name, version)?))
+        })
     }
 
     fn compile(&self) -> TaskResult {
         let Self { package, version, compile_minutes: minutes, .. } = self;
-        println!("compiling {package} {version}, about {minutes} minutes, once");
         let scratch = paths::cache()?.join("build").join(self.name);
         let mut cargo = command("cargo", ["install", package, "--version", version]);
         cargo.args(self.install_options);
@@ -213,10 +210,10 @@ impl CargoTool {
         // These tools run for seconds, so full optimisation would cost more time than it saves.
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");
         cargo.env("CARGO_PROFILE_RELEASE_LTO", "off");
-        run(
-            &mut cargo,
-            "See the message of the compiler above; without a network, connect and try again.",
-        )?;
+        let advice =
+            "See the message of the compiler above; without a network, connect and try again.";
+        let name = format!("Compiling {package} {version} (about {minutes} minutes, once)");
+        with_progress(&name, || run(&mut cargo, advice))?;
         // The build output is no longer needed. Failing to remove it is harmless.
         let _ = fs::remove_dir_all(scratch);
         Ok(())

@@ -1,12 +1,12 @@
 //! Installs npm packages: the web page's text editor, `wasm-opt`, and the end-to-end test driver.
 
 use super::prerequisites;
-use crate::run::{command, run};
+use crate::run::{command, run, with_progress};
 use crate::{TaskResult, paths};
 use std::fs;
 use std::path::PathBuf;
 
-/// The version of Binaryen, which provides `wasm-opt`. It must match `Trunk.toml`.
+/// The version of Binaryen, which provides `wasm-opt`.
 const BINARYEN_VERSION: &str = "132";
 
 const QUIET_FLAGS: [&str; 3] = ["--no-audit", "--no-fund", "--loglevel=error"];
@@ -16,12 +16,12 @@ pub(crate) fn install_wasm_opt() -> TaskResult {
     if wasm_opt_folder()?.join("wasm-opt").exists() {
         return Ok(());
     }
-    println!("installing wasm-opt {BINARYEN_VERSION}, a few seconds, once");
     let folder = paths::tool_folder("binaryen", BINARYEN_VERSION)?;
     fs::create_dir_all(&folder)
         .map_err(|cause| format!("{} cannot be made: {cause}", folder.display()))?;
     let package = format!("binaryen@{BINARYEN_VERSION}");
-    run_npm(&["install", "--no-save", "--no-package-lock", "--prefix", ".", &package], folder)
+    let arguments = ["install", "--no-save", "--no-package-lock", "--prefix", ".", &package];
+    with_progress("Installing wasm-opt", || run_npm(&arguments, folder))
 }
 
 /// Folder of the installed optimiser.
@@ -48,8 +48,7 @@ pub(crate) fn install_locked(folder: PathBuf, purpose: &str) -> TaskResult {
     if fs::read(&stamp).is_ok_and(|installed_lock| installed_lock == lock_contents) {
         return Ok(());
     }
-    println!("installing the packages of {purpose}, a few seconds, once");
-    run_npm(&["ci"], folder)?;
+    with_progress(&format!("Installing the packages of {purpose}"), || run_npm(&["ci"], folder))?;
     fs::write(&stamp, lock_contents)
         .map_err(|cause| format!("{} cannot be written: {cause}", stamp.display()))
 }
@@ -64,14 +63,6 @@ fn run_npm(arguments: &[&str], folder: PathBuf) -> TaskResult {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
-    #[test]
-    fn trunk_config_names_the_pinned_wasm_opt_version() {
-        let trunk_config = include_str!("../../../Trunk.toml");
-        assert!(trunk_config.contains(&format!("wasm_opt = \"version_{BINARYEN_VERSION}\"")));
-    }
-
     #[test]
     fn the_lock_file_names_no_host() {
         let lock = include_str!("../../../tests/e2e/package-lock.json");

@@ -4,7 +4,7 @@
 //! security archive, and compiles the WebAssembly library in about a minute.
 
 use super::{apt, is_on_path, root};
-use crate::run::{command, run, stdout_of, succeeds_within};
+use crate::run::{command, run, stdout_of, succeeds_within, with_progress};
 use crate::toolchain::{STAMP_FILE, Toolchain, WASM_TARGET, wasm_toolchain};
 use crate::{TaskResult, paths};
 use std::fs;
@@ -31,15 +31,16 @@ pub(crate) fn install() -> TaskResult {
         "rustup cannot add {WASM_TARGET} here: taking Debian's Rust and compiling its library, about 3 minutes, once"
     );
     install_debian_rust()?;
-    compile_library()?;
+    with_progress("Compiling the standard library", compile_library)?;
     wasm_toolchain().map(|_| ()).ok_or_else(|| {
         format!("no Rust here compiles for {WASM_TARGET}: run `rustup target add {WASM_TARGET}`")
     })
 }
 
 fn try_rustup_add() -> bool {
-    println!("adding {WASM_TARGET} to the Rust toolchain, once");
-    succeeds_within(&mut command("rustup", ["target", "add", WASM_TARGET]), DOWNLOAD_TIMEOUT)
+    let mut rustup = command("rustup", ["target", "add", WASM_TARGET]);
+    let name = format!("Adding {WASM_TARGET} to the Rust toolchain");
+    with_progress(&name, || succeeds_within(&mut rustup, DOWNLOAD_TIMEOUT))
         && wasm_toolchain().is_some()
 }
 
