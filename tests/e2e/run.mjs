@@ -17,7 +17,7 @@ const LANES = process.env.FIREFOX ? 1 : 2;
 const PREFETCHING = /^(memory|prefetch|system):/;
 
 /** These suites measure a first visit or a whole process. With `--full` and in Firefox, every test starts cold. */
-const COLD = FULL || process.env.FIREFOX ? /^/ : /^(journeys|loading|memory|offline|visit):/;
+const COLD = FULL || process.env.FIREFOX ? /^/ : /^(frames|journeys|loading|memory|offline|visit):/;
 
 /** The suites of a plain `cargo xtask test`. They run the page as shipped, with prefetching and motion. */
 const JOURNEYS = /^(simple|controls|journeys|open|playground|time):/;

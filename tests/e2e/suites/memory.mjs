@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { FULL, firefoxCannot } from "../harness.mjs";
-import { drag, edit, editing, memory, workerCounters } from "../page.mjs";
+import { drag, edit, editing, memory, node, popover, workerCounters } from "../page.mjs";
 
 const PAGE_OF_WASM = 65_536;
 
@@ -26,4 +26,12 @@ const long = (test) => Object.assign(test, { minutes: 6 });
 export const tests = {
   "many moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, "rate", moves, 1))),
   "many edits leave only their steps of undo behind": long(async (world) => staysFlat(await editing(world, 8), edit)),
+  "popovers leave no listeners behind": long(async (world) => staysFlat(await editing(world, 4), async (page, times) => {
+    for (let time = 0; time < times; time++) {
+      await node(page, "s0").dispatchEvent("click");
+      await popover(page).waitFor();
+      await page.keyboard.press("Escape");
+      await popover(page).waitFor({ state: "detached" });
+    }
+  })),
 };

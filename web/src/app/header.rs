@@ -17,7 +17,6 @@ pub(crate) struct HeaderProps {
     pub changed: Option<bool>,
     pub theme: Theme,
     pub is_exploring: bool,
-    /// True if the stage shows the user's own design, outside the workspace.
     pub offers_editing: bool,
     /// True if the less common buttons must move into the menu.
     pub is_narrow: bool,

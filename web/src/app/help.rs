@@ -55,7 +55,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             </p>
             <h3>{ "Your own design" }</h3>
             <p>
-                { "New design, or Edit, opens the workspace; for a lab, use Edit the design in Settings. \
+                { "New design, or Edit, opens the workspace. \
                    Click a node, call or step for its main settings, and an SLO to change it. Drag a node to move it, or onto another node to connect the two. \
                    Drag the background to pan, and pinch or use Ctrl and the wheel to zoom. Text shows the design as YAML or JSON; \
                    Ctrl + Space lists the keys. Every change is saved in this browser, under My designs in the menu." }
@@ -65,7 +65,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             <Offline />
             { shortcuts_section() }
             <h3>{ "Diagram legend" }</h3>
-            { scene::draw(&diagram::key(), Vec::new()) }
+            { scene::draw(diagram::key(), Vec::new()) }
             <h3>{ "Sliders" }</h3>
             <p>
                 { "The arrow keys move a slider by one step; Page Up and Page Down move it by ten steps. Double-click a slider to reset it. \

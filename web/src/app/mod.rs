@@ -11,6 +11,7 @@ mod tests;
 use std::rc::Rc;
 
 use netsplit_formats::run_export::Format;
+use wasm_bindgen::closure::Closure;
 use yew::prelude::*;
 
 use crate::controls::prefetch;
@@ -33,6 +34,7 @@ use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_is_on_screen;
+use crate::workers::protocol;
 use crate::workers::session::{SessionClient, long_runs};
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
@@ -50,7 +52,14 @@ pub(crate) struct AppProps {
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let dispatch = use_memo((), |()| Dispatch::new(effects::initial_state(props.opening.clone())));
+    use_memo((), |()| publish_render_count((*dispatch).clone()));
     html! { <Session dispatch={(*dispatch).clone()} client={props.opening.client.clone()} /> }
+}
+
+/// Defines `renderCount()`, with which browser tests count the renders of a frame.
+fn publish_render_count(dispatch: Dispatch) {
+    let count = Closure::<dyn Fn() -> u32>::new(move || dispatch.render_count());
+    protocol::set(&js_sys::global(), "renderCount", &count.into_js_value());
 }
 
 #[derive(Properties, PartialEq)]
@@ -149,7 +158,7 @@ fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
         <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.layout.theme()}
             changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
-            is_exploring={state.layout.section().is_some()} offers_editing={state.shows_own_design() && !state.workspace.is_open()} {is_narrow} compare={simple::race::buttons::compare(state)}
+            is_exploring={state.layout.section().is_some()} offers_editing={state.offers_editing(is_narrow)} {is_narrow} compare={simple::race::buttons::compare(state)}
             status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
 }

@@ -39,7 +39,7 @@ pub(super) fn CurveChart(props: &CurveChartProps) -> Html {
             if let Some(model) = &curve.expected {
                 <div class="legend"><span class="entry" title={model.says.clone()}>{ &model.name }</span></div>
             }
-            if width > 0.0 { { scene::draw(&chart::curve(curve, width, CURVE_HEIGHT), Vec::new()) } }
+            if width > 0.0 { { scene::draw(chart::curve(curve, width, CURVE_HEIGHT), Vec::new()) } }
         </figure>
     }
 }
@@ -94,7 +94,7 @@ pub(crate) fn LargeChart(props: &LargeChartProps) -> Html {
                     { data_table(chart) }
                 } else if width > 0.0 {
                     <Track summary={summary.clone()} outline={props.outline.clone()} cursor={props.cursor}
-                        chart={scene::draw(&chart::draw(chart, &options), Vec::new())} dispatch={props.dispatch.clone()} />
+                        chart={scene::draw(chart::draw(chart, &options), Vec::new())} dispatch={props.dispatch.clone()} />
                 }
             </div>
             <div class="legend">
@@ -214,11 +214,11 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
                 <figure class="chart" {onclick} {onkeydown}>
                     <figcaption><h3>{ "Latency histogram" }</h3></figcaption>
-                    { scene::draw(&chart::histogram(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
+                    { scene::draw(chart::histogram(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
                 </figure>
                 <figure class="chart">
                     <figcaption><h3>{ "Cumulative latency distribution (CDF)" }</h3></figcaption>
-                    { scene::draw(&chart::cdf(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
+                    { scene::draw(chart::cdf(&summary.latencies, baseline_data, chart_width, HEIGHT, &marks), Vec::new()) }
                 </figure>
             } else {
                 <p class="nothing">{ "No requests were sent during the measurement window." }</p>

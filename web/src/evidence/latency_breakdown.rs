@@ -46,11 +46,11 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
             <h3>{ "Latency breakdown of slow requests" }</h3>
             if let Some(why) = breakdown.filter(|_| width > 0.0) {
                 <p aria-live="polite">{ &why.says }</p>
-                { scene::draw(&latency_breakdown::bars(why, width), Vec::new()) }
+                { scene::draw(latency_breakdown::bars(why, width), Vec::new()) }
                 { request_selector(why, &selected_index, props.wanted, &props.dispatch) }
                 if let Some(request) = why.shown.get(*selected_index).or(why.shown.first()) {
                     <p class="hint">{ &request.says }{ " " }{ inevitability_button(why, request, &props.dispatch) }</p>
-                    { scene::draw(&latency_breakdown::waterfall(request, width), Vec::new()) }
+                    { scene::draw(latency_breakdown::waterfall(request, width), Vec::new()) }
                     if request.more > 0 {
                         <p class="hint">{ format!("Rows not shown: {}.", request.more) }</p>
                     }

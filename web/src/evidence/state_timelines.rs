@@ -38,7 +38,7 @@ pub(crate) fn StateTimelines(props: &StateTimelinesProps) -> Html {
             { for visible_timelines(summary).filter(|_| width > 0.0).map(|state_timeline| html! {
                 <figure key={state_timeline.id.clone()} data-timeline={state_timeline.id.clone()}>
                     <figcaption><h3>{ &state_timeline.title }</h3><p class="hint">{ &state_timeline.definition }</p></figcaption>
-                    { scene::draw(&draw(state_timeline), Vec::new()) }
+                    { scene::draw(draw(state_timeline), Vec::new()) }
                 </figure>
             }) }
         </div>

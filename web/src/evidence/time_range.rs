@@ -175,13 +175,13 @@ struct PictureProps {
 /// A separate component, so that moving the cursor does not diff the scene.
 #[component]
 fn Picture(props: &PictureProps) -> Html {
-    scene::draw(&props.picture, Vec::new())
+    scene::draw(Scene::clone(&props.picture), Vec::new())
 }
 
 fn cursor_overlay(props: &TimeRangeViewProps, axis: Axis) -> Html {
     let options = TimeRangeOptions { cursor: Some(props.cursor), ..axis.options() };
     let overlay = time_range::cursor(&options, props.picture.height, props.below);
-    scene::draw(&overlay, vec![("aria-hidden", "true".to_owned())])
+    scene::draw(overlay, vec![("aria-hidden", "true".to_owned())])
 }
 
 #[derive(Clone, Copy, PartialEq)]

@@ -13,7 +13,7 @@ pub(super) fn tool(
 ) -> Html {
     html! {
         <button type="button" class="item tool" aria-pressed={is_open.map(|is_open| is_open.to_string())} {onclick}>
-            <span>{ title }{ " " }<small>{ description }</small></span>
+            <span>{ title }if !description.is_empty() { { " " }<small>{ description }</small> }</span>
         </button>
     }
 }

@@ -52,7 +52,7 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
             </section>
             <h2>{ "Design" }</h2>
             { parts(state).unwrap_or_default() }
-            if !state.workspace.is_open() && !state.shows_own_design() { { edit_row(state, is_sheet) } }
+            if !state.workspace.is_open() && !state.offers_editing(is_sheet) { { edit_row(state, is_sheet) } }
             <h2>{ "Run" }</h2>
             { faults(state).unwrap_or_default() }
             if state.workspace.is_open() && !is_locked { <Outages design={design.clone()} dispatch={dispatch.clone()} /> }
@@ -61,7 +61,7 @@ pub(super) fn draw(state: &StateHandle, is_sheet: bool) -> Html {
     }
 }
 
-/// Opens a lab in the workspace. A sheet closes, because it would leave the canvas little room.
+/// Opens a lab in the workspace, where the header has no room for Edit. A sheet closes, because it would leave the canvas little room.
 fn edit_row(state: &StateHandle, is_sheet: bool) -> Html {
     let dispatch = state.dispatcher();
     let onclick = move |_: MouseEvent| {

@@ -37,7 +37,7 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
     let number = state.settings.step_index().map_or(0, |index| index + 1);
     let card = introduction_card(state).unwrap_or_else(|| step_card(state, glossary, number));
     html! {
-        <section class="step" aria-label="Steps" data-step={number.to_string()} style={format!("--progress:{}%", card.percent_done)}>
+        <section class="step" aria-label="Steps" data-step={number.to_string()} data-introduction={state.settings.page_index().map(|_| "")} style={format!("--progress:{}%", card.percent_done)}>
             <div class="step-bar">
                 <button type="button" class="square" data-go="back" aria-label="Back" title="Back"
                     aria-disabled={card.on_back.is_none().then_some("true")} onclick={card.on_back.clone()}>{ Icon::Earlier.draw() }</button>

@@ -35,7 +35,10 @@ pub(crate) fn draw(state: &StateHandle) -> Html {
             if shows_buttons {
                 if state.view.is_embed { { button("Undo", settings.can_undo(), |_| Action::Undo) } }
                 { button("Reset", can_reset, |_| Action::ResetStep) }
-                { button("Clear faults", !effective_faults(state).is_empty(), clear_faults) }
+                // An introduction's faults are part of its story.
+                if settings.page().is_none() || state.layout.section().is_some() {
+                    { button("Clear faults", !effective_faults(state).is_empty(), clear_faults) }
+                }
             }
         </div>
     }

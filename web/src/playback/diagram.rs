@@ -74,7 +74,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let drawn = (width > 0.0).then(|| {
         draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)
     });
-    let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn.as_ref(), true);
+    let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn, true);
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);
     html! {

@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use super::fault_popover::PartPopover;
 use crate::store::{Action, Dispatch, FieldInput, StateHandle};
-use crate::ui::popover::bounds;
+use crate::ui::popover::{bounds, use_layer};
 use crate::ui::shared::Shared;
 
 /// The room that the popover leaves on a line, for the value of its slider, in pixels.
@@ -93,7 +93,7 @@ pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> (Callback<MenuTarget>
         let key = target.label.clone();
         html! { <PartPopover {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
     });
-    (on_pick, popover.into_iter().collect())
+    (on_pick, use_layer(popover))
 }
 
 impl DisplayedRun {

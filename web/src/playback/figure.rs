@@ -117,7 +117,7 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     }
     // A figure that is small by nature shrinks with a smaller container.
     let room = (size.0.max(SMALLEST.0), size.1.max(SMALLEST.1));
-    let zoomed = use_zoom(&node_ref, room, drawn.as_ref(), false);
+    let zoomed = use_zoom(&node_ref, room, drawn, false);
     // Record the target on pointer down, because an animated message may have moved by the time of the click.
     let pressed_target = use_mut_ref(|| None);
     let onpointerdown = {

@@ -35,7 +35,7 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
             <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button>
             { step_button(state, true, on_step) }
             if !state.view.is_embed { { speed_menu(state) } }
-            <span class="clock">{ format!("{time:.decimals$} s") }</span>
+            <span class="clock"><span>{ format!("{time:.decimals$} s") }</span></span>
         </div>
     }
 }

@@ -162,7 +162,9 @@ fn Controls(props: &ControlsProps) -> Html {
         let field = html! {
             <Control control={named} {caption} is_compact={props.is_compact} entry={FieldInput::find(&props.entries, &control.name)} {target} {curve} dispatch={props.dispatch.clone()} />
         };
-        html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }{ remove_button(props, control).unwrap_or_default() }</div> }
+        let is_part = PartSlider::parse(&control.name).is_some();
+        let class = classes!(inactive_reason.map(|_| "is-inactive"), is_part.then_some("is-part"));
+        html! { <div key={control.name.clone()} {class}>{ lock::disable_if_locked(&props.original, &control.name, field) }{ remove_button(props, control).unwrap_or_default() }</div> }
     });
     let mut fields: Vec<_> = fields.collect();
     fields.extend(props.addable.as_ref().map(|controls| add_menu(controls, props)));

@@ -219,21 +219,20 @@ fn SloEditor(props: &SloEditorProps) -> Html {
         html! { <button type="button" onclick={set.reform(move |_| text.clone())}>{ name }</button> }
     };
     let (title, verb) = if props.slo.is_empty() { ("New SLO", "Add") } else { ("SLO", "Set") };
+    let form = (*source).clone().map(|source| html! {
+        <Popover class="fault-menu slo-menu" label={title} anchor={Anchor::Button(source.clone(), popover::bounds(&source))} avoids=".c-results, .top, .heading" is_ready=true {node_ref}
+            on_dismiss={close.reform(drop)}>
+            <form class="row" {onsubmit}>
+                <input ref={field} type="text" data-focus="" required=true autocomplete="off" spellcheck="false" placeholder="p95 < 100ms" aria-label={title} />
+                <button type="submit">{ verb }</button>
+            </form>
+            if let Some(problem) = props.entry.as_ref().and_then(|entry| entry.problem.as_ref()) { <p class="refusal" role="status">{ problem }</p> }
+            <div class="choice">{ for props.offers.iter().map(offer) }</div>
+        </Popover>
+    });
+    let form = popover::use_layer(form);
     html! {
-        <>
-            <button type="button" aria-label={props.label.clone()} aria-haspopup="dialog" onclick={open}>{ props.children.clone() }</button>
-            if let Some(source) = (*source).clone() {
-                <Popover class="fault-menu slo-menu" label={title} anchor={Anchor::Button(source.clone(), popover::bounds(&source))} avoids=".c-results, .top, .heading" is_ready=true {node_ref}
-                    on_dismiss={close.reform(drop)}>
-                    <form class="row" {onsubmit}>
-                        <input ref={field} type="text" data-focus="" required=true autocomplete="off" spellcheck="false" placeholder="p95 < 100ms" aria-label={title} />
-                        <button type="submit">{ verb }</button>
-                    </form>
-                    if let Some(problem) = props.entry.as_ref().and_then(|entry| entry.problem.as_ref()) { <p class="refusal" role="status">{ problem }</p> }
-                    <div class="choice">{ for props.offers.iter().map(offer) }</div>
-                </Popover>
-            }
-        </>
+        <><button type="button" aria-label={props.label.clone()} aria-haspopup="dialog" onclick={open}>{ props.children.clone() }</button>{ form }</>
     }
 }
 

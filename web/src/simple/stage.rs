@@ -161,7 +161,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
                 }) }
             </div>
             <div class="c-chart-plot" ref={node_ref}>
-                if width > 0.0 { { scene::draw(&chart::draw(shown_chart, &options), Vec::new()) } }
+                if width > 0.0 { { scene::draw(chart::draw(shown_chart, &options), Vec::new()) } }
             </div>
         </div>
     }

@@ -1,6 +1,6 @@
 //! Holds the state outside the components. A frame of playback renders only the components that follow the cursor.
 
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::ops::Deref;
 use std::rc::{Rc, Weak};
 
@@ -19,6 +19,7 @@ pub(crate) enum Follows {
 struct Store {
     state: RefCell<Rc<State>>,
     subscribers: RefCell<Vec<Weak<(Follows, UseForceUpdateHandle)>>>,
+    render_count: Cell<u32>,
 }
 
 /// Sends actions to the reducer.
@@ -33,7 +34,13 @@ impl PartialEq for Dispatch {
 
 impl Dispatch {
     pub(crate) fn new(state: State) -> Self {
-        Self(Rc::new(Store { state: Rc::new(state).into(), subscribers: RefCell::default() }))
+        let state = Rc::new(state).into();
+        Self(Rc::new(Store { state, subscribers: RefCell::default(), render_count: Cell::new(0) }))
+    }
+
+    /// The number of times that any component has rendered the state.
+    pub(crate) fn render_count(&self) -> u32 {
+        self.0.render_count.get()
     }
 
     /// The newest state, which may be frames ahead of the state that a component has rendered.
@@ -104,6 +111,7 @@ pub(crate) fn use_store(dispatch: &Dispatch, follows: Follows) -> StateHandle {
         dispatch.0.subscribers.borrow_mut().push(Rc::downgrade(&subscriber));
         subscriber
     });
+    dispatch.0.render_count.update(|count| count.wrapping_add(1));
     dispatch.latest()
 }
 

@@ -37,6 +37,12 @@ impl State {
         is_own && !self.view.is_embed && !self.settings.is_challenge()
     }
 
+    /// True if the header has the Edit button. For a lab, it needs room, and waits until the introduction is over.
+    pub(crate) fn offers_editing(&self, is_narrow: bool) -> bool {
+        let is_plain_lab = !self.settings.is_challenge() && self.settings.page().is_none();
+        !self.workspace.is_open() && (self.shows_own_design() || is_plain_lab && !is_narrow)
+    }
+
     /// False for a still of an own design, unless the reader steps through its events.
     pub(crate) fn shows_traffic(&self) -> bool {
         let is_lab = self.settings.lab().is_some() && !self.shows_own_design();

@@ -86,7 +86,7 @@ fn ProbabilityChart(props: &ProbabilityChartProps) -> Html {
         <>
             <div class="course" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
-                    { scene::draw(&chart::sweep(&chart_data, width, HEIGHT), Vec::new()) }
+                    { scene::draw(chart::sweep(&chart_data, width, HEIGHT), Vec::new()) }
                 }
             </div>
             <p class="hint">{ "Select a point on the chart to open the event log at that simulated time." }</p>

@@ -111,7 +111,7 @@ fn Heatmap(props: &HeatmapProps) -> Html {
         <>
             <div class="map" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
-                    { scene::draw(&chart::map(&map, width, HEIGHT), Vec::new()) }
+                    { scene::draw(chart::map(&map, width, HEIGHT), Vec::new()) }
                 }
             </div>
             if !slo_names.is_empty() {

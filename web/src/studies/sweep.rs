@@ -276,7 +276,7 @@ fn SweepChart(props: &SweepChartProps) -> Html {
         <>
             <div class="course" ref={node_ref} {onclick} {onkeydown}>
                 if width > 0.0 {
-                    { scene::draw(&chart::sweep(&sweep, width, HEIGHT), Vec::new()) }
+                    { scene::draw(chart::sweep(&sweep, width, HEIGHT), Vec::new()) }
                 }
             </div>
             { for props.findings.iter().map(|text| html! { <p class="tips">{ text }</p> }) }

@@ -72,15 +72,22 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
             event.prevent_default();
         }
     };
-    let dialog = html! {
+    html! {
         <dialog class={props.class} aria-label={props.label.clone()} ref={props.node_ref.clone()} {onkeydown} {onpointerleave}>{ props.children.clone() }</dialog>
-    };
-    // Yew never frees a portal's listeners, and an editor opens a popover with every click.
-    if matches!(props.anchor, Anchor::Element(..)) {
-        return dialog;
     }
-    // An ancestor of the source may be dimmed or clipped.
-    create_portal(dialog, browser::find("body").unwrap_or_else(browser::root))
+}
+
+/// Renders a popover at the end of the body, because an ancestor of its source may be dimmed or clipped.
+/// Yew never frees a portal's listeners, so the portal stays for the next popover.
+#[hook]
+pub(crate) fn use_layer(popover: Option<Html>) -> Html {
+    let host = use_mut_ref(|| None);
+    let mut host = host.borrow_mut();
+    if popover.is_some() {
+        host.get_or_insert_with(|| browser::find("body").unwrap_or_else(browser::root));
+    }
+    host.clone()
+        .map_or_else(Html::default, |host| create_portal(popover.into_iter().collect(), host))
 }
 
 /// Opens the dialog once it is ready, and keeps it in place. Returns the handler for a pointer that leaves it.

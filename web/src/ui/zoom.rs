@@ -30,15 +30,16 @@ pub(crate) struct Zoomed {
 pub(crate) fn use_zoom(
     container: &NodeRef,
     size: (f64, f64),
-    drawn: Option<&Drawn>,
+    drawn: Option<Drawn>,
     is_diagram: bool,
 ) -> Zoomed {
     let wants_all = use_state_eq(|| None);
-    let fit =
-        drawn.map_or(1.0, |drawn| (size.0 / drawn.scene.width).min(size.1 / drawn.scene.height));
+    let fit = drawn
+        .as_ref()
+        .map_or(1.0, |drawn| (size.0 / drawn.scene.width).min(size.1 / drawn.scene.height));
     let shows_all = wants_all.unwrap_or(size.1 < LOW_HEIGHT && fit >= LEGIBLE_SCALE);
     let scrolls = fit < UNNOTICED_SCALE && !shows_all;
-    let subject = drawn.and_then(|drawn| drawn.subject).filter(|_| scrolls);
+    let subject = drawn.as_ref().and_then(|drawn| drawn.subject).filter(|_| scrolls);
     // A subject that comes and goes during playback must not take the scrolling from the reader.
     let visited = use_mut_ref(Vec::new);
     let container = container.clone();

@@ -44,7 +44,7 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     });
     let is_expanded = *shows_all;
     html! {
-        <div class="palette" role="group" aria-label="Add a node" onpointermove={drag.on_pointer_move()} onpointerup={drag.on_pointer_up()} onpointercancel={drag.on_pointer_cancel()}>
+        <div class={classes!("palette", is_expanded.then_some("is-expanded"))} role="group" aria-label="Add a node" onpointermove={drag.on_pointer_move()} onpointerup={drag.on_pointer_up()} onpointercancel={drag.on_pointer_cancel()}>
             <span aria-hidden="true">{ "Add" }</span>
             <>{ for parts.iter().take(if is_expanded { parts.len() } else { COMMON_KINDS }).map(button) }</>
             <button type="button" class="quiet" aria-expanded={is_expanded.to_string()} onclick={move |_| shows_all.set(!is_expanded)}>

@@ -187,7 +187,7 @@ fn Frontier(props: &FrontierProps) -> Html {
             <p class="found"><b>{ format!("Frontier of {} against {}", outcome.latency_metric.0, outcome.cost_metric.0) }</b></p>
             <div class="course" ref={node_ref}>
                 if width > 0.0 {
-                    { scene::draw(&chart::frontier(outcome, width, HEIGHT), Vec::new()) }
+                    { scene::draw(chart::frontier(outcome, width, HEIGHT), Vec::new()) }
                 }
             </div>
         </>

@@ -8,11 +8,11 @@ const MAX_SCALE: f64 = 3.0;
 /// Fitting enlarges a small diagram by at most this factor.
 const MAX_FIT_SCALE: f64 = 1.05;
 
-/// On a canvas narrower than this, a tall diagram keeps a legible scale and is panned.
-const PHONE_WIDTH: f64 = 480.0;
-
 /// The scale at which the smallest label has 11 pixels.
 const LEGIBLE_SCALE: f64 = 0.92;
+
+/// A diagram that fits at this scale is easier to read as a whole than by panning.
+const MIN_WHOLE_SCALE: f64 = 0.8;
 
 /// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
@@ -27,22 +27,19 @@ pub(super) struct Camera {
 impl Camera {
     /// Fits an area of the diagram to a canvas of this size. A low area stands near the top, which leaves room for a popover.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
-        let floor = if width < PHONE_WIDTH { LEGIBLE_SCALE } else { 0.0 };
-        let scale = (width / area.width)
-            .min((height / area.height).max(floor))
-            .clamp(MIN_SCALE, MAX_FIT_SCALE);
+        let scale = (width / area.width).min(height / area.height).clamp(MIN_SCALE, MAX_FIT_SCALE);
         let top = ((height - area.height * scale) / 2.0).clamp(0.0, MARGIN);
         let origin = Point::new(width / 2.0 - area.center().x * scale, top - area.y * scale);
         Self { origin, scale }
     }
 
-    /// Zooms in until the labels are legible, with the node `entry` in view and as much as possible of what follows it.
+    /// Zooms in from a fit whose labels are too small, with the node `entry` in view and as much as possible of what follows it.
     pub(super) fn legible_from(self, entry: Rect, size: (f64, f64)) -> Self {
-        if self.scale >= LEGIBLE_SCALE {
+        if self.scale >= MIN_WHOLE_SCALE {
             return self;
         }
-        let centre = Point::new(size.0 / 2.0, size.1 / 2.0);
-        self.zoomed(LEGIBLE_SCALE / self.scale, centre).panned_to_show(entry, size)
+        let top = Point::new(size.0 / 2.0, 0.0);
+        self.zoomed(LEGIBLE_SCALE / self.scale, top).panned_to_show(entry, size)
     }
 
     pub(super) fn project(self, area: Rect) -> Rect {
@@ -84,6 +81,17 @@ mod tests {
         assert_eq!(fitted.project(AREA), Rect::new(0.0, MARGIN, 400.0, 100.0));
         let zoomed = fitted.zoomed(2.0, Point::new(400.0, MARGIN));
         assert_eq!(zoomed.project(AREA), Rect::new(-400.0, MARGIN, 800.0, 200.0));
+    }
+
+    #[test]
+    fn a_tall_diagram_opens_legibly_at_its_entry_and_fits_as_a_whole() {
+        let (tall, entry) = (Rect::new(0.0, 0.0, 360.0, 1500.0), Rect::new(0.0, 10.0, 360.0, 40.0));
+        let canvas = Rect::new(0.0, 0.0, SIZE.0, SIZE.1);
+        let whole = Camera::fit(tall, SIZE);
+        assert_eq!(canvas.united(whole.project(tall)), canvas);
+        let opening = whole.legible_from(entry, SIZE);
+        assert!((opening.scale - LEGIBLE_SCALE).abs() < 1e-9);
+        assert_eq!(canvas.united(opening.project(entry)), canvas);
     }
 
     #[test]

@@ -155,8 +155,7 @@ impl Interaction {
             node.and_then(|node| view.node_bounds(node)).filter(|_| self.pointers.is_empty())
         {
             let camera = self.camera.unwrap_or(view.camera);
-            let is_cut_off = view.size.1 > 0.0
-                && (view.overview.is_some() || camera.project(area).bottom() > view.size.1);
+            let is_cut_off = view.size.1 > 0.0 && view.overview.is_some();
             if self.camera.is_some() || is_cut_off {
                 let panned = Some(camera.panned_to_show(area, view.size));
                 if self.camera.is_none() {

@@ -30,12 +30,14 @@ use view::CanvasView;
 
 /// The margin on each side of the diagram, as a fraction of the canvas.
 const SIDE_MARGIN: f64 = 0.015;
-/// The width of `.design-menu`, in pixels.
-const POPOVER_WIDTH: f64 = 372.0;
+/// The width of `.design-menu` and the gaps beside it, in pixels.
+const POPOVER_WIDTH: f64 = 396.0;
 /// A larger design needs the whole canvas.
 const MAX_NODES_BESIDE_POPOVER: usize = 12;
-/// A design of this size opens at a legible scale, and is panned. A larger one opens as an overview.
-const PANNED_NODE_COUNTS: std::ops::RangeInclusive<usize> = 20..=40;
+/// From this size on, a design gets a taller canvas.
+const MANY_NODES: usize = 20;
+/// A larger design opens as an overview, even if its labels are then too small.
+const MAX_PANNED_NODES: usize = 40;
 
 /// The centres of the nodes that the user has placed, by name.
 type NodePositions = Vec<(String, [f64; 2])>;
@@ -110,9 +112,16 @@ fn Canvas(props: &CanvasProps) -> Html {
         "transform:translate({:.1}px,{:.1}px) scale({:.4})",
         screen_bounds.x, screen_bounds.y, view.camera.scale
     );
+    let class = classes!(
+        "viewport",
+        props.is_stale.then_some("stale"),
+        props.can_fail_zones.then_some("fails-zones"),
+        props.selection.is_some().then_some("has-selection"),
+        (props.topology.nodes.len() >= MANY_NODES).then_some("is-large")
+    );
     html! {
         <>
-            <div class={classes!("viewport", props.is_stale.then_some("stale"), props.can_fail_zones.then_some("fails-zones"))} ref={view.element.clone()} tabindex="0" role="group"
+            <div {class} ref={view.element.clone()} tabindex="0" role="group"
                 aria-label="Canvas" aria-description="Arrow keys pan, plus and minus zoom. On a node, Shift and an arrow key move it, and F2 renames it."
                 onpointerdown={handlers.callback(Interaction::on_pointer_down)} onpointerup={handlers.callback(Interaction::on_pointer_up)}
                 onpointermove={move |event: PointerEvent| if event.buttons() != 0 { drag.emit(event) }}
@@ -159,9 +168,8 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     let whole = Camera::fit(bounds, room).panned(side_margin(size), 0.0);
     let is_called =
         |node: usize| props.topology.routes.iter().any(|route| route.to as usize == node);
-    let nodes =
-        if PANNED_NODE_COUNTS.contains(&drawn.nodes.len()) { &drawn.nodes[..] } else { &[] };
-    let entry = nodes.iter().enumerate().find(|(node, _)| !is_called(*node));
+    let entry = drawn.nodes.iter().enumerate().find(|(node, _)| !is_called(*node));
+    let entry = entry.filter(|_| drawn.nodes.len() <= MAX_PANNED_NODES);
     let opening =
         entry.map_or(whole, |(_, card)| whole.legible_from(card.shifted(bounds.x, bounds.y), size));
     Rc::new(CanvasView {
@@ -246,5 +254,5 @@ struct PictureProps {
 /// A separate component, so that panning and zooming do not render the diagram again.
 #[component]
 fn Picture(props: &PictureProps) -> Html {
-    scene::draw(&props.drawn.scene, vec![("data-diagram", String::new())])
+    scene::draw(props.drawn.scene.clone(), vec![("data-diagram", String::new())])
 }
