@@ -192,8 +192,11 @@ pub fn result_id<'a>(
     mut ids: impl Iterator<Item = &'a str> + Clone,
 ) -> Option<&'a str> {
     fn normalized_bytes(word: &str) -> impl Iterator<Item = u8> {
-        let significant_bytes = word.bytes().filter(|letter| !b" -_.()'".contains(letter));
-        significant_bytes.map(|letter| letter.to_ascii_lowercase())
+        let is_punctuation =
+            |letter| matches!(letter, b' ' | b'-' | b'_' | b'.' | b'(' | b')' | b'\'');
+        word.bytes()
+            .filter(move |letter| !is_punctuation(*letter))
+            .map(|letter| letter.to_ascii_lowercase())
     }
     let matches_name = |candidate: &str| {
         candidate == name || normalized_bytes(candidate).eq(normalized_bytes(name))

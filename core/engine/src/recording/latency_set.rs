@@ -17,6 +17,8 @@ pub struct LatencySet {
     /// The `(highest latency, count)` of each bucket. Keeping the highest latency means that quantiles are never underestimated and a constant latency
     /// is exact.
     buckets: Vec<(Span, u64)>,
+    /// The number of empty buckets below `buckets`. They would be most of the histogram.
+    skipped_buckets: usize,
     /// The sum of the latencies in `buckets`, in nanoseconds.
     bucket_sum: u128,
 }
@@ -41,11 +43,26 @@ impl LatencySet {
     fn count_in_bucket(&mut self, latency: Span, count: u64) {
         let shift = (latency.0 | 1 << PRECISION_BITS).ilog2() - PRECISION_BITS;
         let index = ((shift as usize) << PRECISION_BITS) + (latency.0 >> shift) as usize;
-        if index >= self.buckets.len() {
-            self.buckets.resize(index + 1, (Span::ZERO, 0));
+        if index.wrapping_sub(self.skipped_buckets) >= self.buckets.len() {
+            self.extend_to(index);
         }
-        let bucket = &mut self.buckets[index];
+        let bucket = &mut self.buckets[index - self.skipped_buckets];
         *bucket = (bucket.0.max(latency), bucket.1 + count);
+    }
+
+    #[cold]
+    fn extend_to(&mut self, index: usize) {
+        const EMPTY: (Span, u64) = (Span::ZERO, 0);
+        if self.buckets.is_empty() {
+            self.skipped_buckets = index;
+        }
+        match index.checked_sub(self.skipped_buckets) {
+            Some(position) => self.buckets.resize(position + 1, EMPTY),
+            None => {
+                self.buckets.splice(..0, std::iter::repeat_n(EMPTY, self.skipped_buckets - index));
+                self.skipped_buckets = index;
+            }
+        }
     }
 
     /// Combines several latency sets from the same run.

@@ -42,8 +42,10 @@ pub fn majority_index(marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
 /// Returns `u64::MAX` if there are too few replicas.
 pub fn quorum_index(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u64 {
     let count_at_least = |mark: u64| marks.clone().filter(|other| *other >= mark).count() as u64;
-    let quorum_marks = marks.clone().filter(|mark| count_at_least(*mark) >= needed);
-    quorum_marks.max().unwrap_or(u64::MAX)
+    let highest = marks.clone().fold(None, |best, mark| {
+        if Some(mark) > best && count_at_least(mark) >= needed { Some(mark) } else { best }
+    });
+    highest.unwrap_or(u64::MAX)
 }
 
 /// Tallies a majority vote. `answers` has one item per replica, `None` if it has not voted yet. An empty set of voters counts as won.

@@ -66,6 +66,8 @@ pub(crate) struct CallPolicies {
     /// Whether each admission policy has received the current settings.
     gates_configured: Vec<[bool; GATES]>,
     routes: Vec<RouteState>,
+    /// True once a fault has changed the settings, which the state of a route may then lack.
+    is_reconfigured: bool,
     /// The instances that each call has tried. Tracked only if the call's retry rules need them.
     attempt_histories: SortedMap<CallId, AttemptHistory>,
     pub(crate) endpoint_lists: Interner<Rc<InstanceSet>>,
@@ -81,6 +83,7 @@ impl CallPolicies {
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             gates_configured: shape.load_balancers().map(|_| [false; GATES]).collect(),
             routes: shape.load_balancers().map(|_| RouteState::default()).collect(),
+            is_reconfigured: false,
             attempt_histories: SortedMap::new(),
         };
         policies.set_distances(plan);
@@ -152,10 +155,12 @@ impl CallPolicies {
         process: u32,
         route: u16,
     ) -> Option<&mut RetryLimits> {
-        let settings = settings.routes[route as usize].retry_limits?;
-        let state = &mut self.route_mut(process, route).retry_limits;
-        let state = state.get_or_insert_with(|| RetryLimits::new(settings).into());
-        state.configure(settings);
+        let settings = settings.routes[route as usize].retry_limits.as_ref()?;
+        let state = &mut self.routes[self.shape.load_balancer(process, route)].retry_limits;
+        let state = state.get_or_insert_with(|| RetryLimits::new(*settings).into());
+        if self.is_reconfigured {
+            state.configure(*settings);
+        }
         Some(state)
     }
 
@@ -186,10 +191,12 @@ impl CallPolicies {
         process: u32,
         route: u16,
     ) -> Option<&mut Hedging> {
-        let settings = settings.routes[route as usize].hedge?;
-        let state = &mut self.route_mut(process, route).hedging;
-        let state = state.get_or_insert_with(|| Hedging::new(settings).into());
-        state.configure(settings);
+        let settings = settings.routes[route as usize].hedge.as_ref()?;
+        let state = &mut self.routes[self.shape.load_balancer(process, route)].hedging;
+        let state = state.get_or_insert_with(|| Hedging::new(*settings).into());
+        if self.is_reconfigured {
+            state.configure(*settings);
+        }
         Some(state)
     }
 
@@ -298,6 +305,7 @@ impl CallPolicies {
 
     /// Marks every admission policy for reconfiguration on its next use, and drops the state of retry limits that are now disabled.
     pub(crate) fn reconfigure(&mut self, settings: &Settings) {
+        self.is_reconfigured = true;
         self.gates_configured.fill([false; GATES]);
         let routes = self.shape.routes.iter().zip(&settings.routes);
         for (route, _) in routes.filter(|(_, settings)| settings.retry_limits.is_none()) {
