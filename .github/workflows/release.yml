@@ -55,15 +55,15 @@ jobs:
           python-version: "3.12"
       - run: rustup toolchain install "$RUST" --profile minimal
       - run: rustup default "$RUST"
-      - run: cargo build --release --locked --package netsplit
+      - run: cargo build --profile dist --locked --package netsplit
       - name: Compare a run with its pinned digest
         run: |
           digest="$(sed -n 's/^start 1 //p' tests/suites/digests.txt)"
           # The lab fails its SLO, which is exit code 1.
-          target/release/netsplit run start > run.txt || [ $? = 1 ]
+          target/dist/netsplit run start > run.txt || [ $? = 1 ]
           grep "Digest ${digest:?}" run.txt
       # An archive keeps the executable permission, which artifacts lose.
-      - run: tar -czf netsplit-${{ matrix.target }}.tar.gz LICENSE-APACHE LICENSE-MIT -C target/release netsplit${{ matrix.suffix }}
+      - run: tar -czf netsplit-${{ matrix.target }}.tar.gz LICENSE-APACHE LICENSE-MIT -C target/dist netsplit${{ matrix.suffix }}
       - uses: actions/upload-artifact@v7
         with:
           name: cli-${{ matrix.target }}
@@ -75,7 +75,7 @@ jobs:
           target: ${{ matrix.target }}
           rust-toolchain: ${{ env.RUST }}
           manylinux: "2_28"
-          args: --release --locked --out wheels
+          args: --profile dist --locked --out wheels
       - name: Install and import the wheel
         run: |
           python -m pip install bindings/python/wheels/*.whl

@@ -67,7 +67,7 @@ impl Options {
         Ok(())
     }
 
-    /// Returns the binary to measure: the `--cli` file if given, otherwise a fresh release build.
+    /// Returns the binary to measure: the `--cli` file if given, otherwise a fresh build of the published profile.
     fn resolve_or_build_cli(&self) -> TaskResult<PathBuf> {
         if let Some(file) = &self.cli {
             return path::absolute(file)
@@ -75,9 +75,9 @@ impl Options {
                 .filter(|file| file.is_file())
                 .ok_or_else(|| format!("--cli: expected a file, found {}", file.display()));
         }
-        let mut build = command("cargo", ["build", "--release", "--package", "netsplit"]);
+        let mut build = command("cargo", ["build", "--profile=dist", "--package=netsplit"]);
         run_step(&mut build, "Does `cargo xtask lint` pass?")?;
-        Ok(paths::target().join(format!("release/netsplit{EXE_SUFFIX}")))
+        Ok(paths::target().join(format!("dist/netsplit{EXE_SUFFIX}")))
     }
 }
 
