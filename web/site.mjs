@@ -7,7 +7,7 @@ import { compile, run, step } from "./steps.mjs";
 const { NETSPLIT_BESIDE_TESTS: besideTests, TRUNK_PROFILE: trunkProfile, CARGO_TARGET_DIR: target = "target" } = process.env;
 
 // An unoptimised generator is the quickest, except for a release: it runs every position of every lab's sliders.
-const PROFILE = trunkProfile === "release" ? "serve" : "draft";
+const PROFILE = trunkProfile === "release" ? "generator" : "draft";
 const GENERATOR = path.resolve(target, besideTests ? "debug" : PROFILE, "netsplit-site");
 
 /**

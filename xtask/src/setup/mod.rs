@@ -1,6 +1,7 @@
 //! Installs missing tools. Every step is idempotent, and quick if its tool is present.
 
 mod apt;
+mod binaryen;
 mod browser;
 mod cargo_tools;
 mod conda;
@@ -59,7 +60,7 @@ pub(crate) fn for_users_trunk() -> TaskResult {
 /// Installs the tools for a release build of the web page.
 pub(crate) fn for_release() -> TaskResult {
     for_page()?;
-    npm::install_wasm_opt()
+    binaryen::install()
 }
 
 /// Installs the tools for the WebAssembly tests: a browser and the wasm-bindgen test runner.
@@ -148,7 +149,7 @@ pub(crate) fn tool_folders() -> TaskResult<Vec<PathBuf>> {
     let tools = [&cargo_tools::TRUNK, &cargo_tools::WASM_BINDGEN, &cargo_tools::BINDGEN_ONLY];
     let mut folders: Vec<PathBuf> =
         tools.into_iter().map(cargo_tools::CargoTool::bin_folder).collect::<TaskResult<_>>()?;
-    folders.push(npm::wasm_opt_folder()?);
+    folders.extend(binaryen::program_folders()?);
     Ok(folders)
 }
 

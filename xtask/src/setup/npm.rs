@@ -6,27 +6,13 @@ use crate::{TaskResult, paths};
 use std::fs;
 use std::path::PathBuf;
 
-/// The version of Binaryen, which provides `wasm-opt`.
-const BINARYEN_VERSION: &str = "132";
-
 const QUIET_FLAGS: [&str; 3] = ["--no-audit", "--no-fund", "--loglevel=error"];
 
-/// Installs the optimiser in the cache, if it is missing.
-pub(crate) fn install_wasm_opt() -> TaskResult {
-    if wasm_opt_folder()?.join("wasm-opt").exists() {
-        return Ok(());
-    }
-    let folder = paths::tool_folder("binaryen", BINARYEN_VERSION)?;
+/// Installs one package, such as `binaryen@121`, into a folder of its own.
+pub(super) fn install_package(package: &str, folder: PathBuf) -> TaskResult {
     fs::create_dir_all(&folder)
         .map_err(|cause| format!("{} cannot be made: {cause}", folder.display()))?;
-    let package = format!("binaryen@{BINARYEN_VERSION}");
-    let arguments = ["install", "--no-save", "--no-package-lock", "--prefix", ".", &package];
-    with_progress("Installing wasm-opt", || run_npm(&arguments, folder))
-}
-
-/// Folder of the installed optimiser.
-pub(crate) fn wasm_opt_folder() -> TaskResult<PathBuf> {
-    Ok(paths::tool_folder("binaryen", BINARYEN_VERSION)?.join("node_modules").join(".bin"))
+    run_npm(&["install", "--no-save", "--no-package-lock", "--prefix", ".", package], folder)
 }
 
 /// Installs the text editor and its bundler.
