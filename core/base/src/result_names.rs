@@ -198,10 +198,13 @@ pub fn result_id<'a>(
             .filter(move |letter| !is_punctuation(*letter))
             .map(|letter| letter.to_ascii_lowercase())
     }
+    let initial = normalized_bytes(name).next();
     let matches_name = |candidate: &str| {
-        candidate == name || normalized_bytes(candidate).eq(normalized_bytes(name))
+        normalized_bytes(candidate).next() == initial
+            && normalized_bytes(candidate).eq(normalized_bytes(name))
     };
-    ids.clone().find(|id| matches_name(id)).or_else(|| {
+    let exact_id = ids.clone().find(|id| *id == name);
+    exact_id.or_else(|| ids.clone().find(|id| matches_name(id))).or_else(|| {
         let (_, aliased_id) = result_names().find(|(alias, _)| matches_name(alias))?;
         ids.find(|id| *id == aliased_id)
     })

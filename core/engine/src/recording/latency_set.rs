@@ -56,12 +56,11 @@ impl LatencySet {
         if self.buckets.is_empty() {
             self.skipped_buckets = index;
         }
-        match index.checked_sub(self.skipped_buckets) {
-            Some(position) => self.buckets.resize(position + 1, EMPTY),
-            None => {
-                self.buckets.splice(..0, std::iter::repeat_n(EMPTY, self.skipped_buckets - index));
-                self.skipped_buckets = index;
-            }
+        if let Some(position) = index.checked_sub(self.skipped_buckets) {
+            self.buckets.resize(position + 1, EMPTY);
+        } else {
+            self.buckets.splice(..0, std::iter::repeat_n(EMPTY, self.skipped_buckets - index));
+            self.skipped_buckets = index;
         }
     }
 

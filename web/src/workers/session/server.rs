@@ -184,6 +184,9 @@ fn post_progress(fraction: Option<f64>) {
 
 /// Milliseconds since the worker started.
 fn now() -> f64 {
-    let clock = Reflect::get(&js_sys::global(), &"performance".into());
-    clock.map_or(0.0, |clock| clock.unchecked_into::<web_sys::Performance>().now())
+    thread_local! {
+        static CLOCK: Option<web_sys::Performance> =
+            Reflect::get(&js_sys::global(), &"performance".into()).ok().map(JsCast::unchecked_into);
+    }
+    CLOCK.with(|clock| clock.as_ref().map_or(0.0, web_sys::Performance::now))
 }
