@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import path from "node:path";
-import { FULL, SITE } from "../harness.mjs";
-import { afterRun, settled, shows, typed } from "../page.mjs";
+import { FULL, SITE, firefoxCannot } from "../harness.mjs";
+import { afterRun, settled, shows, slider, typed } from "../page.mjs";
 import { SCREENS, go } from "../steps.mjs";
 
 const labFile = (name) => JSON.parse(readFileSync(path.join(SITE, "labs", `${name}.json`), "utf8"));
@@ -58,7 +58,28 @@ async function statementMatchesScreen(world) {
   await page.locator(".f-callout").waitFor({ state: "hidden" });
 }
 
+/** The statement after a move, and the number of workers that the move has started, on a machine with so many cores. */
+async function moveWithCores(world, cores) {
+  const page = await world.fresh();
+  await page.addInitScript((value) => Object.defineProperty(navigator, "hardwareConcurrency", { value }), cores);
+  await page.goto(world.address("?lab=start&rate=20/s&intro=0"));
+  await settled(page);
+  const workerCount = page.workers().length;
+  await afterRun(page, () => slider(page, "rate").press("PageUp"));
+  const text = await page.locator(".simple .because:not(.is-pending)").innerText();
+  // A helper's start does not delay the statement.
+  while (cores > 2 && page.workers().length === workerCount) await page.waitForTimeout(50);
+  return { text, startedWorkers: page.workers().length - workerCount };
+}
+
 export const tests = {
+  "a spare core gets a second worker, and the statement stays the same": async (world) => {
+    firefoxCannot("list workers");
+    const alone = await moveWithCores(world, 2);
+    assert.equal(alone.startedWorkers, 0);
+    assert.deepEqual(await moveWithCores(world, 8), { text: alone.text, startedWorkers: 1 });
+  },
+
   "a statement brings its number to the stage, and no callout repeats it": statementMatchesScreen,
   "no step's text is cut on a phone (one lab; all with --full)": Object.assign(everyStepIsWhole, FULL ? { minutes: 30 } : {}),
 };

@@ -10,9 +10,9 @@ use super::{Report, SessionState};
 use crate::browser;
 use crate::workers::client::{Client, Event};
 
-/// True if a second worker would have a core of its own.
+/// True if a second worker would have a core of its own. The page, the first worker and the browser's compiler each need one during a move.
 pub(super) fn is_useful() -> bool {
-    browser::window().navigator().hardware_concurrency() > 1.0
+    browser::window().navigator().hardware_concurrency() >= 4.0
 }
 
 /// Starts a helper that passes its results to the session's worker. That worker never waits for them, so a helper's failure needs no handling.
