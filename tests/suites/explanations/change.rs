@@ -307,7 +307,7 @@ fn the_cause_of_means_is_pooled_over_their_seeds() {
         4,
         &[
             ("out-of-order-events", "refused=46%", "There are other causes too."),
-            ("paxos", "backoff=470ms", "in backoff after a proposer"),
+            ("paxos", "backoff=470ms", "in backoff after lost ballots"),
             ("two-phase-commit", "protocol=saga", "over several hops"),
         ],
     );
