@@ -128,7 +128,7 @@ fn the_line_of_a_request_type_covers_only_that_type() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_selected_example_is_the_request_that_is_drawn() {
-    let (_, replay) = run_lab("outbox", &[]);
+    let (run, replay) = run_lab("outbox", &[]);
     for seconds in [3.3, 8.95, 18.5] {
         let Body::Request(trace) =
             replay.figure("request", Instant::from_secs(seconds)).unwrap().body
@@ -136,7 +136,12 @@ fn the_selected_example_is_the_request_that_is_drawn() {
             panic!("no request")
         };
         let (_, entry) = &trace.examples[trace.position as usize];
-        assert!(entry.contains(&format!("#{},", trace.requests[0])), "{entry}");
+        let request = &run.recording.operations[trace.requests[0] as usize];
+        assert!(entry.starts_with(&format!("{:.2} s: ", request.arrived.as_secs())), "{entry}");
+        let millis = request.latency_until(run.recording.end).as_secs() * 1e3;
+        let listed = entry.strip_suffix(" ms").and_then(|text| text.rsplit(' ').next());
+        let listed: f64 = listed.unwrap().parse().unwrap();
+        assert!((listed / millis - 1.0).abs() < 0.01, "{entry}: {millis} ms");
     }
 }
 

@@ -82,6 +82,8 @@ fn watch(replay: &Replay, finding: &Finding) -> Watched {
         texts.extend(
             drawn.lanes.iter().flat_map(|lane| &lane.bars).map(|bar| bar.label.text.clone()),
         );
+        let rows = drawn.cards.iter().flat_map(|card| &card.rows);
+        texts.extend(rows.flat_map(|row| &row.chips).map(|chip| chip.text.clone()));
         for message in drawn.all_messages() {
             if (from..to).contains(&message.stop().as_secs()) && message.delivery != Delivery::Lost
             {
