@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { replaceText, text } from "../workspace.mjs";
-import { afterRun, button, end, fromHeader, metrics, popover, selectNode, settled, shows, small, startEditing, typed } from "../page.mjs";
+import { afterRun, button, end, explore, fromHeader, metrics, popover, selectNode, settled, shows, small, startEditing, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -161,7 +161,7 @@ export const tests = {
   "a node spreads over zones": async (world) => {
     const page = await world.open();
     await startEditing(page);
-    await node(page, "app").click({ position: { x: 20, y: 12 } });
+    await selectNode(page, "app");
     await afterRun(page, () => add(page, "Add zone").click());
     assert.match(await node(page, "app").textContent(), /home\/b/);
     await editor(page).getByLabel("Name of the new zone, written as region/zone").fill("eu/a");
@@ -174,6 +174,7 @@ export const tests = {
   "a tidy layout forgets the places of the author": async (world) => {
     const page = await world.open("?lab=sharding");
     await startEditing(page);
+    await explore(page, "Settings");
     const before = await metrics(page);
     await afterRun(page, () => add(page, "Tidy layout").click());
     assert.equal(await add(page, "Tidy layout").count(), 0);
@@ -206,7 +207,7 @@ export const tests = {
   "a parameter becomes a control": async (world) => {
     const page = await world.open();
     await startEditing(page);
-    await node(page, "app").click({ position: { x: 20, y: 12 } });
+    await selectNode(page, "app");
     await page.getByRole("button", { name: "Show Queue as a control" }).click();
     const control = page.locator(".controls [data-control=queue]");
     await control.waitFor();
