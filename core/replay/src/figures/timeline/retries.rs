@@ -127,7 +127,7 @@ impl Excerpt {
         figure.drawing.ticks =
             linear_ticks(range.0.as_secs() - 0.01 * axis_seconds, axis_seconds, false);
         figure.drawing.histogram_labels =
-            ["Attempts".to_owned(), format!("max {}/bar", peak_count(&figure.drawing.histogram))];
+            ["Attempts".to_owned(), format!("peak: {}", peak_count(&figure.drawing.histogram))];
         figure.drawing.callout = if requests.iter().all(|(_, is_retried)| !is_retried) {
             Style::Plain.label("None of these requests is retried")
         } else if has_waves(&retry_histogram) {

@@ -56,7 +56,7 @@ pub(super) fn build(
             let waiter = waiters.iter().flatten().find(|waiter| waiter.time_queued().contains(&at));
             (
                 Style::Bad,
-                "Blocked in doubt, and blocking others",
+                "An in-doubt transaction blocks others",
                 waiter.map(|waiter| Mechanism::Spent(Delay::Lock).at(waiter.prepare.from)),
             )
         }
