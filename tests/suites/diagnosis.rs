@@ -160,6 +160,7 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         "{statement}"
     );
     assert!(statement.contains("It raises p99 latency from"), "{statement}");
+    assert!(statement.ends_with("ms on average."), "{statement}");
     // The fix also survives three times the error rate.
     let mut settings: Vec<_> =
         fix.set.iter().filter_map(|setting| setting.split_once('=')).collect();

@@ -291,6 +291,15 @@ fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
         .says
 }
 
+#[test]
+fn another_slo_is_a_change_although_the_numbers_are_equal() {
+    let before = presets::first().document();
+    let mut after = before.clone();
+    after.set("objectives.1.want", serde_json::json!("p99 <= 1ms")).unwrap();
+    let change = ChangeStudy::explain([&before, &after], Scope::Runs([1, 1]), &[]).unwrap();
+    assert!(change.says.starts_with("The SLOs have changed"), "{change:?}");
+}
+
 fn assert_means_say(seeds: u32, cases: &[(&str, &str, &str)]) {
     let mismatches: Vec<_> = cases
         .iter()

@@ -32,7 +32,9 @@ pub(super) fn statement(
         let places = list(&labels.iter().map(String::as_str).collect::<Vec<_>>());
         change = if places.is_empty() { name.to_owned() } else { format!("{name} at {places}") };
     }
-    let cost = measured_cost.map(|cost| with_labels(cost, design));
+    // The cost is a mean over seeds, whereas the numbers beside the statement are those of one seed.
+    let cost = measured_cost
+        .map(|cost| format!("{} on average.", with_labels(cost.trim_end_matches('.'), design)));
     let cost = cost.or_else(|| parts.iter().find_map(|call| extra_load(call, runs)));
     let cost = cost.as_deref().unwrap_or("No other main result gets clearly worse.");
     format!("{change}. Then {result}. {cost}")

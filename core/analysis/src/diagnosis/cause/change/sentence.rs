@@ -20,7 +20,7 @@ const MIN_COMPANION_SIZE: f64 = 1.5;
 const MIN_TIE_RATIO: f64 = 0.9;
 
 pub(super) const TRUNCATED: &str = "A run was truncated, so the comparison is inconclusive.";
-pub(super) const NOTHING_CHANGES: &str = "Nothing changes: every result is the same as before.";
+const NOTHING_CHANGES: &str = "Nothing changes: every result is the same as before.";
 
 /// The effects that are worth reporting.
 pub(super) struct Selection<'a> {
@@ -70,7 +70,16 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
             return Ok(Change::neutral("Nothing changes noticeably."));
         }
     }
-    Ok(Change::neutral(NOTHING_CHANGES))
+    Ok(same_numbers(study))
+}
+
+/// The change between runs with equal metrics. Another SLO may still judge them differently.
+pub(super) fn same_numbers(study: &ChangeStudy) -> Change {
+    Change::neutral(if study.has_same_slos() {
+        NOTHING_CHANGES
+    } else {
+        "The SLOs have changed, but every number is the same as before."
+    })
 }
 
 /// Selects among one or more confirmed effects, and moves the lead to their front.

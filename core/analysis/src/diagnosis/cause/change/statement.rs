@@ -6,7 +6,7 @@ use netsplit_scenario::internal::cause::Harm;
 use super::clauses::{attribution, cause_clause, describe_effect};
 use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
-use super::sentence::{self, NOTHING_CHANGES, TRUNCATED};
+use super::sentence::{self, TRUNCATED};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Wording};
 
@@ -273,7 +273,7 @@ fn describe_unconfirmed(
     let before = study.results(BEFORE, 0)?;
     let after = study.results(AFTER, 0)?;
     if before.metrics == after.metrics {
-        return Ok(Change::neutral(NOTHING_CHANGES));
+        return Ok(sentence::same_numbers(study));
     }
     let is_measured_once = |id: &String| before.value(id).is_some() != after.value(id).is_some();
     Ok(Change::neutral(if study.focus.iter().any(is_measured_once) {

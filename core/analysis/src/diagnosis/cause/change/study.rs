@@ -82,6 +82,10 @@ impl ChangeStudy {
         &self.designs[AFTER.0].first_run.plan.goals
     }
 
+    pub(super) fn has_same_slos(&self) -> bool {
+        self.designs[BEFORE.0].first_run.plan.goals == self.slos()
+    }
+
     /// Starts to compare two designs.
     ///
     /// # Errors
