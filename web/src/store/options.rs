@@ -99,11 +99,17 @@ impl State {
                 && !self.pins.added_sliders().contains(&control.name)
                 && self.sliders.last_moved() != Some(&control.name)
         };
+        // A reference to a node is edited in the diagram.
+        let names_node = |path: &String| {
+            let control = others.iter().find(|control| control.name == *path);
+            self.design().nodes.iter().any(|(name, _)| Some(name) == control.map(|it| &it.text))
+        };
         let is_moved = |path: &String| {
             others.iter().any(|control| control.name == *path && control.is_changed())
         };
         let suggested = self.suggested_path().filter(|path| {
             (row.len() < SLOT_COUNT || is_moved(path))
+                && !names_node(path)
                 && !self.pins.removed_sliders().contains(path)
         });
         self.add_named(row, others, suggested.cloned().as_slice());

@@ -121,12 +121,12 @@ impl SelectedPart {
     fn label(&self) -> String {
         let label =
             |end| self.design.nodes.iter().find(|(name, _)| name == end).map(|node| &*node.1);
-        self.selection
-            .node_or_call()
-            .split("->")
-            .filter_map(label)
-            .collect::<Vec<_>>()
-            .join(" \u{2192} ")
+        let ends: Vec<_> = self.selection.node_or_call().split("->").collect();
+        let labels: Vec<_> = ends.iter().copied().filter_map(label).collect();
+        match (&ends[..], &labels[..]) {
+            ([from, to], [label, _]) if from == to => format!("Within {label}"),
+            _ => labels.join(" \u{2192} "),
+        }
     }
 
     fn is_locked(&self, key: &str) -> bool {
