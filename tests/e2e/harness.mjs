@@ -183,6 +183,8 @@ export async function newProfile(browser, options = {}) {
   const context = await browser.newContext({ ...PERMISSIONS, ...MOTION, ...options });
   // What a service worker answers no test could hold up or take away.
   if (options.serviceWorkers !== "allow") await context.addInitScript(() => delete Navigator.prototype.serviceWorker);
+  // The number of workers depends on the cores.
+  await context.addInitScript(() => Object.defineProperty(Navigator.prototype, "hardwareConcurrency", { value: 2 }));
   context.setDefaultTimeout(Number(process.env.NETSPLIT_TIMEOUT_MS ?? PATIENCE / 2));
   return context;
 }
