@@ -10,6 +10,9 @@ use crate::geometry::{Point, Rect};
 use crate::layout::Placement;
 use crate::scene::Anchor;
 
+/// The pixels by which an arrowhead is wider than its wire, on each side.
+const ARROWHEAD_CLEARANCE: f64 = 3.0;
+
 pub(super) fn zone_paint(zone: &Label) -> Paint {
     Paint::Class(if zone.style == Style::Bad { "f-zone is-down" } else { "f-zone" })
 }
@@ -54,10 +57,14 @@ pub(super) fn draw_zone_names(canvas: &mut Canvas, drawing: &Drawing, placement:
         };
         let width = font.width(&text).min(line.width);
         let steps = 0..=((line.width - width) / em) as u32;
-        let places = steps.map(|step| Rect { x: line.x + f64::from(step) * em, width, ..line });
+        // In a design, the name keeps clear of an arrowhead, and may start nearer to the band's edge for that.
+        let clearance = if drawing.design.is_some() { ARROWHEAD_CLEARANCE } else { 0.0 };
+        let offsets = steps.map(|step| f64::from(step) * em).chain([-clearance]);
+        let places = offsets.map(|offset| Rect { x: line.x + offset, width, ..line });
+        let padded = |place: &Rect| Rect { width: place.width + clearance, ..*place };
         let lines = [text];
         canvas.place_label_over_lines(None, &mut |canvas| {
-            let place = places.clone().find(|place| !canvas.is_crossed(*place));
+            let place = places.clone().find(|place| !canvas.is_crossed(padded(place)));
             if let Some(place) = place {
                 canvas.draw_text_lines(
                     font,
