@@ -232,4 +232,22 @@ export const tests = {
     await afterRun(page, () => page.keyboard.type("p50 < 1ms\n"));
     await shows(page.locator(".c-slo.is-missed"), "< 1 ms");
   },
+
+  "a popover stays open when the one before it returns the focus late": async (world) => {
+    const { page } = await Designer.begin(world);
+    const part = node(page, "service").getByRole("button");
+    await part.press("Enter");
+    await popover(page).locator(":focus").waitFor();
+    // A busy browser delays timers.
+    await page.evaluate(() => {
+      const { setTimeout: schedule } = window;
+      Object.assign(window, { setTimeout: (/** @type {() => void} */ task, delay = 0) => schedule(task, Math.max(delay, 300)) });
+    });
+    await page.keyboard.press("Escape");
+    await popover(page).waitFor({ state: "detached" });
+    await part.dispatchEvent("click");
+    await popover(page).locator(":focus").waitFor();
+    await page.evaluate(() => new Promise((resolve) => setTimeout(() => setTimeout(resolve))));
+    assert.equal(await popover(page).locator(":focus").count(), 1);
+  },
 };

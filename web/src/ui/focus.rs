@@ -50,10 +50,20 @@ pub(crate) fn move_focus(event: &KeyboardEvent, selector: &str) {
     }
 }
 
+fn focused_dialog() -> Option<Element> {
+    browser::document().active_element()?.closest("dialog").ok()?
+}
+
 /// Focuses the first element that matches `selector`, once the page has rendered the current action.
+///
+/// A dialog that has opened meanwhile keeps the focus, because a popover closes when it loses it.
 pub(crate) fn focus_after_render(selector: &'static str) {
+    let source_dialog = focused_dialog();
     let focus = move || {
-        if let Some(element) = browser::find(selector) {
+        let new_dialog = focused_dialog().filter(|dialog| Some(dialog) != source_dialog.as_ref());
+        if let Some(element) = browser::find(selector)
+            && new_dialog.is_none_or(|dialog| dialog.contains(Some(&element)))
+        {
             let _ = element.unchecked_into::<HtmlElement>().focus();
         }
     };
