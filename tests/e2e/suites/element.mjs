@@ -67,6 +67,9 @@ const legible = onPost({ body: "", options: { viewport: { width: 360, height: 70
 });
 if (FULL) legible.minutes = 12;
 
+/** The most bytes of a downloaded HTML file. It holds the engine of a first visit as Base64, which adds a third. */
+const FILE_BUDGET = 4_500_000;
+
 /**
  * Downloads a link as HTML, opens the file and checks that it shows the same numbers without any request.
  * @param {string} link
@@ -76,7 +79,7 @@ const downloaded = (link, check) => async (world) => {
   const page = await world.open(link);
   const expected = await metrics(page);
   const html = await shareAsFile(page);
-  if (RELEASE) assert.ok(Buffer.byteLength(html) <= 4_000_000, `the file has ${Buffer.byteLength(html)} bytes`);
+  if (RELEASE) assert.ok(Buffer.byteLength(html) <= FILE_BUDGET, `the file has ${Buffer.byteLength(html)} bytes`);
   const folder = mkdtempSync(path.join(tmpdir(), "netsplit-file-"));
   try {
     writeFileSync(path.join(folder, "lab.html"), html);
