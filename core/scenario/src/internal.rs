@@ -50,6 +50,15 @@ pub mod cause {
     pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 }
 
+/// Prose as data.
+pub mod sentence {
+    pub use crate::internal_sentence as sentence;
+    pub use crate::sentence::{
+        ARE, DOES, Fragment, HAS, IS, Mention, Names, NodeName, Piece, Quantity, Sentence,
+        TextSpan, Verb, verb,
+    };
+}
+
 /// Detects growing backlogs.
 pub mod backlog {
     pub use crate::evaluation::backlog::{Backlog, CHARTS, async_routes, growing, overflowing};

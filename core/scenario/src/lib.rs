@@ -12,6 +12,7 @@
 //! | [`node_kinds`], [`stores`], [`policies`] | one folder for each node kind, replication mode and call policy |
 //! | `results` | the family, harm and kind of each metric and verdict |
 //! | `cause` | the typed cause of a harm |
+//! | `sentence` | prose as typed pieces, and its renderer |
 //! | `badge` | the letters that mark processes and calls in a frame |
 //! | `violations` | the number of violations that each check finds |
 //! | `censoring` | durations that the end of a run cuts off |
@@ -39,5 +40,6 @@ pub mod policies;
 mod results;
 pub mod runner;
 pub mod scenario;
+mod sentence;
 pub mod stores;
 mod violations;

@@ -5,7 +5,7 @@ use super::{Finding, SourceFile};
 
 /// The layers, from the bottom up.
 const LAYERS: [&[&str]; 7] = [
-    &["scenario", "censoring", "violations", "badge", "cause", "results"],
+    &["scenario", "censoring", "violations", "badge", "cause", "results", "sentence"],
     &["node_kinds", "stores", "policies"],
     &["planner"],
     &["assumptions"],

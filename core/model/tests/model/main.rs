@@ -57,6 +57,7 @@ mod scenario_json;
 mod scenario_jsonc;
 mod scenario_lines;
 mod scenario_parameter;
+mod sentence;
 mod service_authentication;
 mod service_crashes;
 mod service_observer;

@@ -14,7 +14,6 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Harm, Mechanism, Place, Vacancy};
-pub(crate) use names::is_member_noun;
 use names::node_name;
 pub use names::{of_request_type, process_subject, subject};
 

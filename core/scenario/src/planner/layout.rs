@@ -9,10 +9,10 @@ use netsplit_base::topology::{LinkShape, NodeShape, ProcessShape, RouteShape, To
 use netsplit_engine::plan::{Distance, ProcessPlan, RoutePlan, Shape};
 
 use super::{calls, deployments};
-use crate::cause::words::is_member_noun;
 use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, NodeContext};
 use crate::scenario::{Node, Scenario};
+use crate::sentence::is_member_noun;
 
 /// The maximum number of links between processes.
 const MAX_LINKS: usize = 100_000;

@@ -3,16 +3,10 @@
 use netsplit_base::params::capitalize;
 use netsplit_base::topology::{NodeShape, Topology};
 
-/// Labels that name one member of a node, as in "Server 5", and cannot stand for all of them.
-const MEMBER_NOUNS: [&str; 5] = ["server", "node", "replica", "member", "acceptor"];
+use crate::sentence::is_member_noun;
 
 /// The words after which a clause starts.
 const CONJUNCTIONS: [&str; 6] = ["because", "before", "but", "so", "that", "while"];
-
-/// True for a label that names one member of a node.
-pub(crate) fn is_member_noun(label: &str) -> bool {
-    MEMBER_NOUNS.iter().any(|noun| label.eq_ignore_ascii_case(noun))
-}
 
 /// The name of a whole node, between the texts `before` and `after`.
 pub(super) fn node_name(node: &NodeShape, before: &str, after: &str) -> String {
