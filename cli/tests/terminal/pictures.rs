@@ -61,6 +61,19 @@ fn the_stage_states_its_run_and_redraws_from_its_own_file() {
 }
 
 #[test]
+fn released_pictures_open() {
+    for picture in [
+        &include_bytes!("../../../tests/e2e/released/8dc7978/picture.svg")[..],
+        include_bytes!("../../../tests/e2e/released/8dc7978/picture.png"),
+    ] {
+        let output = run_with_stdin(&["open", "-"], picture);
+        let design: serde_json::Value = serde_json::from_str(&output.stdout).expect(&output.stderr);
+        assert_eq!([&design["title"], &design["faults"][0]["share"]], ["Flaky", "30%"]);
+        assert!(output.stderr.contains("--seed 7"), "{}", output.stderr);
+    }
+}
+
+#[test]
 fn a_picture_without_a_link_is_refused() {
     let design = small_scenario().to_string();
     let huge = [PNG, &vec![0; MAX_PICTURE_BYTES]].concat();

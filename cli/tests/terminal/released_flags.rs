@@ -125,6 +125,10 @@ const RELEASE_852FCA4: Commands = &[("run start", "--no-diagnosis"), ("new payme
 /// The commands and flags that this release added.
 const RELEASE_638769A: Commands = &[("compare start", "--verbose")];
 
+/// The commands and flags that this release added.
+const RELEASE_8DC7978: Commands =
+    &[("render start", "--stage --embed-source"), ("report start", "--fail-on-harm=degradation")];
+
 /// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
 fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -152,6 +156,7 @@ fn released_commands_and_flags_are_accepted() {
         RELEASE_F86A586,
         RELEASE_852FCA4,
         RELEASE_638769A,
+        RELEASE_8DC7978,
     ]
     .concat()
     {

@@ -145,3 +145,19 @@ fn a_bad_fault_or_screen_parameter_is_reported_at_its_line() {
         assert!(error.line == 2 && error.message.contains(words), "{error}");
     }
 }
+
+/// A link names no diagnosis and no instant. The page derives the first from the design, and keeps the second as an example.
+#[test]
+fn a_released_link_keeps_its_subject() {
+    let subject = |name: &str| {
+        let link = Link::follow(&super::links::frozen_link(&format!("{name} of 8dc7978")));
+        View::read(&link.unwrap().view).subject
+    };
+    let example = |name| subject(name).example().map(String::from);
+    let kept = Some("2000000000-n37-k5e1f0a-t2100000000".to_owned());
+    assert!(subject("a written moment").is_written() && subject("a diagnosis").is_written());
+    assert_eq!([example("an example"), example("an action")], [kept.clone(), kept]);
+    assert_eq!(subject("an action").fault().map(|(at, _)| at), Some(2.1));
+    assert_eq!(subject("a check").check(), Some("availability"));
+    assert_eq!(example("an instant").as_deref(), Some("2000000000"));
+}

@@ -16,6 +16,8 @@ mod api_638769a;
 #[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_852fca4;
 #[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
+mod api_8dc7978;
+#[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_cab91dc;
 #[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_f86a586;
