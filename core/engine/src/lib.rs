@@ -69,4 +69,4 @@ mod write_values;
 pub use crate::deprecated::renamed::root::*;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
-pub const ENGINE: &str = "8";
+pub const ENGINE: &str = "9";
