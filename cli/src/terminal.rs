@@ -10,6 +10,9 @@ use crate::output::{sanitize, sanitize_line};
 /// Longer lines are hard to read, however wide the terminal is.
 const MAX_WIDTH: usize = 120;
 
+/// Keeps two words on one line. It is printed as a plain space.
+const NO_BREAK_SPACE: &str = "\u{a0}";
+
 /// The emphasis of a label.
 #[derive(Clone, Copy)]
 pub(crate) enum Tone {
@@ -84,17 +87,13 @@ impl Terminal {
 
     /// Adds items side by side. An item is never split between lines.
     pub(crate) fn items(&mut self, indent: &str, items: &[String]) {
-        const NO_BREAK_SPACE: &str = "\u{a0}";
         let items = items.iter().map(|item| sanitize_line(item).replace(' ', NO_BREAK_SPACE));
-        let start = self.text.len();
         self.wrap(indent, &items.collect::<Vec<_>>().join("   "));
-        let lines = self.text.split_off(start);
-        self.text += &lines.replace(NO_BREAK_SPACE, " ");
     }
 
     fn wrap(&mut self, lead: &str, text: &str) {
         let Some(width) = self.width.filter(|_| !text.is_empty()) else {
-            self.text.extend([lead, text, "\n"]);
+            self.text.extend([lead, &text.replace(NO_BREAK_SPACE, " "), "\n"]);
             return;
         };
         let hanging_indent = " ".repeat(console::measure_text_width(lead).min(width / 4));
@@ -106,7 +105,7 @@ impl Terminal {
             .break_words(false);
         let lines = textwrap::fill(text, options);
         self.continuation_count += lines.matches('\n').count();
-        self.text += &lines;
+        self.text += &lines.replace(NO_BREAK_SPACE, " ");
         self.text.push('\n');
     }
 
@@ -153,6 +152,16 @@ mod tests {
         let coloured = paragraph(Some(40), true, text);
         assert!(coloured.contains("\x1b[31m"), "{coloured}");
         assert_eq!(console::strip_ansi_codes(&coloured), wrapped);
+    }
+
+    #[test]
+    fn a_number_stays_with_its_unit() {
+        let text = "requests time out after 500\u{a0}ms";
+        assert_eq!(
+            paragraph(Some(38), false, text),
+            "  failed  requests time out after\n         500 ms\n"
+        );
+        assert_eq!(paragraph(None, false, text), "  failed  requests time out after 500 ms\n");
     }
 
     #[test]

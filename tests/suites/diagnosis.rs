@@ -150,7 +150,7 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         .expect("the parts exist");
     let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
     assert_eq!(answer.triggers.paths, ["errors@api/2"]);
-    let text = answer.triggers.text.expect("the slider is the trigger");
+    let text = answer.triggers.text.expect("the slider is the trigger").to_string();
     assert!(text.starts_with("Orders 2 error rate is 20.0 %. Without that"), "{text}");
     let fix = answer.fix.expect("a retry hides the errors");
     assert_eq!(fix.trigger_setting.as_deref(), Some("errors@api/2"));
@@ -204,6 +204,6 @@ fn a_latency_slider_is_stated_as_an_increase() {
     change(&mut document, &[("latency@users->api".to_owned(), "60ms".to_owned())])
         .expect("the link exists");
     let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
-    let text = answer.triggers.text.expect("the slider is the trigger");
+    let text = answer.triggers.text.expect("the slider is the trigger").to_string();
     assert!(text.contains("latency is raised by 60.0 ms."), "{text}");
 }

@@ -3,6 +3,8 @@
 mod chains;
 mod change;
 mod diagnosed;
+mod impact;
+mod names;
 mod parts;
 mod planted;
 mod search;

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::Job;
-use netsplit_core::internal::analysis::{Diagnosis, MAX_EVENTS_TO_TRACE, default_caveats};
+use netsplit_core::internal::analysis::{Diagnosis, MAX_EVENTS_TO_TRACE};
 use netsplit_core::internal::base::Caveat;
 use netsplit_core::internal::scenario::evaluate;
 use netsplit_core::link::Link;
@@ -45,9 +45,9 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let (finished_run, caveats) = simulate(plan, simulation, &is_timed_out);
     let mut diagnosis = Diagnosis::default();
     if !run.no_diagnosis {
-        diagnosis = diagnose(&link, &finished_run, MAX_EVENTS_TO_TRACE, &is_timed_out);
+        diagnosis = diagnose(&link, &finished_run, Depth::Report, &is_timed_out);
     } else if !is_timed_out() {
-        diagnosis.caveats = default_caveats(&finished_run, link.seed);
+        diagnosis = Diagnosis::minimal(&finished_run, link.seed);
     }
     diagnosis.caveats.splice(0..0, caveats);
     let report = Report::new(&finished_run, &scenario, link.seed, diagnosis);
@@ -90,18 +90,32 @@ fn simulate(
     (experiment::Run { plan, recording, summary }, caveats)
 }
 
-/// Finds the trigger, the cause and a fix of each failed SLO. The cause may take a traced rerun of `max_traced_events`.
+/// What a diagnosis is for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Depth {
+    /// A whole report, with the Impact and the other seeds.
+    Report,
+    /// Only the answers, however long their causes take to trace.
+    Causes,
+}
+
+/// Finds the trigger, the cause and a fix of each failed SLO.
 pub(super) fn diagnose(
     link: &Link,
     run: &experiment::Run,
-    max_traced_events: f64,
+    depth: Depth,
     is_timed_out: &dyn Fn() -> bool,
 ) -> Diagnosis {
     let progress = Progress::counter("diagnosing", "reruns");
-    let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_traced_events, is_timed_out);
+    let max_events = if depth == Depth::Report { MAX_EVENTS_TO_TRACE } else { f64::INFINITY };
+    let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_events, is_timed_out);
     let run_jobs =
         |jobs: &[Job]| jobs.par_iter().map(|job| progress.run_step(|| job.run())).collect();
-    diagnosis.experiment(&link.document, (run, link.seed), &run_jobs, is_timed_out);
+    let complete = match depth {
+        Depth::Report => Diagnosis::review_and_experiment,
+        Depth::Causes => Diagnosis::experiment,
+    };
+    complete(&mut diagnosis, &link.document, (run, link.seed), &run_jobs, is_timed_out);
     diagnosis
 }
 

@@ -24,7 +24,7 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     let (run, mut caveats) = super::run::run_with_progress(&link)?;
     let mut diagnosis = match args.request {
         Some(_) => Diagnosis::of(&run, link.seed),
-        None => super::run::diagnose(&link, &run, f64::INFINITY, &|| false),
+        None => super::run::diagnose(&link, &run, super::run::Depth::Causes, &|| false),
     };
     caveats.append(&mut diagnosis.caveats);
     super::study::print_run_caveats(&run.plan, &caveats);

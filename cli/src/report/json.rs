@@ -2,8 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::internal::analysis::Answer;
+use netsplit_core::internal::analysis::{Answer, Impact, MeasuredHarm};
 use netsplit_core::internal::base::Caveat;
+use netsplit_core::internal::scenario::Damage;
+use netsplit_core::internal::scenario::impact::Victim;
 use netsplit_core::internal::scenario::is_lower_bound;
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
@@ -31,6 +33,7 @@ pub(crate) struct RunJson<'a> {
     notices: Vec<String>,
     caveats: &'a [Caveat],
     diagnosis: &'a [Answer],
+    impact: Option<Value>,
     digest: String,
     truncated: Option<&'a str>,
     events: u64,
@@ -82,12 +85,39 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
         notices: report.caveats.iter().filter_map(Caveat::notice).collect(),
         caveats: &report.caveats,
         diagnosis: &report.answers,
+        impact: report.impact.as_ref().map(impact_json),
         digest: report.digest.to_string(),
         truncated: summary.truncated.as_deref(),
         events: summary.events,
         seed: report.seed,
         engine: &summary.engine,
     }
+}
+
+fn impact_json(impact: &Impact) -> Value {
+    let harm_json = |harm: &MeasuredHarm| {
+        let mut fields = json!({ "harm": harm.damage, "metric": harm.metric });
+        match &harm.victim {
+            Victim::Requests(name) => fields["request_type"] = json!(name),
+            Victim::Topic(name) => fields["topic"] = json!(name),
+            Victim::AsyncCalls(from, to) => fields["call"] = json!(format!("{from}->{to}")),
+            Victim::Other => {}
+        }
+        if harm.damage != Damage::Slow {
+            fields["count"] = harm.count.into();
+        }
+        if let Some([value, usual]) = harm.values {
+            fields["value"] = value.into();
+            fields["usual"] = usual.into();
+        }
+        fields
+    };
+    json!({
+        "text": impact.text.to_string(),
+        "incidents": impact.incidents,
+        "periods": impact.periods,
+        "harms": impact.harms.iter().map(harm_json).collect::<Vec<_>>(),
+    })
 }
 
 /// Converts a route to JSON, with its outcome counts keyed by name.

@@ -16,8 +16,9 @@ pub(crate) fn junit_xml(report: &Report) -> String {
     let verdicts = report.summary.verdicts.iter();
     let verdict_cases = verdicts.map(|verdict| verdict_case(verdict, &report.summary));
     let mut slo_suite = test_suite(format!("{}: objectives", report.title), slo_cases);
+    let impact = report.impact.iter().map(|impact| format!("Impact: {}", impact.text));
     let notices: Vec<_> =
-        report.caveats_of(None).map(|notice| format!("Notice: {notice}")).collect();
+        impact.chain(report.caveats_of(None).map(|notice| format!("Notice: {notice}"))).collect();
     if !notices.is_empty() {
         slo_suite.set_system_out(notices.join("\n"));
     }

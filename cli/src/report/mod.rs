@@ -16,9 +16,9 @@ pub(crate) use text::{failed_slos_text, text_report};
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::analysis::{Answer, Diagnosis, Fix};
+use netsplit_core::internal::analysis::{Answer, Diagnosis, Fix, Impact};
 use netsplit_core::internal::base::Caveat;
-use netsplit_core::internal::formats::report_with_codes;
+use netsplit_core::internal::formats::{impact_paragraph, report_with_codes};
 use netsplit_core::recording::Digest;
 use netsplit_core::run_export::markdown_text;
 use netsplit_core::scenario::Scenario;
@@ -40,11 +40,13 @@ pub(crate) struct Report {
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
     pub(crate) answers: Vec<Answer>,
+    impact: Option<Impact>,
 }
 
 impl Report {
     /// The caveats of `diagnosis` must include those of the run's evaluation.
-    pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, diagnosis: Diagnosis) -> Self {
+    pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, mut diagnosis: Diagnosis) -> Self {
+        diagnosis.review.amend(&mut diagnosis.caveats);
         Self {
             title: scenario.title.clone(),
             key_metric_ids: scenario.story.tiles.clone(),
@@ -53,7 +55,14 @@ impl Report {
             digest: run.recording.digest(),
             caveats: diagnosis.caveats,
             answers: diagnosis.answers,
+            impact: diagnosis.review.impact,
         }
+    }
+
+    /// The answers that prose shows. The impact of an incident replaces the cause of the worst symptom.
+    fn shown_answers(&self) -> impl Iterator<Item = &Answer> {
+        let has_incident = self.impact.as_ref().is_some_and(|impact| !impact.incidents.is_empty());
+        self.answers.iter().filter(move |answer| answer.slo.is_some() || !has_incident)
     }
 
     /// The warnings of an SLO, or the notices of the run for `None`.
@@ -81,8 +90,8 @@ fn answer_lines(answer: &Answer) -> Vec<String> {
 
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown_report(report: &Report) -> String {
-    let mut answers = String::new();
-    for answer in &report.answers {
+    let mut answers = impact_paragraph(report.impact.as_ref().map(|impact| &impact.text));
+    for answer in report.shown_answers() {
         let lines = answer_lines(answer);
         let subject = answer.slo.as_ref().or(answer.cause.as_ref().map(|cause| &cause.subject));
         if let Some(subject) = subject.filter(|_| !lines.is_empty()) {

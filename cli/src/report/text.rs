@@ -72,12 +72,16 @@ fn lay_out(report: &Report, tables: Option<&str>, layout: Layout) -> Terminal {
     }
     out.items("  ", &key_metrics(report));
     out.blank_line();
+    if let Some(impact) = &report.impact {
+        out.paragraph("  ", Tone::Strong, "Impact: ", &impact.text.unbreakable());
+        out.blank_line();
+    }
     write_all_slos(&mut out, report, layout);
     for verdict in other_verdicts(summary).filter(|verdict| verdict.holds == CheckOutcome::No) {
         let text = format!("{} (not an SLO)  {}", verdict.id, verdict.says);
         out.paragraph("  ", Tone::Bad, "failed  ", &text);
     }
-    for answer in report.answers.iter().filter(|answer| answer.slo.is_none()) {
+    for answer in report.shown_answers().filter(|answer| answer.slo.is_none()) {
         write_answer(&mut out, answer);
     }
     let omitted_count = write_notices(&mut out, report, tables.is_some(), layout.max_notices);
@@ -214,7 +218,7 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
             Some(cause) => format!("{label} ({}): ", cause.subject),
             None => format!("{:9}", format!("{label}:")),
         };
-        out.paragraph(INDENT, Tone::Strong, &label, text);
+        out.paragraph(INDENT, Tone::Strong, &label, &text.unbreakable());
     }
     if let Some(fix) = answer.fix.as_ref().filter(|fix| !fix.set.is_empty()) {
         out.unwrapped_line(&format!("{INDENT}{:9}{}", "", super::set_flags(fix)));

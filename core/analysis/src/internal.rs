@@ -11,6 +11,7 @@ pub use crate::diagnosis::cause::change::{
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
 pub use crate::diagnosis::fix::words::Fix;
+pub use crate::diagnosis::review::{Impact, MeasuredHarm, Review, ReviewJob};
 pub use crate::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
 pub use crate::diagnosis::trigger::Triggers;
 pub use crate::distinct::distinct;

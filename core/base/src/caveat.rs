@@ -34,6 +34,8 @@ pub enum CaveatCode {
     HiddenCause,
     /// The run depends on a simplification of the model.
     ModelLimit,
+    /// An SLO passes on this seed, and fails on another.
+    OtherSeeds,
     /// Too few requests confirm an SLO.
     SmallSample,
     /// The run has not reached a steady state.

@@ -17,4 +17,4 @@ pub use crate::picture_link::{
     MAX_PICTURE_BYTES, PICTURE_HEAD_BYTES, check_picture_size, is_picture, link_in_picture,
     png_with_link, svg_with_link,
 };
-pub use crate::run_export::report::report_with_codes;
+pub use crate::run_export::report::{impact_paragraph, report_with_codes};

@@ -15,7 +15,8 @@ pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
 pub use crate::node_kinds::saga::observer::torn::{StepDefect, TornStep, torn_steps};
 pub use crate::planner::fault_label::NOT_STARTED;
-pub use crate::results::{Declaration, DurationKind, Precondition, ResultKind};
+pub use crate::planner::slos::check_scope;
+pub use crate::results::{Damage, Declaration, DurationKind, Precondition, ResultKind};
 pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
@@ -26,6 +27,7 @@ pub use crate::scenario::extension::field::{put, take};
 pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
+pub use crate::scenario::fault_clause::{FaultClause, period};
 pub use crate::scenario::fault_sentence::{MESSAGE_LOSS, fault_sentence};
 pub use crate::scenario::introduction::{Introduction, IntroductionPage, ResolvedPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
@@ -48,6 +50,12 @@ pub mod cause {
     };
     pub use crate::evaluation::stores::stale_causes::stale_reads;
     pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
+}
+
+/// The harms that users care about, by request type and topic.
+pub mod impact {
+    pub use crate::evaluation::harm_list::{Flow, HarmList, Occurrence, Suffering, Victim, Work};
+    pub use crate::node_kinds::broker::observer::topics::{Subscription, subscriptions};
 }
 
 /// Prose as data.

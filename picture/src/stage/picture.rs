@@ -253,16 +253,18 @@ fn rule(band: &mut Band, width: f64) {
 
 fn paragraphs(statement: &Statement) -> Vec<Line> {
     let (plain, bold) = (Font::plain(STATEMENT_SIZE), Font::bold(STATEMENT_SIZE));
+    let add = |line: Line, words: &Words| {
+        line.and(if matches!(words, Words::Name(_)) { bold } else { plain }, words.text())
+    };
     match statement {
         Statement::Cause(words) | Statement::Change(words, _) | Statement::Race(words) => {
-            vec![words.iter().fold(Line::default(), |line, words| match words {
-                Words::Plain(text) => line.and(plain, text),
-                Words::Name(name) => line.and(bold, name),
-            })]
+            vec![words.iter().fold(Line::default(), add)]
         }
         Statement::Diagnosis(parts) => parts
             .iter()
-            .map(|(label, text)| Line::of(bold, label).and(bold, ": ").and(plain, text))
+            .map(|(label, text)| {
+                Line::of(bold, label).and(bold, ": ").and(plain, &text.to_string())
+            })
             .collect(),
         other => vec![Line::of(plain, &other.text())],
     }

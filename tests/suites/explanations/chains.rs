@@ -13,7 +13,7 @@ fn explain(scenario: &Value, id: &str) -> CauseChain {
 }
 
 fn assert_explains(scenario: &Value, id: &str, expected: &str) {
-    let text = explain(scenario, id).text;
+    let text = explain(scenario, id).text.to_string();
     assert!(text.contains(expected), "expected {expected:?}, found {text:?}");
 }
 
@@ -39,7 +39,7 @@ fn a_queue_is_followed_to_the_paused_node_that_holds_its_threads() {
         json!([{ "fault": "pause", "target": "bank", "at": "2s", "duration": "5s" }]);
     let chain = explain(&scenario, "availability");
     assert_eq!(
-        chain.text,
+        chain.text.to_string(),
         "bank is paused. Calls to target hold the threads of app. app's queue is too long. Requests time out after 500 ms."
     );
     let mechanisms: Vec<_> = chain.causes.iter().map(|cause| cause.mechanism).collect();
@@ -58,7 +58,7 @@ fn a_queue_is_blamed_on_the_cpu_only_if_that_is_saturated() {
         target["concurrency"] = json!(2);
         target["queue"] = json!(2);
         target["cpu"] = json!({ "cores": cores });
-        let text = explain(&calling(&target, &json!({})), "availability").text;
+        let text = explain(&calling(&target, &json!({})), "availability").text.to_string();
         assert_eq!(text.starts_with("target runs out of CPU."), is_blamed, "{text}");
         assert!(text.contains("All threads of target are busy."), "{text}");
     }
@@ -98,7 +98,8 @@ fn a_retry_limit_is_named_only_if_it_denies_the_retry() {
     let flaky = service(&json!([{ "wait": "1s" }, { "fail": { "503": "50%" } }]));
     for (minimum, is_named) in [(1, true), (1000, false)] {
         let retry = json!({ "attempts": 3, "active": { "minimum": minimum, "ratio": "0%" } });
-        let text = explain(&calling(&flaky, &json!({ "retry": retry })), "availability").text;
+        let text =
+            explain(&calling(&flaky, &json!({ "retry": retry })), "availability").text.to_string();
         assert_eq!(text.contains("The retry limit on calls to target denies"), is_named, "{text}");
     }
 }

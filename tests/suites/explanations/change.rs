@@ -12,7 +12,10 @@ fn explain_both_ways(lab: &str, (name, value): (&str, &str), focus: &str) -> [St
 
     let focus = [focus.to_owned()];
     [(&before, &after), (&after, &before)].map(|(old, new)| {
-        ChangeStudy::explain([old, new], Scope::Runs([1, 1]), &focus).expect("the lab runs").says
+        ChangeStudy::explain([old, new], Scope::Runs([1, 1]), &focus)
+            .expect("the lab runs")
+            .says
+            .to_string()
     })
 }
 
@@ -255,7 +258,7 @@ fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
     });
     assert!(runs[1].iter().any(|run| run.value("two_majorities") > Some(0.0)));
     let change = ChangeStudy::explain([&before, &after], Scope::Means(runs), &[]).unwrap();
-    assert!(change.says.contains("disjoint majorities for less time"), "{change:?}");
+    assert!(change.says.to_string().contains("disjoint majorities for less time"), "{change:?}");
 }
 
 #[test]
@@ -289,6 +292,7 @@ fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
     ChangeStudy::explain([&before, &after], Scope::Means(runs), &tiles[..2])
         .expect("the case is valid")
         .says
+        .to_string()
 }
 
 #[test]
@@ -297,7 +301,7 @@ fn another_slo_is_a_change_although_the_numbers_are_equal() {
     let mut after = before.clone();
     after.set("objectives.1.want", serde_json::json!("p99 <= 1ms")).unwrap();
     let change = ChangeStudy::explain([&before, &after], Scope::Runs([1, 1]), &[]).unwrap();
-    assert!(change.says.starts_with("The SLOs have changed"), "{change:?}");
+    assert!(change.says.to_string().starts_with("The SLOs have changed"), "{change:?}");
 }
 
 fn assert_means_say(seeds: u32, cases: &[(&str, &str, &str)]) {

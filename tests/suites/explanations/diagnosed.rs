@@ -28,9 +28,9 @@ fn crash(target: &str, at: &str, duration: &str) -> Value {
     json!({ "fault": "crash", "target": target, "at": at, "duration": duration })
 }
 
-fn part<'a>(finding: &'a Finding, label: &str) -> &'a str {
+fn part(finding: &Finding, label: &str) -> String {
     let parts = &finding.diagnosis.as_ref().expect("a failed SLO").parts;
-    &parts.iter().find(|(other, _)| other == label).expect(label).1
+    parts.iter().find(|(other, _)| other == label).expect(label).1.to_string()
 }
 
 #[test]

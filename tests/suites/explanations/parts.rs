@@ -226,7 +226,8 @@ fn a_lock_holder_in_doubt_does_not_wait_for_its_own_lock() {
         "faults": [{ "fault": "pause", "target": "b", "at": "5s", "duration": "5s" }],
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "0%" } } }
     });
-    let cause =
-        profile(&labs::run(&document(&scenario), 1)).explain("in_doubt").map(|chain| chain.text);
+    let cause = profile(&labs::run(&document(&scenario), 1))
+        .explain("in_doubt")
+        .map(|chain| chain.text.to_string());
     assert!(cause.as_ref().is_some_and(|text| text.contains("b while it is paused")), "{cause:?}");
 }

@@ -242,7 +242,8 @@ fn change_is_attributed_to_the_planted_cause_not_a_harmless_setting() {
         let bad = with_setting(&bad, path, value);
         for (change, is_better) in [(explain(&good, &bad), false), (explain(&bad, &good), true)] {
             let phrase = if is_better { plant.cured_phrase } else { plant.expected_phrase };
-            let main_effect = change.says.split(". But").next().unwrap();
+            let says = change.says.to_string();
+            let main_effect = says.split(". But").next().unwrap();
             assert!(
                 main_effect.contains(phrase)
                     && main_effect.contains("weak")
@@ -265,7 +266,7 @@ fn relabelling_changes_only_the_labels() {
         let [plain_text, special_text] = ["Plain", LABEL].map(|label| {
             plant.scenario["nodes"]["weak"]["label"] = json!(label);
             let [good, bad] = plant.before_and_after();
-            explain(&good, &bad).says
+            explain(&good, &bad).says.to_string()
         });
         assert!(plain_text.contains("Plain"), "{plain_text}");
         assert_eq!(plain_text.replace("Plain", LABEL), special_text);
@@ -277,7 +278,7 @@ fn a_trade_off_reports_both_the_gain_and_the_cost() {
     let mut weakness = replication_weaknesses(&mut Dice::new(1)).remove(0);
     weakness.scenario["network"]["links"]["sound->sound"]["latency"] = json!("1ms");
     let [fresh, stale] = weakness.before_and_after();
-    let explanation = explain(&stale, &fresh).says;
+    let explanation = explain(&stale, &fresh).says.to_string();
     let (gain, cost) = explanation.split_once(". But ").expect(&explanation);
     assert!(gain.contains("no longer return stale data"), "{explanation}");
     assert!(

@@ -37,7 +37,7 @@ fn there_and_back(finder: &mut Finder, designs: [&Document; 2]) -> [(Finding, Ve
 }
 
 fn problems(finding: &Finding, summaries: [&Summary; 2]) -> Vec<String> {
-    let says = &finding.says;
+    let says = &finding.says.to_string();
     let words: Vec<_> =
         says.split_whitespace().map(|word| word.trim_end_matches(['.', ','])).collect();
     let is_id = |word: &&str| {
@@ -143,11 +143,19 @@ fn store_with_stale_reads(label: &str) -> Document {
 fn a_cause_is_reported_as_gone_only_if_it_is() {
     let design = store_with_stale_reads("Store");
     let [faster, slower] = drag(&design, "network.links.db->db.latency", "10us");
-    assert!(faster.says.contains("arrive sooner"), "{}", faster.says);
-    assert!(faster.says.contains("quorums of Store need not overlap"), "{}", faster.says);
-    assert!(slower.says.contains("arrive later"), "{}", slower.says);
+    assert!(faster.says.to_string().contains("arrive sooner"), "{}", faster.says);
+    assert!(
+        faster.says.to_string().contains("quorums of Store need not overlap"),
+        "{}",
+        faster.says
+    );
+    assert!(slower.says.to_string().contains("arrive later"), "{}", slower.says);
     let [overlapping, _] = drag(&design, "nodes.db.replication.read", "3");
-    assert!(overlapping.says.contains("quorums of Store now overlap"), "{}", overlapping.says);
+    assert!(
+        overlapping.says.to_string().contains("quorums of Store now overlap"),
+        "{}",
+        overlapping.says
+    );
 }
 
 #[test]
@@ -158,8 +166,8 @@ fn a_fault_of_both_runs_is_stated_by_its_change() {
     ));
     design.intervene(json!({ "fault": "crash", "target": "target", "at": "2s", "duration": "1s" }));
     let [longer, shorter] = drag(&design, "faults.0.duration", "3s");
-    assert_eq!(longer.says, "target is down for longer. More requests fail.");
-    assert_eq!(shorter.says, "target is down for less time. Fewer requests fail.");
+    assert_eq!(longer.says.to_string(), "target is down for longer. More requests fail.");
+    assert_eq!(shorter.says.to_string(), "target is down for less time. Fewer requests fail.");
 }
 
 #[test]
@@ -169,10 +177,14 @@ fn a_replica_returns_fewer_errors_only_if_its_error_rate_falls() {
     let design = super::document(&super::design(&json!([{ "call": "target" }]), &target));
     let flaky = with_setting(&design, "errors@target/2", "80%");
     let [lower, _] = drag(&flaky, "errors@target/2", "30%");
-    assert!(lower.says.contains("returns fewer errors"), "{}", lower.says);
+    assert!(lower.says.to_string().contains("returns fewer errors"), "{}", lower.says);
     for finding in drag(&flaky, "nodes.target.replicas", "9") {
         let claims = ["fewer errors", "more errors"];
-        assert!(!claims.iter().any(|claim| finding.says.contains(claim)), "{}", finding.says);
+        assert!(
+            !claims.iter().any(|claim| finding.says.to_string().contains(claim)),
+            "{}",
+            finding.says
+        );
     }
 }
 
@@ -180,7 +192,7 @@ fn a_replica_returns_fewer_errors_only_if_its_error_rate_falls() {
 fn a_long_label_gives_a_shorter_wording_with_its_number() {
     let design = store_with_stale_reads(&["a"; 19].join(" "));
     for finding in drag(&design, "nodes.db.replication.read", "3") {
-        assert!(finding.says.starts_with("“Stale reads”"), "{}", finding.says);
+        assert!(finding.says.to_string().starts_with("“Stale reads”"), "{}", finding.says);
         assert_eq!(finding.topic.metric.as_deref(), Some("stale_reads"));
     }
 }
@@ -198,7 +210,7 @@ fn the_slider_of_a_part_is_explained_at_that_part() {
     ] {
         for finding in drag(&healthy, name, value) {
             println!("{name}: {}", finding.says);
-            assert!(finding.says.contains(phrase), "{name}: {}", finding.says);
+            assert!(finding.says.to_string().contains(phrase), "{name}: {}", finding.says);
         }
     }
 }

@@ -1,7 +1,6 @@
 //! The subject of a lesson has a mark in its figure, and the mark is true of the run.
 
 use netsplit_core::internal::replay::drawing::{Bar, Drawing, Style};
-use netsplit_core::internal::scenario::cause::{Place, words};
 
 use super::drawings::{drawing_at, run_lab};
 
@@ -90,60 +89,5 @@ fn a_fallback_is_not_drawn_as_a_success() {
         let drawing = drawing_at(&replay, "system", at);
         let styles: Vec<_> = drawing.cards[0].rows[0].chips.iter().map(|chip| chip.style).collect();
         assert_eq!(styles, [style; 8]);
-    }
-}
-
-#[test]
-fn a_label_fits_the_grammar_of_its_sentence() {
-    for (label, phrase, expected) in [
-        ("Carts", "@ has no quorum", "Carts store has no quorum"),
-        ("Carts", "the leader of @ is deposed", "the leader of Carts is deposed"),
-        ("Carts", "it ends before @ catches up", "it ends before Carts store catches up"),
-        ("Redis", "@ has no quorum", "Redis has no quorum"),
-        ("Server", "waiting for a leader of @", "waiting for a leader of the Server cluster"),
-        ("é@^", "between ^", "between the replicas of é@^"),
-    ] {
-        let (run, _) = run_lab("raft-election", &[("nodes.db.label", label)]);
-        assert_eq!(words::locate(phrase, Place::Process(0), false, &run.plan.shape), expected);
-    }
-}
-
-#[test]
-fn a_leader_shows_how_it_reads_and_replicates() {
-    let leader_tags = |lab, setting, at| {
-        let drawing = drawing_at(&run_lab(lab, &[setting]).1, "consensus", at);
-        let tags = drawing.tags.iter().map(|tag| tag.text.clone());
-        tags.collect::<Vec<_>>().join(", ")
-    };
-    assert_eq!(leader_tags("raft-replication", ("batch", "4"), 9.3), "4 entries per batch");
-    assert_eq!(leader_tags("raft-replication", ("batch", "4"), 0.6), "", "no follower is behind");
-    assert_eq!(leader_tags("raft-replication", ("batch", "64"), 9.3), "");
-    assert_eq!(leader_tags("raft-partition", ("reads", "leader-local"), 2.0), "local reads");
-    // The lease is the election timeout of 150 ms, divided by the drift bound of 1.1.
-    assert_eq!(leader_tags("raft-partition", ("reads", "lease"), 2.0), "136 ms lease");
-    // The partition starts at 4 s, and the majority has a new leader by 6 s.
-    let during_partition = leader_tags("raft-partition", ("reads", "lease"), 6.0);
-    assert!(during_partition.contains("no lease") && during_partition.contains("136 ms lease"));
-}
-
-#[test]
-fn a_write_that_anti_entropy_delivers_is_named_after_it() {
-    let (_, replay) = run_lab("vector-clocks", &[("exchange", "100ms")]);
-    let repairs = |times: std::ops::Range<u32>| {
-        let drawings =
-            times.map(|tenths| drawing_at(&replay, "replicas", f64::from(tenths) / 10.0));
-        let arrows = drawings.flat_map(|drawing| drawing.arrows);
-        arrows.filter(|arrow| arrow.bar.label.text == "anti-entropy").count()
-    };
-    // The partition lasts from 6 s to 9 s.
-    assert!(repairs(60..110) > 0);
-}
-
-#[test]
-fn a_fault_label_has_a_singular_subject() {
-    for (label, expected) in [("Carts", "Carts store crashes"), ("Redis", "Redis crashes")] {
-        let fault = r#"[{ "fault": "crash", "target": "db", "at": "1s" }]"#;
-        let (run, _) = run_lab("start", &[("nodes.db.label", label), ("faults", fault)]);
-        assert_eq!(run.summary.faults[0].label, expected);
     }
 }

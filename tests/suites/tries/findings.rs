@@ -151,7 +151,7 @@ impl Screen {
     }
 
     fn sentence_problem(&self) -> Option<String> {
-        let says = &self.finding.says;
+        let says = &self.finding.says.to_string();
         let is_long = says.chars().count() > MAX_SENTENCE_LENGTH
             || says.split(". ").any(|sentence| sentence.split(' ').count() > MAX_WORDS);
         is_long.then(|| format!("the explanation is too long: {says}"))
@@ -440,7 +440,10 @@ fn a_stale_or_timed_out_request_has_no_green_mark() {
 #[ignore = "slow: cargo xtask test"]
 fn the_sentence_explains_the_request_type_of_the_first_number() {
     let Finding { metrics, says, .. } = Screen::of_lab("bulkhead", 1).finding;
-    assert!(metrics[0].ends_with('b') && says.contains("equests for B"), "{metrics:?}: {says}");
+    assert!(
+        metrics[0].ends_with('b') && says.to_string().contains("equests for B"),
+        "{metrics:?}: {says}"
+    );
 }
 
 #[test]
@@ -460,7 +463,10 @@ fn three_phase_commit_blames_the_isolated_participant() {
         let finding =
             Finding::of(&document, &labs::run(&document, 2), &FindingOptions::default()).unwrap();
         assert!(
-            finding.says.contains(&format!("{isolated} decides without the coordinator")),
+            finding
+                .says
+                .to_string()
+                .contains(&format!("{isolated} decides without the coordinator")),
             "{finding:?}"
         );
     }

@@ -178,7 +178,12 @@ impl WorkerState {
                 self.finding_count += 1;
                 return self.controls_playback.then_some(Action::Updated(found));
             }
-            Report::Update(Update::Checkpoint(_) | Update::Delegate(..) | Update::Measured(_)) => {
+            Report::Update(
+                Update::Checkpoint(_)
+                | Update::Delegate(..)
+                | Update::Measured(_)
+                | Update::Reviewed(..),
+            ) => {
                 return None;
             }
             Report::Failed(reason) => {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
-use netsplit_formats::internal::report_with_codes;
+use netsplit_formats::internal::{impact_paragraph, report_with_codes};
 use netsplit_formats::run_export::Format;
 use netsplit_model::scenario::read_json;
 use wasm_bindgen::JsCast;
@@ -90,9 +90,10 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     let link = link.to_owned();
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
+            let impact = impact_paragraph(state.runs.impact().map(|impact| &impact.text));
             let caveats = state.findings.caveats(state.runs.shown_id(), state.runs.caveats());
             let text =
-                report_with_codes(&state.outline().title, state.seed(), summary, &caveats, "");
+                report_with_codes(&state.outline().title, state.seed(), summary, &caveats, &impact);
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

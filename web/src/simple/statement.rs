@@ -39,13 +39,12 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let text = match statement {
         Statement::Answer(text) => html! { <Explained text={text.clone()} place="answer" glossary={glossary.clone()} /> },
         Statement::Task(words) | Statement::Cause(words) | Statement::Change(words, _) | Statement::Race(words) => {
-            let draw = |words: &Words| match words {
-                Words::Plain(text) => html! { { text } },
-                Words::Name(name) => html! { <b>{ name }</b> },
-            };
-            words.iter().map(draw).collect()
+            words.iter().map(|words| draw_words(words, true)).collect()
         }
-        Statement::Diagnosis(parts) => parts.iter().map(|(label, text)| html! { <span class="why-part"><b>{ label }{ ":" }</b>{ " " }{ text }{ " " }</span> }).collect(),
+        Statement::Diagnosis(parts) => parts.iter().map(|(label, text)| {
+            let words = Words::of(text);
+            html! { <span class="why-part"><b>{ label }{ ":" }</b>{ " " }{ for words.iter().map(|words| draw_words(words, false)) }{ " " }</span> }
+        }).collect(),
         Statement::Cue(at, text) => html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ text }</> },
         plain => html! { { plain.text() } },
     };
@@ -66,6 +65,16 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
                 { " " }<button type="button" class="show-me" onclick={action.reform(|event: MouseEvent| focus_timeline(&event).unwrap_or_default())}>{ label }</button>
             }
         </Fitted>
+    }
+}
+
+/// A name has its own text direction, so that a right-to-left label reorders nothing around it.
+fn draw_words(words: &Words, marks_names: bool) -> Html {
+    match words {
+        Words::Plain(text) => html! { { text } },
+        Words::Name(name) if marks_names => html! { <b><bdi>{ name }</bdi></b> },
+        Words::Name(name) | Words::Term(name) => html! { <bdi>{ name }</bdi> },
+        Words::Quantity(text) => html! { <span class="quantity">{ text }</span> },
     }
 }
 

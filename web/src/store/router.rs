@@ -430,6 +430,7 @@ fn messages_for_update(update: Update) -> Effects {
             effects![SlidersMessage::Points(run, Curve { control, points: vec![(text, point)] })]
         }
         Update::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
+        Update::Reviewed(run, review) => effects![RunsMessage::Reviewed(run, review)],
         Update::Checkpoint(_) | Update::Delegate(..) | Update::Measured(_) => Effects::new(),
     }
 }

@@ -1,5 +1,6 @@
 //! The runs that the page has requested, and the results that it shows.
 
+use netsplit_analysis::internal::{Impact, Review};
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
@@ -36,6 +37,8 @@ pub(crate) struct Runs {
     incidents: Incidents,
     /// Warnings and notices of the run that is shown.
     caveats: Shared<Vec<Caveat>>,
+    /// What the incidents of the run that is shown did, once it has been reviewed.
+    impact: Option<Shared<Impact>>,
     /// State of the system at the cursor, in the run that is shown.
     frame: Option<Shared<Frame>>,
     /// Validation errors of the current settings.
@@ -61,6 +64,8 @@ pub(super) enum RunsMessage {
     EarlyFrame(Box<EarlyFrame>),
     Completed(RunResult),
     Incident(Shared<Summary>, Vec<Metric>),
+    /// The review of the run with this number has arrived.
+    Reviewed(u32, Box<Review>),
     /// The settings are invalid. The previous run stays on screen, and the worker can still be queried about it.
     Refused(Issues),
     WorkerFailed(String),
@@ -94,6 +99,13 @@ impl Runs {
             }
             RunsMessage::Completed(result) => return self.show_results(result),
             RunsMessage::Incident(summary, metrics) => self.incidents.add(summary, &metrics),
+            RunsMessage::Reviewed(run, review) if run == self.shown_id => {
+                let mut caveats = self.caveats.to_vec();
+                review.amend(&mut caveats);
+                (self.caveats, self.impact) =
+                    (Shared::new(caveats), review.impact.map(Shared::new));
+            }
+            RunsMessage::Reviewed(..) => {}
             RunsMessage::Refused(issues) => self.issues = Shared::new(issues),
             RunsMessage::WorkerFailed(reason) => {
                 self.failure = Some(reason.clone());
@@ -108,7 +120,7 @@ impl Runs {
     fn show_results(&mut self, RunResult { run, summary, frame, caveats }: RunResult) -> Effects {
         let at = frame.at;
         let duration = summary.duration;
-        self.caveats = caveats;
+        (self.caveats, self.impact) = (caveats, None);
         let previous = self.summary.replace(summary);
         (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());
         effects![
@@ -117,6 +129,10 @@ impl Runs {
             LessonMessage::RunArrived,
             PanelMessage::OpenPending
         ]
+    }
+
+    pub(crate) fn impact(&self) -> Option<&Impact> {
+        self.impact.as_deref()
     }
 
     pub(crate) fn newest_id(&self) -> u32 {

@@ -9,6 +9,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::editing::change;
 use netsplit_scenario::internal::cause::Cause;
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::internal::{default_notices, is_custom_design, symptom_ids};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
@@ -19,6 +20,7 @@ use super::fix::mechanisms::mechanism_settings;
 use super::fix::words::Fix;
 use super::goal::Goal;
 use super::reruns::{Budget, Reruns};
+use super::review::Review;
 use super::sliced::RunDiagnosis;
 use super::trigger::{ClearedFaults, Triggers};
 use super::{Findings, diagnose};
@@ -42,6 +44,8 @@ pub struct Diagnosis {
     pub answers: Vec<Answer>,
     /// Notices about settings that the scenario left at their defaults.
     pub caveats: Vec<Caveat>,
+    /// The impact of the incidents, and the findings of other seeds.
+    pub review: Review,
     profile: Option<Profile>,
 }
 
@@ -55,7 +59,7 @@ pub struct Answer {
     /// The measured mechanism, from its root to the user.
     pub cause: Option<CauseChain>,
     /// The text of the cause: the settings that the reruns have shown to be at fault, and then that mechanism.
-    pub cause_text: Option<String>,
+    pub cause_text: Option<Sentence>,
     /// A change to the design that makes the SLO pass.
     pub fix: Option<Fix>,
     /// True if a budget ended the search while a part of the answer was unknown.
@@ -100,7 +104,7 @@ impl Diagnosis {
         } else {
             Vec::new()
         };
-        Self { answers, caveats, profile }
+        Self { answers, caveats, profile, review: Review::default() }
     }
 
     /// Finds the triggers of each failed SLO, and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
@@ -113,12 +117,43 @@ impl Diagnosis {
         run_jobs: &dyn Fn(&[Job]) -> Vec<Summary>,
         is_cancelled: &dyn Fn() -> bool,
     ) {
+        let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
+        self.experiment_with(document, (run, seed), simulator, is_cancelled);
+    }
+
+    /// Like [`Self::experiment`], but first fills in [`Self::review`]. Both share their reruns.
+    pub fn review_and_experiment(
+        &mut self,
+        document: &Document,
+        (run, seed): (&Run, u32),
+        run_jobs: &dyn Fn(&[Job]) -> Vec<Summary>,
+        is_cancelled: &dyn Fn() -> bool,
+    ) {
+        let simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
+        self.review = Review::of((run, seed), &simulator, true, is_cancelled);
+        self.experiment_with(document, (run, seed), simulator, is_cancelled);
+    }
+
+    /// The least that a report needs: the notices about defaults, and the Impact.
+    pub fn minimal(run: &Run, seed: u32) -> Self {
+        let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+        let simulator = Simulator::new(1, EXPERIMENT_EVENT_BUDGET, &run_jobs);
+        let review = Review::of((run, seed), &simulator, false, &|| false);
+        Self { caveats: default_caveats(run, seed), review, ..Self::default() }
+    }
+
+    fn experiment_with(
+        &mut self,
+        document: &Document,
+        (run, seed): (&Run, u32),
+        mut simulator: Simulator<'_>,
+        is_cancelled: &dyn Fn() -> bool,
+    ) {
         let checks = failed_slos(&run.summary).map(|index| Check::of_slo(&run.plan, index));
         let goal = Goal::passing(checks);
         if goal.targets.is_empty() || run.summary.truncated.is_some() || run.recording.sampled > 0 {
             return;
         }
-        let mut simulator = Simulator::new(FIX_SEEDS, EXPERIMENT_EVENT_BUDGET, run_jobs);
         let failing = simulator.start_from(document, run, seed);
         let budget = Budget {
             events: EXPERIMENT_EVENT_BUDGET,
@@ -141,7 +176,8 @@ impl Diagnosis {
             cleared
                 .0
                 .push((goal.targets[index].check.id().to_owned(), answer.triggers.cleared.clone()));
-            has_new_cause |= answer.cause != explanation.cause;
+            has_new_cause |= answer.causes()
+                != explanation.cause.as_ref().map_or(&[][..], |chain| &chain.causes);
             answer.cause_text = search.cause_text(index, explanation.cause.as_ref());
             answer.cause = explanation.cause;
         }
@@ -171,14 +207,14 @@ impl Answer {
     }
 
     /// The label and the text of each known part, in the order in which every format prints them.
-    pub fn parts(&self) -> Vec<(&'static str, &str)> {
+    pub fn parts(&self) -> Vec<(&'static str, Sentence)> {
         let parts = [
-            ("Trigger", self.triggers.text.as_ref()),
-            ("Cause", self.cause_text.as_ref()),
-            ("Fix", self.fix.as_ref().map(|fix| &fix.text)),
-            ("Cost", self.fix.as_ref().and_then(|fix| fix.cost.as_ref())),
+            ("Trigger", self.triggers.text.clone()),
+            ("Cause", self.cause_text.clone()),
+            ("Fix", self.fix.as_ref().map(|fix| fix.text.clone().into())),
+            ("Cost", self.fix.as_ref().and_then(|fix| fix.cost.clone()).map(Sentence::from)),
         ];
-        parts.into_iter().filter_map(|(label, text)| Some((label, text?.as_str()))).collect()
+        parts.into_iter().filter_map(|(label, text)| Some((label, text?))).collect()
     }
 
     /// True if both SLOs fail for one reason and have the same fix, so that one answer serves both.
@@ -202,8 +238,8 @@ impl Serialize for Answer {
         let mut fields = serializer.serialize_struct("Answer", 6)?;
         fields.serialize_field("slo", &self.slo)?;
         fields.serialize_field("triggers", &self.triggers.paths)?;
-        fields.serialize_field("trigger", &self.triggers.text)?;
-        fields.serialize_field("cause", &self.cause_text)?;
+        fields.serialize_field("trigger", &self.triggers.text.as_ref().map(Sentence::to_string))?;
+        fields.serialize_field("cause", &self.cause_text.as_ref().map(Sentence::to_string))?;
         fields.serialize_field("fix", &self.fix)?;
         fields.serialize_field("stopped_early", &self.stopped_early)?;
         fields.end()

@@ -3,11 +3,12 @@
 use super::failure::Failure;
 use crate::guidance::simulator::{Sample, check_results};
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
-use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
-use netsplit_scenario::internal::{Declaration, value_text};
+use netsplit_scenario::internal::cause::{Family, Harm};
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::internal::{Declaration, bound_prefix, is_lower_bound};
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;
@@ -132,23 +133,16 @@ impl Check {
         }
     }
 
-    /// The check's result in a run, as a clause such as `p99 is 48.0 ms`.
-    pub(super) fn result_clause(&self, run: &Summary) -> String {
-        if let Some(metric) = run.metric(self.id())
-            && let Some(value) = value_text(metric)
-        {
-            return match split_metric_id(&metric.id) {
-                (base, None)
-                    if base == "availability" || is_latency(base) && !base.contains('_') =>
-                {
-                    format!("{} is {value}", metric.id)
-                }
-                _ => format!("\u{201c}{}\u{201d} is {value}", metric.name),
+    /// The check's result in a run, as a clause such as "the p99 latency is 48.0 ms".
+    pub(super) fn result_clause(&self, run: &Summary) -> Sentence {
+        run.metric(self.id()).and_then(metric_clause).unwrap_or_else(|| {
+            let passes = self.outcome(run) == Some(CheckOutcome::Yes);
+            let subject = match (run.metric(self.id()), run.verdict(self.id())) {
+                (Some(_), _) | (None, None) => "the SLO".into(),
+                (None, Some(verdict)) => Sentence::check(&verdict.id, &verdict.name),
             };
-        }
-        let name = run.verdict(self.id()).map_or(&self.name, |verdict| &verdict.name);
-        let passes = self.outcome(run) == Some(CheckOutcome::Yes);
-        format!("\u{201c}{name}\u{201d} {}", if passes { "passes" } else { "does not fail" })
+            sentence![subject, if passes { "passes" } else { "does not fail" }]
+        })
     }
 
     /// The distance of a run from passing: 0 if it passes.
@@ -210,6 +204,16 @@ impl Check {
             no_cure: None,
         }
     }
+}
+
+/// The clause for the value of a metric; `None` if it has none.
+pub(super) fn metric_clause(metric: &Metric) -> Option<Sentence> {
+    let value = metric.value?;
+    if let (("availability", kind @ Some(_)), 1.0) = (split_metric_id(&metric.id), value) {
+        return Some(sentence!["no", Sentence::of_request_type("request", kind), "fails"]);
+    }
+    let bound = bound_prefix(is_lower_bound(metric)).trim_end();
+    Some(sentence![Sentence::metric(metric), "is", bound, Quantity::measured(metric.unit, value)])
 }
 
 /// True if `run` has clearly fewer failures, or clearly less of another harm to its users, than `other`.

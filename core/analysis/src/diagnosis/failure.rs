@@ -2,6 +2,7 @@
 
 use netsplit_base::params::Issues;
 use netsplit_base::summary::CheckOutcome;
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::scenario::Document;
 
 use super::Findings;
@@ -58,7 +59,7 @@ impl Failure {
     fn explained(self, findings: &Findings, index: usize) -> Self {
         let explanation = &findings.explanations[index];
         let cause = findings.search.cause_text(index, explanation.cause.as_ref());
-        let without_full_stop = |text: &String| text.trim_end_matches('.').to_owned();
+        let without_full_stop = |text: &Sentence| text.clone().without_stop().to_string();
         let trigger = explanation.triggers.as_ref().and_then(|triggers| triggers.text.as_ref());
         Self {
             trigger: trigger.map(without_full_stop),

@@ -9,6 +9,7 @@ pub(crate) mod failure;
 pub(crate) mod fix;
 pub(crate) mod goal;
 pub(crate) mod reruns;
+pub(crate) mod review;
 pub(crate) mod sliced;
 pub(crate) mod trigger;
 
@@ -63,7 +64,14 @@ fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explan
             reruns.can_afford(1, TRIGGER_BUDGET_RATIO) || reruns.simulator.has_run(document, seed);
         Some(Summary::clone(&is_affordable.then(|| reruns.run(document, seed))??.runs[0]))
     };
-    let search = TriggerSearch { check, document: &sample.document, summary, seed, rerun: &rerun };
+    let search = TriggerSearch {
+        check,
+        document: &sample.document,
+        plan: &sample.plan,
+        summary,
+        seed,
+        rerun: &rerun,
+    };
     let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
     let cause = if check.outcome(summary) == Some(CheckOutcome::No) {
         reruns.cause(
@@ -73,6 +81,10 @@ fn explain(target: &Target<'_>, failing: &Sample, reruns: &Reruns<'_>) -> Explan
         )
     } else {
         reruns.cause_of_harm(&sample).filter(|cause| cause.subject == "availability")
+    };
+    let cause = match &triggers {
+        Some(triggers) => cause.map(|chain| chain.starting_at(triggers)),
+        None => cause,
     };
     Explanation { triggers, cause }
 }

@@ -102,8 +102,14 @@ impl DiagnosisJob {
             summary.objectives.iter().enumerate().filter(|(_, slo)| slo.holds == CheckOutcome::No);
         let with_triggers = failed.map(|(index, _)| {
             let check = Check::of_slo(plan, index);
-            let search =
-                TriggerSearch { check: &check, document, summary, seed: self.seed, rerun: &rerun };
+            let search = TriggerSearch {
+                check: &check,
+                document,
+                plan,
+                summary,
+                seed: self.seed,
+                rerun: &rerun,
+            };
             let triggers = search.run().unwrap_or_default();
             (check, triggers)
         });
@@ -118,6 +124,7 @@ impl DiagnosisJob {
         };
         let cause =
             subjects.iter().find_map(|id| profile.as_ref()?.explain_without(id, &triggers.cleared));
+        let cause = cause.map(|chain| chain.starting_at(&triggers));
         let mut harmless_faults = triggers.cleared.clone();
         harmless_faults
             .retain(|fault| failures.iter().all(|(_, other)| other.cleared.contains(fault)));

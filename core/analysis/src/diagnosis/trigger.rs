@@ -1,9 +1,11 @@
 //! Finds the faults and load changes that a failure needs, by repeating the run without them.
 
-mod suspects;
+pub(super) mod suspects;
 
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 use netsplit_scenario::scenario::Document;
 
 use super::check::Check;
@@ -38,7 +40,11 @@ pub struct Triggers {
     /// Their paths in the scenario, such as `faults.outage` or `workload.users.spike`. A part's slider has its name, such as `errors@app/2`.
     pub paths: Vec<String>,
     /// The sentences that describe them and the result without them; `None` if there is no trigger.
-    pub text: Option<String>,
+    pub text: Option<Sentence>,
+    /// The keys of the nodes that they hit.
+    pub(crate) nodes: Vec<String>,
+    /// The first of them as the opening of a sentence, such as "while Shop is down".
+    pub(crate) occasion: Option<Sentence>,
     /// The time ranges in which they are active, in seconds.
     pub periods: Vec<(f64, f64)>,
     /// The indices of the scenario's faults that the reruns have shown to be no trigger.
@@ -73,6 +79,7 @@ type Removal<'a> = (Vec<&'a Suspect>, Summary);
 pub(super) struct TriggerSearch<'a> {
     pub(super) check: &'a Check,
     pub(super) document: &'a Document,
+    pub(super) plan: &'a Plan,
     pub(super) summary: &'a Summary,
     pub(super) seed: u32,
     pub(super) rerun: Rerun<'a>,
@@ -81,7 +88,7 @@ pub(super) struct TriggerSearch<'a> {
 impl TriggerSearch<'_> {
     /// Returns `None` if a necessary rerun is unavailable.
     pub(super) fn run(&self) -> Option<Triggers> {
-        let suspects = suspects::of(self.document, self.summary)?;
+        let suspects = suspects::of(self.document, self.summary, self.plan)?;
         let units = self.units(&suspects)?;
         let mut removals = Vec::new();
         self.remove_singly(&units, &mut removals)?;
@@ -101,12 +108,14 @@ impl TriggerSearch<'_> {
                 *removal = fewer;
             }
         }
-        let sentences: Vec<_> = removals.iter().map(|removal| self.describe(removal)).collect();
-        let text = (!sentences.is_empty()).then(|| sentences.join(" "));
+        let text = (!removals.is_empty())
+            .then(|| removals.iter().map(|removal| self.describe(removal)).collect());
         let mut triggers = Triggers { text, ..Triggers::default() };
         for suspect in &suspects {
             if includes(&removals, suspect) {
                 triggers.paths.push(suspect.path.clone());
+                triggers.nodes.extend(suspect.clause.nodes().map(|node| node.key.clone()));
+                triggers.occasion.get_or_insert_with(|| suspect.occasion.clone());
                 triggers.periods.extend(&suspect.periods);
             } else {
                 triggers.cleared.extend(suspect.fault);
@@ -258,17 +267,14 @@ impl TriggerSearch<'_> {
         (self.rerun)(&with_settings(self.document, removals).ok()?, seed)
     }
 
-    fn describe(&self, (removed, rerun): &Removal<'_>) -> String {
+    fn describe(&self, (removed, rerun): &Removal<'_>) -> Sentence {
         let object = match removed.len() {
             1 => "that",
             2 => "both",
             _ => "all of these",
         };
-        format!(
-            "{}. Without {object}, {}.",
-            suspects::describe(removed),
-            self.check.result_clause(rerun)
-        )
+        let result = self.check.result_clause(rerun);
+        sentence![suspects::describe(removed).stop(), "without", object, ",", result].stop()
     }
 }
 

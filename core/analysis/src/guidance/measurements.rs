@@ -7,7 +7,9 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{ClientRequest, Recording};
+use netsplit_scenario::internal::Caveats;
 use netsplit_scenario::internal::backlog::{self, Backlog};
+use netsplit_scenario::internal::impact::HarmList;
 use netsplit_scenario::internal::may_cost_more;
 
 /// The reported quantiles, as (name, quantile, minimum number of requests).
@@ -27,6 +29,10 @@ pub(super) struct Measurements {
     pub(super) node_loads: Vec<NodeLoad>,
     /// True if the run's failures understate the cost of its faults.
     pub(super) may_cost_more: bool,
+    /// The harms that users care about.
+    pub(super) harms: HarmList,
+    /// The sample of each SLO.
+    pub(super) slo_samples: Vec<Caveats>,
 }
 
 /// The request results and the backlog in a time range.
@@ -81,6 +87,7 @@ impl Measurements {
         let middle_charts: Vec<_> =
             backlog_charts.map(|chart| clip_chart(chart, &middle)).collect();
         let overflow = backlog::overflowing(plan, recording);
+        let facts = EvaluationContext::new(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
         let last_quarter = middle.start + (middle.end - middle.start).scaled(0.75)..middle.end;
         Self {
@@ -94,7 +101,9 @@ impl Measurements {
             },
             late_in_fault: endpoint_stats(plan, recording, &last_quarter),
             node_loads: nodes.map(|node| node_load(plan, recording, node)).collect(),
-            may_cost_more: may_cost_more(&EvaluationContext::new(plan, recording)),
+            may_cost_more: may_cost_more(&facts),
+            harms: HarmList::of(&facts),
+            slo_samples: Caveats::samples_of_slos(&facts),
         }
     }
 }

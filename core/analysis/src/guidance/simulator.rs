@@ -9,6 +9,8 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
+use netsplit_scenario::internal::Caveats;
+use netsplit_scenario::internal::impact::HarmList;
 use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run, value_at};
 use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
@@ -86,6 +88,16 @@ impl Run {
             let is_met = self.unconfirmed_slos.contains(&index);
             (&*slo.want, if is_met { CheckOutcome::Yes } else { slo.holds })
         })
+    }
+
+    /// The harms that users care about, by request type and topic.
+    pub(crate) fn harms(&self) -> &HarmList {
+        &self.measurements.harms
+    }
+
+    /// The sample of each SLO.
+    pub(crate) fn slo_samples(&self) -> &[Caveats] {
+        &self.measurements.slo_samples
     }
 
     /// The value of a metric, or 0 if it has none.

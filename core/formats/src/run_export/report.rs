@@ -4,6 +4,7 @@ use std::fmt::Write as _;
 
 use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::internal::{measurement_note, value_text};
 
 use super::notable_events;
@@ -30,6 +31,13 @@ fn split_notice<'a>(summary: &'a Summary, notice: &'a str) -> (Option<&'a str>, 
         Some((Some(slo.want.as_str()), text))
     });
     warning.unwrap_or((None, notice))
+}
+
+/// The Impact of a run as a paragraph of its report; empty if there is none.
+pub fn impact_paragraph(text: Option<&Sentence>) -> String {
+    text.map_or_else(String::new, |text| {
+        format!("\n**Impact:** {}\n", markdown_text(&text.to_string()))
+    })
 }
 
 /// Like [`report`], with the code of each of the run's `caveats`, and the Markdown of its `diagnosis` below the SLOs.

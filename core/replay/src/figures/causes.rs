@@ -8,7 +8,6 @@ pub(super) mod violation;
 
 use std::sync::OnceLock;
 
-use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
@@ -16,8 +15,9 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
-use netsplit_scenario::internal::cause::words::{self, Extent, callouts, locate, locate_extent};
+use netsplit_scenario::internal::cause::words::{self, Extent, Site, callouts};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
+use netsplit_scenario::internal::sentence::sentence;
 
 use super::architecture::highlight::Highlight;
 use super::cursor::{Cursor, playback_second};
@@ -103,20 +103,18 @@ impl CauseIndex {
 
 /// An effect, followed by its cause if that is known: `Aborted: Shard 1 is down`.
 pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
-    let suffix = cause.and_then(|cause| {
-        let phrase = format!(": {}", callouts::condition(cause.mechanism)?);
-        Some(locate(&phrase, cause.place, true, &plan.shape))
+    let condition = cause.and_then(|cause| {
+        callouts::condition(cause.mechanism, Site::new(&plan.shape, cause.place, true))
     });
-    format!("{effect}{}", suffix.unwrap_or_default())
+    condition.map_or_else(|| effect.to_owned(), |reason| format!("{effect}: {}", reason.clause()))
 }
 
 /// The sentences for the cause of a harm; empty if the mechanism is unknown.
 pub(super) fn cause_sentence(plan: &Plan, harm: Harm, cause: Cause) -> String {
     let (victims, fate) = words::effect(harm, cause.mechanism);
-    words::state(cause.mechanism).map_or_else(String::new, |state| {
-        let phrase = format!("{state}. {} {fate}", capitalize(victims));
-        words::sentence(&phrase, cause.place, true, &plan.shape)
-    })
+    let state = words::state(cause.mechanism, Site::new(&plan.shape, cause.place, true));
+    state
+        .map_or_else(String::new, |state| sentence![state.stop(), victims, fate].stop().to_string())
 }
 
 /// True if a liveness probe began the latest of a process's outages.
@@ -213,25 +211,25 @@ impl Cursor<'_> {
         });
         let (.., cause, is_exact) = ranked.max()?;
         let shape = &self.plan.shape;
-        let mut phrase = callouts::callout(harm, cause.mechanism)?;
         let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
         let replicas = node.member_processes().filter(|process| {
             !matches!(self.status(*process), Status::Absent | Status::Terminating)
         });
+        let is_out =
+            |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);
+        let counts = [replicas.clone().filter(is_out).count(), replicas.clone().count()];
+        let mut site =
+            Site::new(shape, cause.place, is_exact).with_extent(Extent::of(counts, is_exact));
         let queued = |process: u32| self.state.processes[process as usize].queued;
         if let Place::Process(blamed) = cause.place
             && is_exact
             && cause.mechanism.is_queueing()
-            && replicas.clone().count() > 1
+            && counts[1] > 1
             && replicas.clone().all(|other| other == blamed || 4 * queued(other) < queued(blamed))
         {
-            phrase = words::of_replicas(&phrase, 1);
+            site = site.saturated(1, blamed);
         }
-        let is_out =
-            |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);
-        let extent =
-            Extent::of([replicas.clone().filter(is_out).count(), replicas.count()], is_exact);
-        Some((cause, locate_extent(&phrase, cause.place, extent, shape)))
+        Some((cause, callouts::callout(harm, cause.mechanism, site)?.to_string()))
     }
 
     /// True if two causes differ at most in the replica.

@@ -63,6 +63,10 @@ pub enum Harm {
     Aborts,
     /// The events that wait at the peak of the consumer lag.
     Backlog,
+    /// Events in the dead-letter queue.
+    DeadLetters,
+    /// Connections that a server refused at its limit.
+    RefusedConnections,
     /// The longest time in doubt.
     InDoubt,
     /// The duration of the saga at the 99th percentile.
@@ -85,7 +89,7 @@ pub enum Harm {
 
 impl Harm {
     /// Every harm, in order.
-    pub const ALL: [Self; 38] = [
+    pub const ALL: [Self; 40] = [
         Self::SplitMajorities,
         Self::StaleHolders,
         Self::LostWrites,
@@ -115,6 +119,8 @@ impl Harm {
         Self::CommitAborts,
         Self::Aborts,
         Self::Backlog,
+        Self::DeadLetters,
+        Self::RefusedConnections,
         Self::InDoubt,
         Self::SagaDuration,
         Self::StaleCost,
@@ -158,12 +164,18 @@ impl Harm {
         Declaration::with_id(verdict)?.size_metric()
     }
 
+    /// True if the harm is one of events, so that its scope is a topic instead of a request type.
+    pub fn is_per_topic(self) -> bool {
+        Declaration::all().any(|result| result.harm == Some(self) && result.is_per_topic)
+    }
+
     /// True if this harm affects users only through another harm.
     pub fn is_indirect(self) -> bool {
         matches!(
             self,
             Self::SplitMajorities
                 | Self::RepeatedEvents
+                | Self::RefusedConnections
                 | Self::StaleCost
                 | Self::Conflicts
                 | Self::Elections

@@ -221,6 +221,8 @@ pub enum Delay {
     StepRetry,
     /// Waiting until a limiter node grants a permit.
     Permit,
+    /// Failed deliveries of an event, and the pauses between them.
+    Redelivery,
     /// Waiting for a protocol's timer.
     Timer,
     /// Time inside a process that no record accounts for.
@@ -372,7 +374,11 @@ pub enum Mechanism {
     LateStep,
     /// A compensation undoes more than its step has done.
     ExtraCompensation,
-    /// A node uses all its cores. Like the next nine mechanisms, it is only a link in a chain of causes.
+    /// A server refuses a connection, because it has reached its limit.
+    ConnectionLimit,
+    /// A participant refuses the retry of a saga step, because the first attempt is still running.
+    StepInProgress,
+    /// A node uses all its cores. Like all further mechanisms except the last, it is only a link in a chain of causes.
     CpuSaturated,
     /// A node's threads are occupied by the node itself.
     BusyThreads,
@@ -392,6 +398,8 @@ pub enum Mechanism {
     BlindBalancing,
     /// A token bucket rejects calls although their mean rate is below its limit.
     SmallBurst,
+    /// The partitions or the in-flight limit of a topic cap the events that a subscriber handles at once.
+    DeliveryLimit,
     /// The recording does not show the mechanism.
     Unknown,
 }
@@ -426,7 +434,8 @@ impl Mechanism {
     pub fn follows_failed_attempt(self) -> bool {
         matches!(
             self,
-            Self::Spent(Delay::FailedAttempt | Delay::Backoff)
+            Self::Spent(Delay::FailedAttempt | Delay::Backoff | Delay::Redelivery)
+                | Self::StepInProgress
                 | Self::RepeatedStep
                 | Self::LateStep
                 | Self::AtMostOnce

@@ -1,5 +1,6 @@
 //! Breaks each harm down by cause.
 
+use netsplit_base::time::Instant;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::{Observed, Outcome};
@@ -22,19 +23,18 @@ impl Harm {
             Self::StaleResponses => stores::answers::attribute_stale_responses(facts),
             Self::Duplicates => duplicates::attribute_duplicates(facts),
             Self::Anomalies => parts::anomalies(facts),
-            Self::LostEvents => parts::lost_events(facts),
-            Self::Failures => harmed_requests(facts, &|request| match request.outcome {
-                Some(_) => !request.is_success(),
-                None => !facts.get::<GracePeriods>().covers(facts.recording.end - request.arrived),
-            }),
-            Self::Fallbacks => {
-                harmed_requests(facts, &|request| request.outcome == Some(Outcome::Fallback))
+            Self::LostEvents | Self::RepeatedEvents | Self::Backlog | Self::DeadLetters => {
+                parts::of_events(self, facts, None)
+            }
+            Self::RefusedConnections => crate::policies::connections::refusals(facts),
+            Self::Failures | Self::Fallbacks => {
+                let total = facts.get::<MeasuredRequests>().known_outcomes as usize;
+                divide_by_total(total, harmed_requests(facts, self, facts.window()))
             }
             Self::Leaderless => vacancies::attribute_leaderless_time(facts),
             Self::Compensations => parts::compensations(facts),
             Self::CommitAborts => parts::aborted_transactions(facts),
             Self::Aborts => parts::aborts(facts),
-            Self::Backlog => parts::peak_backlog(facts),
             Self::InDoubt => Vec::from_iter(parts::longest_in_doubt(facts)),
             Self::SagaDuration => Vec::from_iter(parts::p99_saga(facts)),
             Self::SplitMajorities => store_parts::attribute_splits(facts),
@@ -47,7 +47,6 @@ impl Harm {
             Self::PhantomEvents => parts::phantom_events(facts),
             Self::InconsistentOrders => parts::inconsistent_orders(facts),
             Self::LeakedReservations => parts::leaked_reservations(facts),
-            Self::RepeatedEvents => parts::repeated_events(facts),
             Self::LostUpdates => store_parts::lost_updates(facts),
             Self::ResurrectedItems => store_parts::resurrected_items(facts),
             Self::WrongReads => parts::wrong_reads(facts),
@@ -60,14 +59,42 @@ impl Harm {
             Self::ExpiredLeases => parts::expired_leases(facts),
         }
     }
+
+    /// Like [`Self::parts`], for the events of one topic.
+    pub fn parts_of_topic(self, facts: &EvaluationContext<'_>, topic: &str) -> Vec<Part> {
+        parts::of_events(self, facts, Some(topic))
+    }
+
+    /// Like [`Self::parts`], but includes the requests of the warm-up and the cool-down. The amounts have no meaning.
+    pub(super) fn occurrences(self, facts: &EvaluationContext<'_>) -> Vec<Part> {
+        match self {
+            Self::Failures | Self::Fallbacks => {
+                harmed_requests(facts, self, (Instant::ZERO, Instant::NEVER))
+            }
+            _ => self.parts(facts),
+        }
+    }
 }
 
+/// True if a request has failed, or is overdue at the end of the run.
+pub(super) fn has_failed(facts: &EvaluationContext<'_>, request: &ClientRequest) -> bool {
+    match request.outcome {
+        Some(_) => !request.is_success(),
+        None => !facts.get::<GracePeriods>().covers(facts.recording.end - request.arrived),
+    }
+}
+
+/// The requests of a time range that failed, or that got a fallback.
 fn harmed_requests(
     facts: &EvaluationContext<'_>,
-    is_harmed: &dyn Fn(&ClientRequest) -> bool,
+    harm: Harm,
+    (from, to): (Instant, Instant),
 ) -> Vec<Part> {
-    let (from, to) = facts.window();
     let nodes = &facts.plan.shape.topology.nodes;
+    let is_harmed = |request: &ClientRequest| match harm {
+        Harm::Fallbacks => request.outcome == Some(Outcome::Fallback),
+        _ => has_failed(facts, request),
+    };
     let requests = (0..).zip(&facts.recording.operations);
     let harmed =
         requests.filter(|(_, request)| (from..to).contains(&request.arrived) && is_harmed(request));
@@ -75,7 +102,7 @@ fn harmed_requests(
         let client = nodes[usize::from(request.client)].first;
         Mechanism::Unknown.at(client).hits(id, request.arrived)
     });
-    divide_by_total(facts.get::<MeasuredRequests>().known_outcomes as usize, parts.collect())
+    parts.collect()
 }
 
 fn stale_holders(facts: &EvaluationContext<'_>) -> Vec<Part> {

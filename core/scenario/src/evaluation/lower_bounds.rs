@@ -1,5 +1,6 @@
 //! Finds the durations that the end of a run has cut off.
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::Metric;
 use netsplit_engine::observer::EvaluationContext;
 
@@ -7,6 +8,7 @@ use super::incident::{is_incident_metric, may_cost_more};
 use super::requests::{PERCENTILES, resolve_metric_id};
 use crate::cause::Family;
 use crate::censoring::{in_worst_case, is_worst_case, mark_lower_bound};
+use crate::node_kinds::broker::observer::topics;
 use crate::results::Declaration;
 
 /// The factor by which unfinished work may raise a value that still counts as measured. A few unfinished items only move a percentile by a few ranks.
@@ -32,6 +34,8 @@ fn worst_case(facts: &EvaluationContext<'_>, id: &str, value: f64) -> Option<f64
         worst_latency(facts, id, value)
     } else if is_incident_metric(id) {
         may_cost_more(facts).then_some(f64::INFINITY)
+    } else if let (metric, topic @ Some(_)) = split_metric_id(id) {
+        in_worst_case(facts, || topics::value(facts, metric, topic))
     } else {
         let definition = super::metrics().find(|definition| definition.id == id)?;
         in_worst_case(facts, || (definition.measure)(facts))

@@ -13,6 +13,7 @@ pub(crate) mod duplicates;
 mod effects;
 pub(crate) mod fault_free;
 mod forgery;
+pub(crate) mod harm_list;
 pub(crate) mod harms;
 mod health;
 mod idle_nodes;
@@ -43,10 +44,11 @@ use netsplit_base::summary::{Chart, Curve, Metric, Verdict};
 use netsplit_engine::observer::{
     DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis, VerdictDefinition,
 };
+use netsplit_engine::plan::Slo;
 use netsplit_engine::recording::Recording;
 
 use crate::assumptions;
-use crate::node_kinds;
+use crate::node_kinds::{self, broker::observer::topics};
 use crate::policies;
 use crate::results::counted_verdict;
 use crate::violations;
@@ -87,6 +89,7 @@ fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static O
 
 /// True if the metric or verdict `id` applies to a run, but needs records that sampling has dropped.
 pub(crate) fn needs_all_requests(facts: &EvaluationContext<'_>, id: &str) -> bool {
+    let (id, _) = netsplit_base::internal::split_metric_id(id);
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
     let mut exact_metrics = REQUEST_OBSERVERS.iter().flat_map(|observer| observer.metrics);
@@ -140,6 +143,13 @@ pub fn measure_only(facts: &EvaluationContext<'_>, ids: Option<&[&str]>) -> Vec<
     if ids.is_none_or(|ids| ids.iter().any(is_missing)) {
         let per_type = requests::metrics_of_types(facts).into_iter();
         measured.extend(per_type.filter(|metric| is_asked(&metric.id)));
+        let slos =
+            facts.plan.goals.iter().map(|(_, Slo::Metric { id, .. } | Slo::Verdict(id))| &**id);
+        for id in slos.chain(ids.into_iter().flatten().copied()).filter(|id| is_asked(id)) {
+            if facts.recording.sampled == 0 && measured.iter().all(|metric| metric.id != id) {
+                measured.extend(topics::metric(facts, id));
+            }
+        }
     }
     let (mut metrics, others): (Vec<_>, Vec<_>) = measured.into_iter().partition(|metric| {
         facts.plan.wants(&metric.id)

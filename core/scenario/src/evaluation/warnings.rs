@@ -37,6 +37,14 @@ impl Caveats {
         self
     }
 
+    /// Only the sample of each of a plan's SLOs, which is much cheaper to take.
+    pub fn samples_of_slos(facts: &EvaluationContext<'_>) -> Vec<Self> {
+        let goals = facts.plan.goals.iter();
+        goals
+            .map(|(_, goal)| Self { sample: SloSample::of(facts, goal), ..Self::default() })
+            .collect()
+    }
+
     /// The caveats of each of a plan's SLOs.
     pub fn of_slos(facts: &EvaluationContext<'_>) -> Vec<Self> {
         let run = RunCaveats::of(facts);

@@ -130,7 +130,7 @@ pub(crate) fn resolve_lifecycle(
 
 /// The functions that attribute the metrics of node kinds to their causes.
 pub(crate) mod parts {
-    pub(crate) use super::broker::observer::causes::{lost_events, peak_backlog, repeated_events};
+    pub(crate) use super::broker::observer::causes::of_events;
     pub(crate) use super::database::observer::{aborts, anomalies, partial_requests};
     pub(crate) use super::event_store::observer::{wrong_reads, wrong_states};
     pub(crate) use super::ledger::observer::{

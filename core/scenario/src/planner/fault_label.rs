@@ -5,11 +5,11 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Shape;
 
 use super::deployments::strategy_name;
-use crate::cause::words;
 use crate::scenario::extension::FaultKeys;
 use crate::scenario::fault_sentence::MESSAGE_LOSS;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{Crash, Fault, FaultKind, Restart, Scenario, Scope};
+use crate::sentence::Names;
 
 /// The label for a process that is crashed from time zero.
 pub const NOT_STARTED: &str = "not started";
@@ -19,9 +19,11 @@ pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Sh
     let hits_disk = FaultKeys::hits_disk(scenario, index);
     let subject = |target: &str| {
         let topology = &shape.topology;
-        let node = topology.nodes.iter().find(|node| target.split('/').next() == Some(&node.name));
-        let name = display_name(target, shape);
-        node.map(|node| words::subject(&name, &node.kind)).unwrap_or(name)
+        let node = topology.nodes.iter().position(|node| node.name == target);
+        node.map_or_else(
+            || display_name(target, shape),
+            |node| Names(topology).node(node).subject(),
+        )
     };
     let display_name = |target: &str| display_name(target, shape);
     let label_list = |targets: &[String]| {

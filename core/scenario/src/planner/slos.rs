@@ -1,9 +1,11 @@
 //! Resolves the objectives and claims of a scenario.
 
-use netsplit_base::params::{Issues, Path, shorten};
+use netsplit_base::internal::split_metric_id;
+use netsplit_base::params::{Issues, Path, shorten, unknown};
 use netsplit_engine::plan::{Catalogue, Notice, Slo, check_type};
 
-use crate::scenario::{Claim, Scenario};
+use crate::results::Declaration;
+use crate::scenario::{Claim, Kind, Scenario};
 
 /// Parses the objectives of a scenario, and adds notices for trivial ones.
 ///
@@ -75,7 +77,7 @@ fn check_claim_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &
     }
 }
 
-/// Parses an objective and checks that its request type exists.
+/// Parses an objective and checks that its request type or topic exists.
 pub(crate) fn parse_objective(
     expression: &str,
     scenario: &Scenario,
@@ -83,7 +85,29 @@ pub(crate) fn parse_objective(
 ) -> Result<Slo, String> {
     let goal = Slo::parse(expression, catalogue)?;
     if let Slo::Metric { id, .. } = &goal {
-        check_type(id, scenario.requests.keys().map(String::as_str))?;
+        check_scope(id, scenario)?;
     }
     Ok(goal)
+}
+
+/// Checks that the request type or topic in a metric id such as `event_p99 of rides` exists.
+///
+/// # Errors
+/// A message that says what was expected and what was found.
+pub fn check_scope(id: &str, scenario: &Scenario) -> Result<(), String> {
+    let (_, topic) = split_metric_id(id);
+    let Some(topic) = topic.filter(|_| Declaration::of(id).is_some_and(|of| of.is_per_topic))
+    else {
+        return check_type(id, scenario.requests.keys().map(String::as_str));
+    };
+    let brokers = scenario.nodes.values().filter_map(|node| match &node.kind {
+        Kind::Broker(broker) => Some(broker),
+        _ => None,
+    });
+    let topics = brokers.flat_map(|broker| broker.topics.keys().map(String::as_str));
+    if topics.clone().any(|name| name == topic) {
+        Ok(())
+    } else {
+        Err(unknown("topic", topic, topics))
+    }
 }

@@ -6,6 +6,7 @@
 mod table;
 
 use netsplit_base::internal::split_metric_id;
+use serde::{Deserialize, Serialize};
 
 use crate::cause::{Family, Harm};
 
@@ -26,6 +27,10 @@ pub struct Declaration {
     pub is_general: bool,
     /// True if the metric is computed from the prices of nodes.
     pub(crate) is_priced: bool,
+    /// What users suffer if the metric is bad, if they care.
+    pub damage: Option<Damage>,
+    /// True if an SLO can restrict the metric to one topic.
+    pub is_per_topic: bool,
     /// The harm whose parts add up to the metric.
     pub(crate) harm: Option<Harm>,
     /// The harms that explain a result without parts of its own, the most direct first.
@@ -34,6 +39,37 @@ pub struct Declaration {
     size_metric: Option<&'static str>,
     /// True if coordinated omission makes the metric look better, although it limits no ratio of requests.
     pub(crate) is_biased_by_closed_loops: bool,
+}
+
+/// What happens to a request, an event or a write that users care about.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Damage {
+    /// It fails.
+    Failed,
+    /// It gets a fallback response.
+    Fallback,
+    /// It takes long.
+    Slow,
+    /// It is accepted, and then gone.
+    Lost,
+    /// It ends in the dead-letter queue.
+    DeadLettered,
+    /// It is executed more than once.
+    Duplicated,
+    /// A server turns it away.
+    Refused,
+    /// It returns outdated data.
+    Stale,
+    /// It overtakes another.
+    Reordered,
+}
+
+impl Damage {
+    /// True if many designs accept it, so that it counts only under an SLO on it.
+    pub(crate) fn needs_slo(self) -> bool {
+        matches!(self, Self::Stale | Self::Reordered)
+    }
 }
 
 /// The kind of a result.
@@ -78,6 +114,8 @@ const fn metric(id: &'static str, family: Family) -> Declaration {
         restated_metric: None,
         is_general: false,
         is_priced: false,
+        damage: None,
+        is_per_topic: false,
         harm: None,
         explaining_harms: &[],
         size_metric: None,
@@ -100,6 +138,14 @@ const fn verdict(id: &'static str, family: Family) -> Declaration {
 impl Declaration {
     const fn measures(self, harm: Harm) -> Self {
         Self { harm: Some(harm), ..self }
+    }
+
+    const fn means(self, damage: Damage) -> Self {
+        Self { damage: Some(damage), ..self }
+    }
+
+    const fn per_topic(self) -> Self {
+        Self { is_per_topic: true, ..self }
     }
 
     const fn explained_by(self, explaining_harms: &'static [Harm]) -> Self {
@@ -135,7 +181,7 @@ impl Declaration {
         table::RESULTS.iter()
     }
 
-    /// The declaration of a verdict, or of a metric with or without a request type.
+    /// The declaration of a verdict, or of a metric with or without a request type or topic.
     pub fn of(id: &str) -> Option<&'static Self> {
         Self::with_id(split_metric_id(id).0)
     }

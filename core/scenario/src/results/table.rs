@@ -1,5 +1,8 @@
 //! The declaration of every metric and verdict.
 
+use super::Damage::{
+    DeadLettered, Duplicated, Failed, Fallback, Lost, Refused, Reordered, Slow, Stale,
+};
 use super::DurationKind::{Censorable, Completed};
 use super::Precondition::{FaultAndRecovery, Recovery};
 use super::{Declaration, count, duration, metric, verdict};
@@ -9,12 +12,12 @@ use crate::cause::Family::{
 use crate::cause::Harm;
 
 pub(super) static RESULTS: &[Declaration] = &[
-    metric("availability", Failures).measures(Harm::Failures),
+    metric("availability", Failures).measures(Harm::Failures).means(Failed),
     metric("goodput", Failures)
         .restates("availability")
         .explained_by(&[Harm::Failures, Harm::Fallbacks]),
     duration("p50", Latency, Censorable),
-    duration("p99", Latency, Censorable),
+    duration("p99", Latency, Censorable).means(Slow),
     metric("amplification", Other).general(),
     metric("offered", Other),
     metric("throughput", Other),
@@ -26,7 +29,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("mean_success", Latency, Completed).general().biased_by_closed_loops(),
     duration("p50_success", Latency, Completed).general(),
     duration("p99_success", Latency, Completed).general(),
-    metric("fallbacks", Other).measures(Harm::Fallbacks),
+    metric("fallbacks", Other).measures(Harm::Fallbacks).means(Fallback),
     metric("peak", Other),
     metric("messages", Other),
     metric("wasted", Other),
@@ -36,11 +39,14 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("burn_rate", Failures).explained_by(&[Harm::Failures]).biased_by_closed_loops(),
     duration("incident_cost", Other, Censorable),
     metric("incidents_per_year", Other),
-    metric("stale_reads", WrongData).measures(Harm::StaleReads),
+    metric("stale_reads", WrongData).measures(Harm::StaleReads).means(Stale),
     duration("outdated", WrongData, Completed)
         .restates("stale_reads")
         .explained_by(&[Harm::StaleResponses, Harm::StaleReads]),
-    metric("stale_answers", WrongData).restates("stale_reads").measures(Harm::StaleResponses),
+    metric("stale_answers", WrongData)
+        .restates("stale_reads")
+        .measures(Harm::StaleResponses)
+        .means(Stale),
     metric("stale_cost", WrongData).restates("stale_reads").measures(Harm::StaleCost),
     duration("settled", Other, Censorable),
     duration("visible_after", Other, Completed),
@@ -54,7 +60,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("updated_replicas", Other),
     metric("rollbacks", Other),
     duration("rollout_time", Other, Censorable),
-    metric("writes_lost", DataLoss).measures(Harm::LostWrites),
+    metric("writes_lost", DataLoss).measures(Harm::LostWrites).means(Lost),
     count("invariant_violations", "rules-hold"),
     count("wrong_rows", "adds-up"),
     count("lock_violations", "mutual-exclusion"),
@@ -66,7 +72,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     count("writes_abroad", "data-at-home"),
     count("overdue_reads", "bounded-staleness"),
     count("causal_violations", "causal"),
-    count("reordered_events", "events-in-order"),
+    count("reordered_events", "events-in-order").means(Reordered),
     count("misprocessed_events", "exactly-once"),
     duration("leaderless", Leaderless, Censorable).measures(Harm::Leaderless),
     duration("first_leader", Other, Censorable),
@@ -80,7 +86,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("hints", Other),
     duration("handed_over", Other, Censorable),
     duration("replication_lag", Other, Censorable),
-    metric("updates_lost", WrongData).measures(Harm::LostUpdates),
+    metric("updates_lost", WrongData).measures(Harm::LostUpdates).means(Lost),
     metric("items_back", WrongData).measures(Harm::ResurrectedItems),
     metric("conflicts", Other).measures(Harm::Conflicts),
     metric("conflicts_found", Other),
@@ -105,14 +111,21 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("transactions_aborted", Other).measures(Harm::CommitAborts),
     metric("transaction_messages", Other),
     metric("transaction_round_trips", Other),
-    duration("event_p99", Backlog, Censorable).explained_by(&[Harm::Backlog]),
-    duration("event_mean", Backlog, Censorable).explained_by(&[Harm::Backlog]),
-    metric("backlog", Backlog).measures(Harm::Backlog),
+    duration("event_p99", Backlog, Censorable)
+        .explained_by(&[Harm::Backlog])
+        .means(Slow)
+        .per_topic(),
+    duration("event_mean", Backlog, Censorable).explained_by(&[Harm::Backlog]).per_topic(),
+    metric("backlog", Backlog).measures(Harm::Backlog).per_topic(),
     duration("drained", Backlog, Completed).explained_by(&[Harm::Backlog]).needs(FaultAndRecovery),
-    metric("events_lost", DataLoss).measures(Harm::LostEvents),
-    metric("dead_letters", DataLoss),
+    metric("events_lost", DataLoss).measures(Harm::LostEvents).means(Lost).per_topic(),
+    metric("dead_letters", DataLoss).measures(Harm::DeadLetters).means(DeadLettered).per_topic(),
     metric("redelivered", Other),
-    metric("events_twice", WrongData).restates("duplicates").measures(Harm::RepeatedEvents),
+    metric("events_twice", WrongData)
+        .restates("duplicates")
+        .measures(Harm::RepeatedEvents)
+        .means(Duplicated)
+        .per_topic(),
     metric("rebalances", Other),
     duration("ownerless", Other, Censorable),
     metric("partition_lag", Backlog).explained_by(&[Harm::Backlog]),
@@ -121,7 +134,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("published_twice", Other),
     metric("in_sync", Other),
     duration("out_of_sync", Other, Completed),
-    metric("rows_untold", WrongData).measures(Harm::UnpublishedRows).needs(Recovery),
+    metric("rows_untold", WrongData).measures(Harm::UnpublishedRows).needs(Recovery).means(Lost),
     metric("events_phantom", WrongData).measures(Harm::PhantomEvents),
     metric("events_repeated", Other),
     duration("outbox_p99", Other, Censorable),
@@ -155,13 +168,13 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("forgotten", Other, Censorable),
     metric("wrongly_delisted", Other),
     metric("connections_tried", Other),
-    metric("connections_refused", Other),
+    metric("connections_refused", Other).measures(Harm::RefusedConnections).means(Refused),
     metric("connections_most", Other),
     metric("pooler_connections", Other),
     duration("recovery", Failures, Completed)
         .explained_by(&[Harm::Failures, Harm::Fallbacks])
         .needs(FaultAndRecovery),
-    metric("duplicates", WrongData).measures(Harm::Duplicates),
+    metric("duplicates", WrongData).measures(Harm::Duplicates).means(Duplicated),
     metric("marked_down", Other),
     metric("readiness_failures", Other),
     metric("liveness_restarts", Other),

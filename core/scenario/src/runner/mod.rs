@@ -20,6 +20,7 @@ use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 
 use crate::evaluation;
+use crate::results::Declaration;
 use crate::scenario::Document;
 
 #[doc(hidden)]
@@ -43,6 +44,7 @@ pub fn catalogue() -> Catalogue {
         of_types: evaluation::requests::measured_of_types()
             .iter()
             .map(|metric| metric.id)
+            .chain(Declaration::all().filter(|result| result.is_per_topic).map(|result| result.id))
             .collect(),
         verdicts: evaluation::verdicts().map(|verdict| verdict.id).collect(),
     }

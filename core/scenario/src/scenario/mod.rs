@@ -15,6 +15,7 @@ pub(crate) mod control_target;
 pub(crate) mod document;
 pub(crate) mod extension;
 mod fault;
+pub(crate) mod fault_clause;
 pub(crate) mod fault_sentence;
 mod global;
 mod health;

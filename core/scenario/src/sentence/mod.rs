@@ -36,6 +36,9 @@ macro_rules! internal_sentence {
 /// The number of characters that stands for a name in [`Sentence::nominal_length`].
 const NOMINAL_NAME_LENGTH: usize = 8;
 
+/// The number of words that stands for a label in [`Sentence::nominal_word_count`].
+const NOMINAL_LABEL_WORDS: usize = 3;
+
 /// A phrase, a sentence or a few sentences.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Sentence(Vec<Piece>);
@@ -136,6 +139,11 @@ impl Sentence {
         render::metric_phrase(metric)
     }
 
+    /// The noun phrase for a check with this id and displayed name.
+    pub fn check(id: &str, name: &str) -> Self {
+        Self(vec![Piece::Metric { id: id.to_owned(), name: name.to_owned(), unit: None }])
+    }
+
     /// Adds a fragment.
     pub fn push(&mut self, fragment: &dyn Fragment) {
         fragment.append_to(self);
@@ -163,6 +171,11 @@ impl Sentence {
         let end = self.0.iter().position(|piece| *piece == Piece::Detail);
         self.0.truncate(end.unwrap_or(self.0.len()));
         self
+    }
+
+    /// True if there is a [`Piece::Detail`].
+    pub fn has_detail(&self) -> bool {
+        self.0.contains(&Piece::Detail)
     }
 
     /// Puts every [`Verb`] into the past tense.
@@ -201,6 +214,22 @@ impl Sentence {
             _ => [None; 2],
         });
         nodes.flatten().flatten()
+    }
+
+    /// The number of words if every node had a label of the same length, so that a choice by length does not depend on labels.
+    pub fn nominal_word_count(&self) -> usize {
+        let count = |span: &TextSpan| match &span.mention {
+            Some(Mention::Node(_) | Mention::Replica(_)) => NOMINAL_LABEL_WORDS,
+            Some(mention) if mention.is_name() => 1,
+            _ => span
+                .text
+                .split(' ')
+                .filter(|word| {
+                    word.contains(|letter: char| !letter.is_ascii_punctuation() || letter == '%')
+                })
+                .count(),
+        };
+        self.spans().iter().map(count).sum()
     }
 
     /// The number of characters if all names had the same length, so that a choice by length does not depend on labels.

@@ -3,7 +3,10 @@
 use netsplit_base::topology::{NodeShape, Topology};
 use serde::{Deserialize, Serialize};
 
-use super::Piece;
+use super::{Piece, Sentence};
+use crate::internal_sentence as sentence;
+use crate::scenario::aliases::standard::standard_path;
+use crate::scenario::part_slider::PartSlider;
 
 /// Labels that name one member of a node, as in "Server 5", and cannot stand for all of them.
 const MEMBER_NOUNS: [&str; 5] = ["server", "node", "replica", "member", "acceptor"];
@@ -58,7 +61,7 @@ impl NodeName {
         }
     }
 
-    /// The name as the subject of a singular verb, for a label that is no [`Sentence`](super::Sentence).
+    /// The name as the subject of a singular verb, for a label that is no [`Sentence`].
     pub fn subject(&self) -> String {
         if self.needs_article() { self.label.clone() } else { self.text(true) }
     }
@@ -98,6 +101,14 @@ impl Names<'_> {
         }
     }
 
+    /// The process with this index as the subject of a singular verb, for a label that is no [`Sentence`].
+    pub fn subject(self, process: u32) -> String {
+        match self.process(process) {
+            Piece::Node(node) => node.subject(),
+            _ => self.0.processes[process as usize].label.clone(),
+        }
+    }
+
     /// The call on the route with this index.
     pub fn call(self, route: usize) -> Piece {
         let route = &self.0.routes[route];
@@ -113,6 +124,31 @@ impl Names<'_> {
             Some((index, _)) => self.process(index),
             None => Piece::Node(self.node_with_key(key.strip_suffix("/1").unwrap_or(key))),
         }
+    }
+
+    /// The noun phrase for a dotted path or a part's slider: "the retry attempts of Shop → Database".
+    pub fn setting(self, path: &str) -> Sentence {
+        let setting = |words: String| Piece::Setting { path: path.to_owned(), words };
+        if let Some(slider) = PartSlider::parse(path) {
+            let ends: Vec<_> = slider.ends().map(|end| sentence![self.part(end)]).collect();
+            let preposition = if ends.len() > 1 { "between" } else { "of" };
+            let noun = setting(slider.setting.noun().to_owned());
+            return sentence!["the", noun, preposition, Sentence::list(&ends, "and")];
+        }
+        let standard = standard_path(path);
+        let keys: Vec<_> = standard.split('.').collect();
+        let (owner, keys) = match &keys[..] {
+            ["nodes" | "calls" | "workload", owner] => return sentence![self.part(owner)],
+            ["nodes" | "calls" | "workload", owner, keys @ ..] => {
+                (Some(sentence!["of", self.part(owner)]), keys)
+            }
+            ["faults", _] => return sentence!["a", setting("fault".to_owned())],
+            ["faults", _, keys @ ..] => (Some("of a fault".into()), keys),
+            all => (None, all),
+        };
+        let words = keys.iter().filter(|key| key.parse::<usize>().is_err());
+        let words = words.map(|key| key.replace('_', " ")).collect::<Vec<_>>().join(" ");
+        sentence!["the", setting(words), owner]
     }
 
     fn name_of(self, node: &NodeShape) -> NodeName {

@@ -8,7 +8,7 @@ use netsplit_base::summary::Metric;
 use netsplit_base::unit::Unit;
 
 use super::{NodeName, Piece, Sentence};
-use crate::cause::Family;
+use crate::results::Declaration;
 
 /// A part of a rendered sentence.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -167,7 +167,8 @@ fn noun_phrase(name: &str, unit: Option<Unit>) -> (&'static str, String) {
     let mut head = noun.split(' ').take_while(|word| !["of", "per", "to", "("].contains(word));
     let is_plural = head.any(|word| word.ends_with('s') && !word.ends_with("ss") && word.len() > 2);
     let article = match unit {
-        None => "the check of",
+        None if noun.contains(" of ") => "the check of",
+        None => return ("the", noun + " check"),
         Some(Unit::Count) if noun.starts_with("peak") && !is_plural => "the",
         Some(Unit::Count) if noun.starts_with("smallest") => "the",
         Some(Unit::Count) => "the number of",
@@ -191,7 +192,7 @@ pub(super) fn metric_phrase(metric: &Metric) -> Sentence {
     };
     let piece = Piece::Metric { id: id.to_owned(), name: name.to_owned(), unit: Some(metric.unit) };
     let scope = match scope {
-        Some(topic) if !matches!(Family::of(id), Family::Failures | Family::Latency) => {
+        Some(topic) if Declaration::of(id).is_some_and(|result| result.is_per_topic) => {
             Some(Sentence::of(&[&"on the topic", &Piece::Topic(topic.to_owned())]))
         }
         Some(_) => Some(Sentence::of(&[&"of", &Sentence::of_request_type("requests", scope)])),

@@ -41,6 +41,7 @@ use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::internal::Subject;
 use netsplit_replay::internal::{Example, Highlight, set_highlight};
 use netsplit_scenario::editing::changed;
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::internal::{Lesson, ResolvedPage, is_lab};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
@@ -108,7 +109,7 @@ pub struct Finding {
     /// The ids of the metrics to show, the headline first.
     pub metrics: Vec<String>,
     /// The statement; empty if a single run has nothing to explain.
-    pub says: String,
+    pub says: Sentence,
     /// What `says` speaks of.
     pub topic: StatementTopic,
     /// Whether the run is better than the one that it is compared with.

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun};
+use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun, distinct};
 use netsplit_base::sort;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
@@ -10,6 +10,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::drawing::{Label, Style};
 use netsplit_replay::internal::{DiagnosedFault, Highlight};
 use netsplit_scenario::internal::cause::{Delay, Place, Witness};
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -27,7 +28,7 @@ const MIN_VISIBLE_TRIGGER: f64 = 1e-3;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ShownDiagnosis {
     /// The labelled trigger and cause. Unknown parts are left out.
-    pub parts: Vec<(String, String)>,
+    pub parts: Vec<(String, Sentence)>,
     /// What the pictures take from it.
     pub highlight: Highlight,
 }
@@ -173,6 +174,8 @@ impl<'a> DiagnosedRun<'a> {
             Place::Call(route) => Some(u32::from(route)),
             Place::Process(_) => None,
         });
+        let named =
+            chain.text.nodes().filter_map(|node| self.plan.shape.node(&node.key)).map(u32::from);
         let root = chain.causes[0];
         let is_in_network = matches!(
             root.mechanism.delay(),
@@ -184,7 +187,7 @@ impl<'a> DiagnosedRun<'a> {
             root: (!chain.headline.is_empty()).then_some((root, chain.harm)),
             periods: self.periods(),
             root_node: (!is_in_network).then(|| node_of(root.place)),
-            nodes: places().map(node_of).collect(),
+            nodes: distinct(places().map(node_of).chain(named)),
             routes: routes.collect(),
             faults: Vec::new(),
         }

@@ -12,13 +12,14 @@ use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::{Ending, FinalState};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Vacancy, vacancies};
+use netsplit_scenario::internal::sentence::sentence;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::action::{Action, ActionScene};
 use super::endings::{Endings, final_state};
-use super::statement::Sentence;
+use super::statement::Stated;
 use crate::message_fault::faults_of;
 
 /// The outcome and duration of one operation, each in the run that it is compared with and then in the run on screen.
@@ -52,7 +53,7 @@ impl Action<'_> {
         scene: Option<&ActionScene>,
         before: Option<&(Document, u32)>,
         store: &RunStore,
-    ) -> Option<Sentence> {
+    ) -> Option<Stated> {
         let is_on_message = self.timing.is_some();
         if !is_on_message && !scene?.episode.is_excerpt {
             return None;
@@ -68,7 +69,7 @@ impl Action<'_> {
         }
         let Some(reference) = self.run_without_fault(store) else {
             let says = "The run without this fault was truncated, so its effect is unknown.";
-            return is_on_message.then(|| Sentence::plain(says.to_owned()));
+            return is_on_message.then(|| Stated::plain(says.into()));
         };
         match self.endings(figure, scene, &reference) {
             Some(endings @ [with, without]) => {
@@ -109,7 +110,7 @@ impl Action<'_> {
         scene: Option<&ActionScene>,
         [now, then]: [Ending; 2],
         is_later_change: bool,
-    ) -> Sentence {
+    ) -> Stated {
         let mut statement = self.with_loss(scene, &describe_endings(now, then, is_later_change));
         let seconds = |ending: Ending| ending.result.map(|(_, span)| span.as_secs());
         statement.topic.operation = Some(OperationResult {
@@ -125,7 +126,7 @@ impl Action<'_> {
     }
 
     /// The statement for a message that serves no single operation, such as a heartbeat.
-    fn describe_failures(&self, scene: Option<&ActionScene>, reference: &ReferenceRun) -> Sentence {
+    fn describe_failures(&self, scene: Option<&ActionScene>, reference: &ReferenceRun) -> Stated {
         let with = failed_requests(self.replay.recording());
         let effect = match with.cmp(&failed_requests(reference.replay.recording())) {
             Ordering::Less => "Fewer requests fail than without this fault.",
@@ -138,9 +139,9 @@ impl Action<'_> {
     }
 
     /// Puts the lost message before its effect, with its sender and receiver if they fit.
-    fn with_loss(&self, scene: Option<&ActionScene>, effect: &str) -> Sentence {
+    fn with_loss(&self, scene: Option<&ActionScene>, effect: &str) -> Stated {
         let Some(ActionScene { lost_message: Some(lost), drawing, .. }) = scene else {
-            return Sentence::plain(effect.to_owned());
+            return Stated::plain(effect.to_owned().into());
         };
         // Only within a request is a later message of the same kind a repetition.
         let is_repeated = self.focus.is_some_and(|focus| focus.request.is_some())
@@ -148,12 +149,12 @@ impl Action<'_> {
                 (other.ends, &other.name, other.request) == (lost.ends, &lost.name, lost.request)
                     && other.sent >= lost.arrives
             });
-        let rest = if is_repeated { " and sent again" } else { "" };
-        let wordings = [
-            format!("{} was lost{rest}. {effect}", lost.title()),
-            format!("\u{201c}{}\u{201d} was lost{rest}. {effect}", lost.name),
-        ];
-        Sentence::plain(first_that_fits(&wordings, effect))
+        let rest = is_repeated.then_some("and sent again");
+        let effect = effect.to_owned();
+        let names = [lost.title(), format!("\u{201c}{}\u{201d}", lost.name)];
+        let wordings =
+            names.map(|name| sentence![sentence![name, "was lost", rest].stop(), effect]);
+        Stated::plain(first_that_fits(&wordings, effect.into()))
     }
 
     /// `None` if the run is truncated.

@@ -9,6 +9,7 @@ use netsplit_replay::internal::drawing::Style;
 use netsplit_replay::internal::{Example, Focus, SYSTEM};
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Witness};
+use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::internal::{DIAGRAM, Lesson, is_lab};
 
 use super::action::Action;
@@ -16,13 +17,13 @@ use super::clip::{Clip, ClipTiming};
 use super::example::shows;
 use super::mechanisms::{self, CauseLocation};
 use super::opening::DiagnosedRun;
-use super::statement::Sentence;
+use super::statement::Stated;
 use super::witness::{WitnessPicker, focus_of};
 use super::{Finding, FindingInputs, subjects};
 use crate::session::checks::checks;
 
 /// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
-type CandidateCause = (Attribution, Option<String>);
+type CandidateCause = (Attribution, Option<Sentence>);
 
 pub(super) struct FindingSearch<'a> {
     inputs: &'a FindingInputs,
@@ -128,7 +129,7 @@ impl<'a> FindingSearch<'a> {
             .and_then(|action| action.statement(&figure, scene.as_ref(), before, store));
         let has_effect =
             outcome.is_some() || change.subject.is_some() && !self.has_only_other_slos();
-        let Sentence { says, is_better, topic } = outcome
+        let Stated { says, is_better, topic } = outcome
             .unwrap_or_else(|| self.run_statement(change, explained_cause))
             .with_missing_message_notice(document);
         let acted = action.zip(scene);
@@ -183,15 +184,15 @@ impl<'a> FindingSearch<'a> {
     }
 
     /// The effect of the last change, or else the cause of the run's own result.
-    fn run_statement(&self, change: &Change, cause: Option<&CandidateCause>) -> Sentence {
+    fn run_statement(&self, change: &Change, cause: Option<&CandidateCause>) -> Stated {
         match cause {
             _ if self.inputs.is_comparison() => {
-                Sentence::of_change(change, [self.baseline_profile, self.shown_profile])
+                Stated::of_change(change, [self.baseline_profile, self.shown_profile])
             }
             Some((cause, Some(reason))) => {
-                Sentence::of_cause(reason.clone(), cause, self.shown_profile)
+                Stated::of_cause(reason.clone(), cause, self.shown_profile)
             }
-            _ => Sentence::plain(self.slo_result_text().unwrap_or_default()),
+            _ => Stated::plain(self.slo_result_text().unwrap_or_default().into()),
         }
     }
 
@@ -310,7 +311,7 @@ impl<'a> FindingSearch<'a> {
     }
 
     /// The main cause of a subject. In a custom design, a subject without a cause takes that of an underlying metric.
-    fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, String)> {
+    fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, Sentence)> {
         let is_direct = Harm::behind(id).is_empty();
         let (mut cause, reason) =
             match self.shown_diagnosis().filter(|run| run.diagnosis.subject == id) {

@@ -2,14 +2,14 @@
 
 use netsplit_analysis::internal::{Attribution, Change, Profile, fits_statement};
 use netsplit_replay::internal::CauseKey;
-use netsplit_scenario::internal::cause::words;
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::outcome::OperationResult;
 use crate::message_fault::{MessageRef, faults_of};
 
-const MISSING_MESSAGE: &str = "The message that you chose is not in this run, so its fault is off.";
+const MISSING_MESSAGE: &str = "the message that you chose is not in this run, so its fault is off";
 
 /// What a statement speaks of.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -22,30 +22,26 @@ pub struct StatementTopic {
     pub operation: Option<OperationResult>,
     /// The cause, which a callout must not repeat.
     pub cause: Option<CauseKey>,
-    /// The labels of the cause's process and node.
-    pub place_labels: Vec<String>,
 }
 
 /// A measured text.
 #[derive(Default)]
-pub(super) struct Sentence {
-    pub says: String,
+pub(super) struct Stated {
+    pub says: Sentence,
     pub is_better: Option<bool>,
     pub topic: StatementTopic,
 }
 
-impl Sentence {
-    pub(super) fn plain(says: String) -> Self {
+impl Stated {
+    pub(super) fn plain(says: Sentence) -> Self {
         Self { says, ..Self::default() }
     }
 
     /// A text that names a cause in the run of `profile`.
-    pub(super) fn of_cause(says: String, cause: &Attribution, profile: Option<&Profile>) -> Self {
+    pub(super) fn of_cause(says: Sentence, cause: &Attribution, profile: Option<&Profile>) -> Self {
         let mut statement = Self::plain(says);
         if let Some(shape) = profile.map(|profile| &profile.plan().shape) {
-            let label = |is_exact| words::locate("#", cause.cause.place, is_exact, shape);
             statement.topic.cause = Some(CauseKey::of(cause.cause, shape));
-            statement.topic.place_labels = vec![label(true), label(false)];
         }
         statement
     }
@@ -71,11 +67,8 @@ impl Sentence {
         if !references.any(|reference| reference.is_missing) {
             return self;
         }
-        let says = format!("{MISSING_MESSAGE} {}", self.says).trim_end().to_owned();
-        if fits_statement(&says) {
-            Self { says, ..self }
-        } else {
-            Self::plain(MISSING_MESSAGE.to_owned())
-        }
+        let notice = sentence![MISSING_MESSAGE].stop();
+        let says = sentence![notice, self.says];
+        if fits_statement(&says.to_string()) { Self { says, ..self } } else { Self::plain(notice) }
     }
 }

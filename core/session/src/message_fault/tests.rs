@@ -157,7 +157,7 @@ fn request_of(message: &Message, drawing: &Drawing) -> Option<u32> {
 /// Loses a message, adds latency and opens the link. Returns whether the message still exists.
 fn check_loss(lab: &Screen, id: &str, drawn @ (message, drawing): &Drawn) -> Result<bool, String> {
     let acted = lab.lose(drawn);
-    let says = &acted.finding.says;
+    let says = &acted.finding.says.to_string();
     let (lost, request) = acted.drawn_loss().ok_or(format!("no loss is drawn: {says}"))?;
     let referred_request = MessageRef::of(acted.last_fault()).unwrap().request;
     let drawn_request = request_of(message, drawing).filter(|_| referred_request.is_some());
@@ -175,7 +175,11 @@ fn check_loss(lab: &Screen, id: &str, drawn @ (message, drawing): &Drawn) -> Res
     assert_eq!(shared.document.scenario(), link.document.scenario());
     let dragged = Screen::of(shared.document, acted.brief.clone());
     if dragged.is_missing() {
-        assert!(dragged.finding.says.contains("is not in this run"), "{}", dragged.finding.says);
+        assert!(
+            dragged.finding.says.to_string().contains("is not in this run"),
+            "{}",
+            dragged.finding.says
+        );
         return Ok(false);
     }
     let (moved, moved_request) = dragged.drawn_loss().ok_or("no loss is drawn after the drag")?;
@@ -236,7 +240,7 @@ fn the_statement_compares_the_operation_with_the_run_without_the_fault() {
     let without = duration(&drawn.1);
     assert_ne!(with, without);
     assert_eq!(
-        acted.finding.says,
+        acted.finding.says.to_string(),
         format!(
             "{} was lost and sent again. This saga rolled back after {with} instead of {without}.",
             drawn.0.title()
@@ -257,12 +261,16 @@ fn a_later_drag_reports_the_same_operation() {
         let run = experiment::run(&document, 1).unwrap();
         let dragged =
             Finder::default().find(&document, &run, Some(&acted.document), &acted.brief).unwrap();
-        let before = acted.finding.topic.operation.expect(&acted.finding.says);
-        let after = dragged.topic.operation.expect(&dragged.says);
+        let before = acted.finding.topic.operation.expect(&acted.finding.says.to_string());
+        let after = dragged.topic.operation.expect(&dragged.says.to_string());
         assert_eq!((&*after.noun, after.durations.0), (noun, before.durations.1));
         assert_ne!(after.durations.0, after.durations.1);
         let duration = Unit::Seconds.print(after.durations.1.unwrap());
-        assert!(dragged.says.contains(&format!("after {duration}")), "{}", dragged.says);
+        assert!(
+            dragged.says.to_string().contains(&format!("after {duration}")),
+            "{}",
+            dragged.says
+        );
     }
 }
 
@@ -291,7 +299,7 @@ fn a_crash_before_a_message_moves_with_it() {
         let names: Vec<_> = drawing.all_messages().map(|message| message.name.as_str()).collect();
         assert!(names.contains(&"yes") && !names.contains(&"commit"), "{names:?}");
         assert!(
-            screen.finding.says.starts_with("This transaction did not finish. Without"),
+            screen.finding.says.to_string().starts_with("This transaction did not finish. Without"),
             "{}",
             screen.finding.says
         );
@@ -304,7 +312,13 @@ fn a_fault_is_off_while_its_message_is_missing() {
     let acted = lab.lose(&lab.message("commit"));
     let missing = acted.set("global.loss", "100%");
     assert!(missing.is_missing() && missing.last_fault()["enabled"] == false);
-    assert!(missing.finding.says.starts_with("The message that you chose is not in this run"));
+    assert!(
+        missing
+            .finding
+            .says
+            .to_string()
+            .starts_with("The message that you chose is not in this run")
+    );
     assert_eq!(missing.set("global.loss", "0%").last_fault(), acted.last_fault());
 }
 

@@ -37,7 +37,7 @@ use check_line::Topics;
 use heading::Heading;
 pub(crate) use lesson::{Lesson, Step, Venue};
 use results::{Progress, Race, RaceKind, Results};
-use statement::{Statement, Words, measured_words};
+use statement::{Statement, Words};
 use target::Target;
 
 /// The statement of settings whose run was stopped.
@@ -235,9 +235,9 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
             let is_better = finding
                 .is_better
                 .filter(|is_better| !is_better || results.summary.is_none_or(passes));
-            Statement::Change(measured_words(finding), is_better)
+            Statement::Change(Words::of(&finding.says), is_better)
         }
-        _ if !finding.says.is_empty() => Statement::Cause(measured_words(finding)),
+        _ if !finding.says.is_empty() => Statement::Cause(Words::of(&finding.says)),
         Some((at, text)) => Statement::Cue(*at, text.clone()),
         None if view.controls.as_ref().is_some_and(Vec::is_empty) => Statement::Notice(""),
         None => Statement::Notice("Change a setting to see what it does, and why."),

@@ -2,10 +2,10 @@
 
 use netsplit_base::time::Span;
 use netsplit_base::topology::Topology;
+use netsplit_scenario::internal::sentence::{Mention, Sentence, TextSpan};
 use netsplit_scenario::scenario::Widget;
 
 use super::Target;
-use crate::finding::Finding;
 use crate::race::trade_off::TradeOff;
 use crate::session::Design;
 
@@ -16,6 +16,29 @@ pub enum Words {
     Plain(String),
     /// The name of a control, a node or a design.
     Name(String),
+    /// Another name that the user has chosen, such as a topic. It has its own text direction.
+    Term(String),
+    /// A number with its unit, which must stay on one line.
+    Quantity(String),
+}
+
+impl Words {
+    /// The parts of a sentence. The nodes that it mentions are names.
+    pub fn of(sentence: &Sentence) -> Vec<Self> {
+        let words = |TextSpan { text, mention }| match mention {
+            Some(Mention::Node(_) | Mention::Replica(_)) => Self::Name(text),
+            Some(Mention::Topic(_) | Mention::RequestType(_)) => Self::Term(text),
+            Some(Mention::Quantity) => Self::Quantity(text),
+            Some(Mention::Metric(_) | Mention::Setting(_)) | None => Self::Plain(text),
+        };
+        sentence.spans().into_iter().map(words).collect()
+    }
+
+    /// The text.
+    pub fn text(&self) -> &str {
+        let (Self::Plain(text) | Self::Name(text) | Self::Term(text) | Self::Quantity(text)) = self;
+        text
+    }
 }
 
 /// The one text above the figure.
@@ -35,7 +58,7 @@ pub enum Statement {
     /// The change that a step asks for.
     Task(Vec<Words>),
     /// The labelled trigger and cause of a custom design's failure.
-    Diagnosis(Vec<(String, String)>),
+    Diagnosis(Vec<(String, Sentence)>),
     /// The cause of a result of the run.
     Cause(Vec<Words>),
     /// The effect of the last change, and whether the run is better for it.
@@ -58,7 +81,7 @@ impl Statement {
             | Self::Answer(text)
             | Self::Headline(text) => text.clone(),
             Self::Task(words) | Self::Cause(words) | Self::Change(words, _) | Self::Race(words) => {
-                words.iter().map(|(Words::Plain(text) | Words::Name(text))| text.as_str()).collect()
+                words.iter().map(Words::text).collect()
             }
             Self::Diagnosis(parts) => parts
                 .iter()
@@ -139,11 +162,6 @@ fn short_name<'a>(name: &'a str, names: &[&str]) -> &'a str {
     let prefix = name.split_once(": ").map_or(name, |(prefix, _)| prefix);
     let is_unique = names.iter().filter(|other| other.starts_with(prefix)).count() == 1;
     if is_unique && !prefix.contains(char::is_lowercase) { prefix } else { name }
-}
-
-/// A finding's sentence, in which the first mention of its cause's place is a name.
-pub(super) fn measured_words(finding: &Finding) -> Vec<Words> {
-    with_name(&finding.says, &finding.topic.place_labels)
 }
 
 /// A text in which the first of `labels` that it mentions is a name.

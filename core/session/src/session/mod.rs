@@ -22,6 +22,7 @@ mod outline;
 pub(crate) mod prefetch;
 mod replies;
 mod request;
+mod reviewer;
 pub(crate) mod scale;
 mod settings;
 pub(crate) mod simple_view;
@@ -61,6 +62,7 @@ use explainer::Explainer;
 use message::{Message, RunQuery, RunRequest};
 use moves::{PageSession, Update};
 use prefetch::{Prefetch, Prefetcher};
+use reviewer::Reviewer;
 
 #[doc(hidden)]
 pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
@@ -133,6 +135,7 @@ pub struct Session {
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     tracing_rerun: Option<(u32, Box<TracedRerun>, ResponseBuilder)>,
     explainer: Explainer,
+    reviewer: Reviewer,
     helper: Helper,
     /// The run that this session computes as the helper of another.
     measured_run: Option<PlannedRun>,
@@ -284,6 +287,7 @@ impl Session {
         }
         self.speculative_run = None;
         self.explainer = Explainer::default();
+        self.reviewer = Reviewer::default();
         let run = match planned {
             Ok(run) => run,
             Err(issues) => {
@@ -329,6 +333,7 @@ impl Session {
         self.store.pin(&run.key);
         self.waiting_requests.clear();
         self.explainer = Explainer::default();
+        self.reviewer = Reviewer::default();
         self.finished_runs.retain(|(other, _)| *other != number);
         if self.finished_runs.len() as u64 == RunStore::MAX_RECORDINGS {
             self.finished_runs.pop_front();
@@ -370,7 +375,8 @@ impl Session {
     /// 2. Rebuilding a cached run's event recording that a request is waiting for.
     /// 3. Computing a latency or failure breakdown, or the finding of a run.
     /// 4. Prefetching.
-    /// 5. Rebuilding a recording that no request needs yet.
+    /// 5. Reviewing the run of an own design.
+    /// 6. Rebuilding a recording that no request needs yet.
     pub fn work(&mut self, events: u32) -> Option<Reply> {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
@@ -397,6 +403,8 @@ impl Session {
             let Self { prefetcher, documents, store, updates, .. } = self;
             let is_stored = prefetcher.advance(events, documents, store, updates);
             self.counters.prefetched += u32::from(is_stored);
+        } else if !self.reviewer.is_idle() {
+            self.updates.extend(self.reviewer.advance(events, &mut self.store));
         } else if !self.expects_move {
             self.advance_restore(events);
         }
@@ -481,6 +489,10 @@ impl Session {
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
         let should_restore = !self.expects_move && self.missing_recording().is_some();
-        !self.is_awaited() && !self.is_finding() && self.prefetcher.is_idle() && !should_restore
+        !self.is_awaited()
+            && !self.is_finding()
+            && self.prefetcher.is_idle()
+            && self.reviewer.is_idle()
+            && !should_restore
     }
 }

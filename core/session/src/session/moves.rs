@@ -1,7 +1,7 @@
 //! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
 
 use netsplit_analysis::experiment::seeds::RunResults;
-use netsplit_analysis::internal::{Detail, View};
+use netsplit_analysis::internal::{Detail, Review, View};
 use netsplit_base::internal::Caveat;
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
@@ -67,6 +67,8 @@ pub enum Update {
     },
     /// The answer to a [`Message::Find`].
     Found(Box<(FindingKey, Finding)>),
+    /// The review of the run with this number. It follows the first finding of an own design's run.
+    Reviewed(u32, Box<Review>),
     /// A scenario and a seed for the helper.
     Delegate(ScenarioText, u32),
     /// The answer to a [`Message::Measure`].
@@ -141,7 +143,10 @@ impl PageSession for Session {
                 self.prefetcher = Prefetcher::new(prefetch);
             }
             Message::Find(request) => {
-                if self.finished_runs.back().is_some_and(|(run, _)| *run == request.key.run) {
+                if let Some((number, run)) =
+                    self.finished_runs.back().filter(|(run, _)| *run == request.key.run)
+                {
+                    self.reviewer.request(*number, run);
                     self.explainer = Explainer::new(request);
                 }
             }

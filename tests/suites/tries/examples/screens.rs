@@ -102,7 +102,8 @@ fn drags(Opening { design, .. }: &Opening) -> Vec<(String, String)> {
 
 fn is_valid_statement(finding: &Finding) -> bool {
     let paths = ["nodes.", "calls.", "network.", "faults.", "workload.", "global."];
-    let mut words = finding.says.split_whitespace();
+    let says = finding.says.to_string();
+    let mut words = says.split_whitespace();
     let button_words = if finding.harm_example.is_some() { 2 } else { 0 };
     (1..=MAX_STATEMENT_WORDS - button_words).contains(&words.clone().count())
         && !words.any(|word| paths.iter().any(|path| word.trim_end_matches('.').contains(path)))
@@ -137,7 +138,7 @@ fn unsteady_drags(lab: &str) -> Vec<String> {
             back.labels == before.labels,
             &format!("{:?} return as {:?}", before.labels, back.labels),
         );
-        check(is_valid_statement(&finding), &finding.says);
+        check(is_valid_statement(&finding), &finding.says.to_string());
         let is_operation = still.drawing().time_map.is_some();
         if is_operation && moved.found.is_substitute {
             println!("{lab}, {control}={value}: the operation does not exist");

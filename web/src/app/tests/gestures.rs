@@ -114,7 +114,7 @@ fn the_home_page_has_no_crash_until_the_first_click() {
     let options =
         FindingOptions { metrics: vec!["availability".to_owned()], ..FindingOptions::default() };
     let finding = Finder::default().find(&crashed, &after, Some(&healthy), &options).unwrap();
-    assert!(finding.says.contains("App 2 is down"), "{}", finding.says);
+    assert!(finding.says.to_string().contains("App 2 is down"), "{}", finding.says);
 }
 
 #[test]

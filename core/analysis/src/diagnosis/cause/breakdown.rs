@@ -1,8 +1,9 @@
 //! The rows of a latency breakdown.
 
 use netsplit_engine::plan::Shape;
-use netsplit_scenario::internal::cause::words::{activity, locate, state};
+use netsplit_scenario::internal::cause::words::{Site, activity, state};
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::sentence::sentence;
 
 use super::{LatencyCategory, Place};
 
@@ -15,7 +16,7 @@ pub(super) fn category(delay: Delay) -> LatencyCategory {
             LatencyCategory::Travel
         }
         Delay::Admission | Delay::Connection => LatencyCategory::Gate,
-        Delay::Backoff => LatencyCategory::Backoff,
+        Delay::Backoff | Delay::Redelivery => LatencyCategory::Backoff,
         Delay::FailedAttempt | Delay::HedgeDelay => LatencyCategory::InVain,
         Delay::Downtime | Delay::Pause => LatencyCategory::Standstill,
         Delay::Disk
@@ -41,10 +42,11 @@ pub(super) fn category(delay: Delay) -> LatencyCategory {
 
 /// The label of a row in a latency breakdown.
 pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
+    let site = Site::new(shape, place, false);
     match (delay, category(delay)) {
         (Delay::Leaderless(_), _) => {
-            let state = state(Mechanism::Spent(delay)).unwrap_or_default();
-            locate(&format!("{} ({state})", activity(delay)), place, false, shape)
+            sentence![activity(delay, site), "(", state(Mechanism::Spent(delay), site), ")"]
+                .clause()
         }
         (
             Delay::Retransmission
@@ -56,7 +58,7 @@ pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
             | Delay::HedgeDelay,
             _,
         )
-        | (_, LatencyCategory::Inside) => locate(&activity(delay), place, false, shape),
+        | (_, LatencyCategory::Inside) => activity(delay, site).clause(),
         (_, spent) => spent.says(place, shape),
     }
 }

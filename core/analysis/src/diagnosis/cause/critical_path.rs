@@ -8,6 +8,7 @@
 //!
 //! The segments neither overlap nor leave gaps, so they add up to the latency.
 
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
 use netsplit_base::internal::{SortedMap, SortedSet};
@@ -20,6 +21,7 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::call_tree::{Attempt, Call, CallTree, Task, call_trees};
 use super::conditions::RunConditions;
+use super::deliveries::Delivery;
 use super::index::ObservationIndex;
 use super::lag::LogGrowth;
 use super::{LatencyCategory, Place};
@@ -45,6 +47,7 @@ pub(super) struct TracedRun<'a> {
     throttled_periods: Vec<Vec<(Instant, Instant)>>,
     /// The request and route of each retry that a limit has denied.
     pub(super) denied_retries: SortedSet<(u32, u16)>,
+    pub(super) deliveries: OnceCell<Vec<Delivery>>,
 }
 
 impl<'a> TracedRun<'a> {
@@ -60,6 +63,7 @@ impl<'a> TracedRun<'a> {
             log_growth: LogGrowth::of(plan, recording),
             throttled_periods: vec![Vec::new(); plan.shape.processes.len()],
             denied_retries: SortedSet::new(),
+            deliveries: OnceCell::new(),
         }
     }
 

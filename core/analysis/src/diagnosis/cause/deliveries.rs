@@ -14,6 +14,8 @@ pub(super) struct Delivery {
     pub(super) request: u32,
     /// The route from the broker to the subscriber.
     pub(super) route: u16,
+    /// The event's topic.
+    pub(super) topic: RequestKind,
     /// When the broker had stored the event.
     pub(super) published_at: Instant,
     /// The times of the first delivery attempt, and of the last attempt before the event was handled.
@@ -86,6 +88,7 @@ fn apply_event_change(
         deliveries.entry(key).or_insert(Delivery {
             request,
             route,
+            topic: event.topic(),
             published_at: at,
             attempt_times: None,
             handled_at: None,

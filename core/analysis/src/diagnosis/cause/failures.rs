@@ -184,7 +184,7 @@ impl RootCause {
             Some(Place::Call(_)) => format!("{outcome} on the call from {name}"),
         };
         let Cause { mechanism, place } = self.cause;
-        match (mechanism, words::state(mechanism)) {
+        match (mechanism, words::state(mechanism, words::Site::new(shape, place, false))) {
             (
                 Mechanism::TimedOut(Delay::FailedAttempt)
                 | Mechanism::Unfinished(Delay::FailedAttempt),
@@ -198,7 +198,7 @@ impl RootCause {
             (Mechanism::Failed(_), _) if place == self.place => description,
             (_, None) => description,
             (_, Some(state)) => {
-                format!("{description}, because {}", words::locate(&state, place, false, shape))
+                format!("{description}, because {}", state.clause())
             }
         }
     }
@@ -321,6 +321,9 @@ impl TracedRun<'_> {
             Outcome::Conflict if self.observation_index.fenced_requests.contains(&request) => {
                 Mechanism::Fenced
             }
+            Outcome::Conflict if self.meets_own_attempt(journey, attempt) => {
+                Mechanism::StepInProgress
+            }
             Outcome::ServiceUnavailable
                 if self.observation_index.is_replaying(process, attempt.sent, attempt.over) =>
             {
@@ -329,6 +332,20 @@ impl TracedRun<'_> {
             _ => return None,
         };
         Some(mechanism.at(process))
+    }
+
+    /// True if an orchestrator's attempt finds an earlier attempt of the same step still running.
+    fn meets_own_attempt(&self, journey: &CallTree, attempt: &Attempt) -> bool {
+        let shape = &self.plan.shape;
+        let node = attempt.to.map(|process| shape.processes[process as usize].node);
+        let steps = journey.calls.iter().filter(|call| {
+            Some(shape.routes[usize::from(call.route)].to) == node
+                && self.plan.orchestrator(self.first_caller(call.route)).is_some()
+        });
+        let mut tasks = steps.flat_map(|call| &call.attempts).filter_map(|other| other.task);
+        tasks.any(|task| {
+            journey.tasks[task].entered < attempt.sent && attempt.sent < journey.tasks[task].left
+        })
     }
 
     pub(super) fn attempt_root_cause(

@@ -2,17 +2,23 @@
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::settings_at;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
 
 use super::Place;
 use super::attribution::awaited_calls;
 use super::call_tree::{Attempt, Call, CallTree, Task};
+use super::change::most_common;
 use super::conditions::node_of;
 use super::critical_path::TracedRun;
 
 /// The number of times that a cause is followed to another request or attempt.
-const MAX_DEPTH: u32 = 4;
+const MAX_DEPTH: u32 = 8;
+
+/// A callee is full if an attempt spends this fraction of its time in the callee's queue.
+const MIN_QUEUED_RATIO: f64 = 0.05;
 
 /// A node is out of CPU if it uses this ratio of its capacity.
 const CPU_SATURATION: f64 = 0.9;
@@ -70,16 +76,21 @@ impl TracedRun<'_> {
             )
             | (_, Some(Delay::Connection), Place::Call(route)) => {
                 let at = journey.calls.iter().rfind(|call| call.route == route)?.from;
-                let (other, call, _) = self
-                    .sent_attempts(route)
-                    .find(|(.., attempt)| (attempt.sent..attempt.over).contains(&at))?;
-                // An ordinary call in flight does not show that it has made this one wait.
-                self.wait_chain(other, call, self.first_caller(route), at, depth)
-                    .filter(|chain| !matches!(chain[..], [only] if is_ordinary(only)))
+                self.connection_holder(route, at, depth)
             }
             (Mechanism::Failed(Outcome::TooManyRequests), _, place) => self
                 .is_below_rate_limit(place, journey.calls.first()?.from)?
                 .then(|| vec![Cause { mechanism: Mechanism::SmallBurst, place }]),
+            // Most waiting events have not failed themselves, but queue behind those that have.
+            (Mechanism::Spent(Delay::Redelivery), _, Place::Call(route)) => {
+                let at = journey.calls.first()?.from;
+                let failures = self
+                    .sent_attempts(route)
+                    .filter(|(.., attempt)| attempt.outcome.is_some_and(Outcome::is_failure));
+                let (other, call, attempt) =
+                    failures.min_by_key(|(.., attempt)| attempt.sent.0.abs_diff(at.0))?;
+                Some(self.failure_chain(other, call, attempt, depth))
+            }
             (Mechanism::UncompensatedStep, _, Place::Call(route)) => {
                 let cause =
                     self.rollback_cause(journey.request, journey, self.first_caller(route))?;
@@ -98,6 +109,38 @@ impl TracedRun<'_> {
             }
             _ => None,
         }
+    }
+
+    /// The reasons why an attempt holds a connection or a permit of a route at an instant, the nearest first.
+    fn connection_holder(&self, route: u16, at: Instant, depth: u32) -> Option<Vec<Cause>> {
+        let (journey, call, attempt) = self
+            .sent_attempts(route)
+            .find(|(.., attempt)| (attempt.sent..attempt.over).contains(&at))?;
+        let end = end_or(attempt.over, at);
+        let segments = self.attempt_segments(journey, call, attempt, end);
+        let (delay, place) = self.dominant_delay(&segments)?;
+        let cause = Cause { mechanism: Mechanism::Spent(delay), place };
+        // More connections would only lengthen the queue of a full callee.
+        let queue = segments.iter().find(|segment| {
+            segment.delay == Delay::Queue
+                && segment.duration > end.since(attempt.sent).scaled(MIN_QUEUED_RATIO)
+        });
+        if let Some(queue) = queue.filter(|_| is_ordinary(cause)) {
+            let cause = Cause { mechanism: Mechanism::Spent(Delay::Queue), place: queue.place };
+            return Some(self.chain(journey, cause, depth));
+        }
+        // An ordinary call in flight does not show that it has made another wait.
+        Some(self.chain(journey, cause, depth)).filter(|chain| {
+            !matches!(chain[..], [only] if is_ordinary(only) && slowdown(self.plan, only, at).is_none())
+        })
+    }
+
+    /// The route on which most of these requests call a node.
+    pub(super) fn route_into(&self, node: u16, witnesses: &[Witness]) -> Option<u16> {
+        let journeys = witnesses.iter().filter_map(|witness| self.request_trace(witness.request?));
+        let routes = journeys.flat_map(|journey| &journey.calls).map(|call| call.route);
+        let inbound = routes.filter(|route| self.plan.shape.routes[usize::from(*route)].to == node);
+        Some(most_common(inbound)?.0)
     }
 
     /// The traced attempts that were sent on a route.
@@ -268,6 +311,26 @@ pub(super) fn has_traced_root(mechanism: Mechanism) -> bool {
 /// True for time that every request spends.
 pub(super) fn is_ordinary(cause: Cause) -> bool {
     matches!(cause.mechanism, Mechanism::Spent(Delay::Work | Delay::Network))
+}
+
+/// The fault that slows down the work or the network of an ordinary cause. It has begun by `at`.
+pub(super) fn slowdown(plan: &Plan, cause: Cause, at: Instant) -> Option<&PlannedFault> {
+    let shape = &plan.shape;
+    plan.faults.iter().filter(|fault| fault.from < fault.to && fault.from <= at).rfind(|fault| {
+        match (cause.mechanism.delay(), fault.effect, cause.place) {
+            (Some(Delay::Work), Some(Effect::Slow(factor)), place) => {
+                let is_here =
+                    |process: &u32| shape.processes[*process as usize].node == place.node(shape);
+                factor > 1.0 && fault.processes.iter().any(is_here)
+            }
+            (Some(Delay::Network), Some(Effect::Latency(_)), Place::Call(route)) => {
+                let mut links =
+                    fault.links.iter().map(|link| &shape.topology.links[*link as usize]);
+                links.any(|link| link.route == u32::from(route))
+            }
+            _ => false,
+        }
+    })
 }
 
 /// The end of an activity, or `otherwise` if the trace does not show it.

@@ -5,6 +5,7 @@
 //! failed requests and event delays.
 
 mod attribution;
+mod backlog;
 mod breakdown;
 pub(crate) mod callouts;
 pub(crate) mod change;

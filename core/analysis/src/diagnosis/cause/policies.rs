@@ -8,6 +8,7 @@ use netsplit_engine::vocabulary::NO_REQUEST;
 use netsplit_machines::resilience::RateSettings;
 use netsplit_machines::traffic::Policy;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence, verb};
 use netsplit_scenario::internal::{ResolvedLimit, limit_of};
 
 use super::conditions::node_of;
@@ -28,12 +29,12 @@ const MAX_LOAD_RATIO: f64 = 0.9;
 const MIN_TOKENS: u64 = 20;
 
 impl TracedRun<'_> {
-    /// The load balancing that keeps sending calls to the one replica at which `cause` acts, and its sentence.
+    /// The load balancing that keeps sending calls to the one replica at which `cause` acts, and its clause.
     pub(super) fn balancing_behind(
         &self,
         cause: Cause,
         witnesses: &[Witness],
-    ) -> Option<(Cause, String)> {
+    ) -> Option<(Cause, Sentence)> {
         let Cause { mechanism, place: Place::Process(process) } = cause else {
             return None;
         };
@@ -55,12 +56,13 @@ impl TracedRun<'_> {
             return None;
         }
         let factor = share * replica_count as f64;
+        let share = Quantity::percent(share);
+        let replica = words::Site::new(shape, cause.place, true).process();
         let settings = &settings_at(self.plan, from).routes[usize::from(route)];
         if settings.hosts.is_some_and(|rules| rules.backups > 0) && factor >= FAVOURED_FACTOR {
-            let phrase =
-                format!("backups stand by while # gets {:.0} % of the calls", 100.0 * share);
-            let sentence = words::sentence(&phrase, cause.place, true, shape);
-            return Some((Mechanism::SkewedBalancing.on(route), sentence));
+            let gets = verb("gets", "got");
+            let clause = sentence!["backups stand by while", replica, gets, share, "of the calls"];
+            return Some((Mechanism::SkewedBalancing.on(route), clause));
         }
         let (name, link, reason) = match (&settings.selection, settings.policy) {
             (Some(Selection::Weighted(_)), _) => ("weighted", Mechanism::SkewedBalancing, ""),
@@ -86,10 +88,8 @@ impl TracedRun<'_> {
             _ => return None,
         };
         let min = if link == Mechanism::SkewedBalancing { FAVOURED_FACTOR } else { SPARED_FACTOR };
-        let phrase =
-            format!("{name} balancing sends {:.0} % of the calls to #{reason}", 100.0 * share);
-        (factor >= min)
-            .then(|| (link.on(route), words::sentence(&phrase, cause.place, true, shape)))
+        let clause = sentence![name, "balancing sends", share, "of the calls to", replica, reason];
+        (factor >= min).then(|| (link.on(route), clause))
     }
 
     fn is_running(&self, process: u32, at: Instant) -> bool {

@@ -179,7 +179,9 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::RepeatedStep | M::ExtraCompensation | M::RejectedStep => (&[IdempotentSteps], &[]),
         M::UncompensatedStep => (&[CompensateUnknown, PersistentCompensation, Compensation], &[]),
         M::LateStep => (&[AwaitSteps, IdempotentSteps], &[]),
-        M::Unknown => (&[], &[]),
+        M::ConnectionLimit => (&[SmallerPools], &[Relevant(Node, "connections.max")]),
+        M::StepInProgress => (&[StepTimeout], &[CALL_TIMEOUT]),
+        M::DeliveryLimit | M::Unknown => (&[], &[]),
     })
 }
 
@@ -226,6 +228,7 @@ fn of_delay<T: Column>(delay: Delay) -> &'static [T] {
         D::ProjectionLag => (&[Durability, FasterPolling], &[Decisive(Node, "poll")]),
         D::CompensationRetry | D::StepRetry | D::Timer => (&[ReplicatedLog, SpeculativeReads, StepTimeout], &[]),
         D::Permit => (&[RateLimit], &[Relevant(Node, "limit.wait"), Relevant(Node, "limit.rate")]),
+        D::Redelivery => (&[Retry], &[]),
         D::Unknown => (&[], &[]),
     })
 }

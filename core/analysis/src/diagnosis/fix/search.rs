@@ -13,6 +13,7 @@ use crate::diagnosis::goal::Target;
 use crate::distinct::distinct;
 use crate::guidance::simulator::Sample;
 use crate::internal::CauseChain;
+use netsplit_scenario::internal::sentence::Sentence;
 
 /// The most cures that are combined for one target.
 const MAX_ROUNDS: usize = 4;
@@ -51,10 +52,12 @@ impl SearchResult {
     }
 
     /// The cause of the target at `index`: the settings that are to blame, and then the measured chain.
-    pub(crate) fn cause_text(&self, index: usize, chain: Option<&CauseChain>) -> Option<String> {
+    pub(crate) fn cause_text(&self, index: usize, chain: Option<&CauseChain>) -> Option<Sentence> {
         let blame = self.blames.get(index).and_then(Option::as_deref);
-        let sentences: Vec<_> = blame.into_iter().chain(chain.map(|chain| &*chain.text)).collect();
-        (!sentences.is_empty()).then(|| sentences.join(" "))
+        match (blame.map(|text| Sentence::from(text.trim_end_matches('.').to_owned())), chain) {
+            (Some(blame), Some(chain)) => Some(chain.with_setting(&blame)),
+            (blame, chain) => blame.map(Sentence::stop).or(chain.map(|chain| chain.text.clone())),
+        }
     }
 
     pub(crate) fn partial_fix_of(&self, index: usize) -> Option<&Candidate> {

@@ -58,7 +58,7 @@ impl Fix {
         let after = simulator.run_all_seeds(&candidate.apply_to(&before.document)?).ok()?;
         let settings = set_arguments(candidate, [&before.document, &after.document])?;
         Design::with(document, &settings).ok()?;
-        let clause = check.result_clause(&after.runs[0]);
+        let clause = check.result_clause(&after.runs[0]).clause();
         let passes =
             if matches!(check.goal, Slo::Metric { .. }) { ", and the SLO passes" } else { "" };
         let limit = limit_phrase(marks[index]).map(|phrase| format!(", but not {phrase}"));

@@ -1,45 +1,70 @@
 //! The faults, sliders and load changes that may trigger a failure, and their sentences.
 
-use std::cell::LazyCell;
-
 use netsplit_base::summary::Summary;
-use netsplit_scenario::internal::{PartSlider, fault_sentence, fault_values};
+use netsplit_base::time::Span;
+use netsplit_engine::plan::Plan;
+use netsplit_scenario::internal::sentence::{Names, Quantity, Sentence, sentence};
+use netsplit_scenario::internal::{FaultClause, PartSlider, fault_values, period};
 use netsplit_scenario::scenario::{Document, Open, Workload};
 use serde_json::Value;
 
-use crate::experiment;
 use crate::guidance::advisor::system::parameter_path;
 
-/// The most faults of one trigger that get a sentence each.
+/// The most faults of one sentence that get a clause each.
 const MAX_LISTED: usize = 3;
 
 /// A fault, the raised slider of a part, or a load change.
-pub(super) struct Suspect {
+pub(in crate::diagnosis) struct Suspect {
     /// The path, or the slider's name.
-    pub(super) path: String,
-    sentence: String,
+    pub(in crate::diagnosis) path: String,
+    /// What it does, without its time.
+    pub(super) clause: Sentence,
+    time: Sentence,
+    /// The opening of a sentence about its consequences.
+    pub(super) occasion: Sentence,
     /// The setting that switches it off.
-    pub(super) removal: (String, Value),
+    pub(in crate::diagnosis) removal: (String, Value),
     /// The index among the scenario's faults; `None` for a load change.
-    pub(super) fault: Option<u32>,
+    pub(in crate::diagnosis) fault: Option<u32>,
     /// The time ranges in which it is active, in seconds.
-    pub(super) periods: Vec<(f64, f64)>,
+    pub(in crate::diagnosis) periods: Vec<(f64, f64)>,
     /// The target of a fault, as written.
-    pub(super) target: Value,
+    pub(in crate::diagnosis) target: Value,
     /// The settings that equal faults share.
     signature: Option<Value>,
 }
 
 impl Suspect {
     /// True for two measured faults that differ only in their start, and in the replica of a service that they hit.
-    pub(super) fn equals(&self, other: &Self) -> bool {
+    pub(in crate::diagnosis) fn equals(&self, other: &Self) -> bool {
         self.signature.is_some() && self.signature == other.signature
     }
 }
 
 /// The faults that were active in a run, the raised sliders, and the changes of load.
-pub(super) fn of(document: &Document, summary: &Summary) -> Option<Vec<Suspect>> {
+pub(in crate::diagnosis) fn of(
+    document: &Document,
+    summary: &Summary,
+    plan: &Plan,
+) -> Option<Vec<Suspect>> {
     let scenario = document.scenario().ok()?;
+    let names = Names(&plan.shape.topology);
+    let of_fault = |index: usize, path: String, periods: Vec<(f64, f64)>, signature| {
+        let FaultClause { text, is_event } = FaultClause::of(&scenario, index, names);
+        let from = periods.iter().map(|(from, _)| *from).fold(f64::INFINITY, f64::min);
+        let to = periods.iter().map(|(_, to)| *to).fold(from, f64::max);
+        Suspect {
+            path,
+            time: period(from, if is_event { from } else { to }, summary.duration),
+            occasion: sentence![if is_event { "after" } else { "while" }, text],
+            clause: text,
+            removal: (format!("faults.{index}.enabled"), false.into()),
+            fault: Some(index as u32),
+            periods,
+            target: document.value()["faults"][index]["target"].clone(),
+            signature,
+        }
+    };
     let mut suspects = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         let spans = summary.faults.iter();
@@ -47,40 +72,23 @@ pub(super) fn of(document: &Document, summary: &Summary) -> Option<Vec<Suspect>>
         let periods: Vec<_> = active.map(|span| (span.from, span.to)).collect();
         if let Some(&(from, to)) = periods.first() {
             let is_measured = summary.window.0 < to && from < summary.window.1;
-            suspects.push(Suspect {
-                path: fault.path(index).as_str().to_owned(),
-                sentence: fault_sentence(&scenario, index).replacen("at", "At", 1),
-                removal: (format!("faults.{index}.enabled"), false.into()),
-                fault: Some(index as u32),
+            let signature = signature(document.value(), index).filter(|_| is_measured);
+            suspects.push(of_fault(
+                index,
+                fault.path(index).as_str().to_owned(),
                 periods,
-                target: document.value()["faults"][index]["target"].clone(),
-                signature: signature(document.value(), index).filter(|_| is_measured),
-            });
+                signature,
+            ));
         }
     }
-    suspects.extend(raised_sliders(document, summary.duration)?);
-    for (client, workload) in &scenario.workload {
-        if let Workload::Open(open) = workload {
-            suspects.extend(load_changes(client, open, summary.duration));
-        }
-    }
-    Some(suspects)
-}
-
-fn raised_sliders(document: &Document, duration: f64) -> Option<Vec<Suspect>> {
-    let plan = LazyCell::new(|| experiment::plan(document));
-    let mut suspects = Vec::new();
     for (index, entry) in fault_values(document).chunks(1).enumerate() {
         if let Some((slider, _)) = PartSlider::raised(entry).pop() {
-            suspects.push(Suspect {
-                path: slider.name(),
-                sentence: slider.sentence(entry, &plan.as_ref().ok()?.shape.topology),
-                removal: (format!("faults.{index}.enabled"), false.into()),
-                fault: Some(index as u32),
-                periods: vec![(0.0, duration)],
-                target: entry[0]["target"].clone(),
-                signature: None,
-            });
+            suspects.push(of_fault(index, slider.name(), vec![(0.0, summary.duration)], None));
+        }
+    }
+    for (client, workload) in &scenario.workload {
+        if let Workload::Open(open) = workload {
+            suspects.extend(load_changes((client, open), names, summary.duration));
         }
     }
     Some(suspects)
@@ -99,32 +107,42 @@ fn signature(scenario: &Value, index: usize) -> Option<Value> {
     Some(settings.into())
 }
 
-fn load_changes(client: &str, open: &Open, end: f64) -> impl Iterator<Item = Suspect> {
+fn load_changes((client, open): (&str, &Open), names: Names<'_>, end: f64) -> Vec<Suspect> {
     let spike = open.spike.iter().map(|spike| {
-        let change = format!("spikes to {} for {} s", spike.rate, spike.lasts.as_secs());
-        ("spike", spike.at.as_secs(), spike.lasts.as_secs(), change)
+        ("spike", "spikes", spike.rate, [spike.at, spike.lasts, spike.lasts].map(Span::as_secs))
     });
-    let ramp = open.ramp.iter().map(move |ramp| {
-        let change = format!("ramps to {} over {} s", ramp.to, ramp.over.as_secs());
-        ("ramp", ramp.at.as_secs(), end, change)
-    });
-    spike.chain(ramp).map(move |(key, at, duration, change)| {
+    let ramp = open
+        .ramp
+        .iter()
+        .map(|ramp| ("ramp", "ramps", ramp.to, [ramp.at.as_secs(), ramp.over.as_secs(), end]));
+    let changes = spike.chain(ramp).filter(|(.., [at, ..])| *at < end);
+    let suspects = changes.map(|(key, verb, rate, [at, length, lasts])| {
         let path = parameter_path("workload", client, key);
+        let load = sentence!["the load from", names.node_with_key(client)];
         Suspect {
-            sentence: format!("At {at} s the load from {client} {change}"),
+            clause: sentence![
+                load,
+                verb,
+                "to",
+                Quantity::with_unit(&rate.0.to_string(), "requests/s")
+            ],
+            time: period(at, at + length, end),
+            occasion: sentence!["when", load, verb],
             removal: (path.clone(), Value::Null),
             path,
             fault: None,
-            periods: vec![(at, end.min(at + duration))],
+            periods: vec![(at, end.min(at + lasts))],
             target: Value::Null,
             signature: None,
         }
-    })
+    });
+    suspects.collect()
 }
 
-/// The sentences for the suspects of one trigger, without the last full stop. Equal or numerous faults are counted.
-pub(super) fn describe(suspects: &[&Suspect]) -> String {
-    let mut sentences: Vec<_> = suspects.iter().map(|suspect| suspect.sentence.clone()).collect();
+/// The sentence for some suspects, without its full stop. Equal or numerous faults are counted.
+pub(in crate::diagnosis) fn describe(suspects: &[&Suspect]) -> Sentence {
+    let mut clauses: Vec<_> =
+        suspects.iter().map(|suspect| sentence![suspect.clause, suspect.time]).collect();
     let count = suspects.iter().take_while(|suspect| suspect.fault.is_some()).count();
     let are_equal = suspects[..count].iter().all(|fault| fault.equals(suspects[0]));
     if count > MAX_LISTED || count == MAX_LISTED && are_equal {
@@ -135,8 +153,14 @@ pub(super) fn describe(suspects: &[&Suspect]) -> String {
             sliders if sliders == count - 1 => "raised sliders",
             _ => "faults and raised sliders",
         };
-        sentences.drain(2..count);
-        sentences[1] = format!("There are {} {kind} {noun}", count - 1);
+        clauses.drain(2..count);
+        clauses[1] = format!("there are {} {kind} {noun}", count - 1).into();
+    } else if let [first, rest @ ..] = suspects
+        && !rest.is_empty()
+        && rest.iter().all(|other| other.time == first.time)
+    {
+        let clauses: Vec<_> = suspects.iter().map(|suspect| suspect.clause.clone()).collect();
+        return sentence![first.time, ",", Sentence::list(&clauses, "and")];
     }
-    sentences.join(". ")
+    Sentence::list(&clauses, ", and")
 }

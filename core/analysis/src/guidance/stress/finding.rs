@@ -266,5 +266,5 @@ pub fn finding_cause(finding: &Finding) -> Option<String> {
     let mut answers = Diagnosis::of(&run, 1).answers.into_iter();
     let answer = answers
         .find(|answer| answer.slo.as_ref().is_none_or(|slo| finding.broken.contains(slo)))?;
-    Some(answer.cause?.text)
+    Some(answer.cause?.text.to_string())
 }

@@ -4,6 +4,7 @@ use netsplit_base::panel::Tone;
 use netsplit_base::params::counted;
 use netsplit_base::time::Span;
 use netsplit_engine::observer::RunSnapshot;
+use netsplit_scenario::internal::sentence::Names;
 
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
 use crate::figures::causes::effect_with_cause;
@@ -84,9 +85,12 @@ impl LagStatus {
     pub(super) fn label(&self, plan: &Plan) -> String {
         if self.state.is_empty()
             && let Some(cause) = self.cause
-            && let Some(phrase) = words::callouts::condition(cause.mechanism)
+            && let Some(phrase) = words::callouts::condition(
+                cause.mechanism,
+                words::Site::new(&plan.shape, cause.place, true),
+            )
         {
-            return words::locate(&phrase, cause.place, true, &plan.shape);
+            return phrase.clause();
         }
         effect_with_cause(plan, &self.state, self.cause)
     }
@@ -157,7 +161,7 @@ fn blocked_status(
 /// The subscriber as the subject of a singular verb.
 pub(super) fn subscriber_subject(history: &SubscriptionHistory, plan: &Plan) -> String {
     let node = plan.shape.processes[history.processes.start as usize].node;
-    words::subject(&history.subscriber, &plan.shape.topology.nodes[usize::from(node)].kind)
+    Names(&plan.shape.topology).node(node.into()).subject()
 }
 
 fn capacity_status(

@@ -8,6 +8,7 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::RaceKind;
 use netsplit_scenario::internal::cause::words::callouts::title;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
+use netsplit_scenario::internal::sentence::Names;
 
 use super::call_tree::{Attempt, Call, Task};
 use super::examples::{Example, Finding, Selection};
@@ -256,7 +257,7 @@ impl OrdinaryRequest<'_> {
             .map(|(_, attempt)| (throttled_nanos(attempt), attempt.to))
             .max()?;
         let process = process.filter(|_| time > 0)?;
-        let name = words::process_subject(&self.traced.plan.shape.topology, process);
+        let name = Names(&self.traced.plan.shape.topology).subject(process);
         let quota = self.describe_cpu_quota(process)?;
         let time = format_duration(Span(time));
         let reason = format!(
@@ -334,7 +335,7 @@ impl OrdinaryRequest<'_> {
             && let delay @ Delay::Connection =
                 Delay::before_attempt(plan, route, self.traced.operation.arrived)
         {
-            return words::locate(&words::activity(delay), place, false, &plan.shape);
+            return words::activity(delay, words::Site::new(&plan.shape, place, false)).clause();
         }
         spent.says(place, &plan.shape)
     }

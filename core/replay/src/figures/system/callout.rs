@@ -3,8 +3,9 @@
 use std::cmp::Reverse;
 
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_scenario::internal::cause::words::{Extent, locate_extent};
+use netsplit_scenario::internal::cause::words::{Extent, Site};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::internal::sentence::{IS, Sentence, sentence, verb};
 
 use super::SystemSource;
 use super::clients::retry_percent;
@@ -42,7 +43,7 @@ pub(super) type LocatedSymptom = (Symptom, Place, u32);
 impl Symptom {
     /// The colour of a process that has the symptom. One that returns some errors is degraded, not down.
     pub(super) fn part_style(self) -> Style {
-        if self == Self::Errors { Style::Waiting } else { self.label().style }
+        if self == Self::Errors { Style::Waiting } else { self.callout_style() }
     }
 
     /// The mechanism that a statement would name for this symptom.
@@ -60,28 +61,40 @@ impl Symptom {
         })
     }
 
-    /// The symptom's style and its phrase for [`locate_extent`].
-    pub(super) fn label(self) -> Label {
-        let (style, phrase) = match self {
-            Self::LongHop(millis) => {
-                return Style::Network.label(format!("One network hop takes {millis} ms"));
+    fn callout_style(self) -> Style {
+        match self {
+            Self::LongHop(_) => Style::Network,
+            Self::Errors | Self::Down | Self::Killed | Self::Rejecting | Self::Partition => {
+                Style::Bad
             }
-            Self::PacketLoss => (Style::Waiting, "The network loses packets"),
-            Self::Slow => (Style::Waiting, "* is slow"),
-            Self::Errors => (Style::Bad, "# returns errors"),
-            Self::NotReady => (Style::Waiting, "* is not ready"),
-            Self::Paused => (Style::Waiting, "* is paused"),
-            Self::LongQueue => (Style::Waiting, "Requests queue up at #"),
-            Self::Stuck => (Style::Waiting, "Threads are stuck waiting for @"),
-            Self::Down => (Style::Bad, "* is down"),
-            Self::WastedWork => (Style::Waiting, "# works on requests that have timed out"),
-            Self::Killed => (Style::Bad, "# was killed by its liveness probe"),
-            Self::Rejecting => (Style::Bad, "Calls to @ are rejected"),
-            Self::NoConnections => (Style::Waiting, "@ accepts no more connections"),
-            Self::PoolExhausted => (Style::Waiting, "No connection to @ is free"),
-            Self::Partition => (Style::Bad, "The network is partitioned"),
-        };
-        style.label(phrase)
+            _ => Style::Waiting,
+        }
+    }
+
+    fn clause(self, at: Site<'_>) -> Sentence {
+        match self {
+            Self::LongHop(millis) => format!("one network hop takes {millis} ms").into(),
+            Self::PacketLoss => "the network loses packets".into(),
+            Self::Slow => sentence![at.replicas(), IS, "slow"],
+            Self::Errors => sentence![at.process(), verb("returns", "returned"), "errors"],
+            Self::NotReady => sentence![at.replicas(), IS, "not ready"],
+            Self::Paused => sentence![at.replicas(), IS, "paused"],
+            Self::LongQueue => sentence!["requests queue up at", at.process()],
+            Self::Stuck => sentence!["threads are stuck waiting for", at.node()],
+            Self::Down => sentence![at.replicas(), IS, "down"],
+            Self::WastedWork => {
+                sentence![at.process(), verb("works", "worked"), "on requests that have timed out"]
+            }
+            Self::Killed => {
+                sentence![at.process(), verb("was", "was"), "killed by its liveness probe"]
+            }
+            Self::Rejecting => sentence!["calls to", at.node(), "are rejected"],
+            Self::NoConnections => {
+                sentence![at.node(), verb("accepts", "accepted"), "no more connections"]
+            }
+            Self::PoolExhausted => sentence!["no connection to", at.node(), "is free"],
+            Self::Partition => "the network is partitioned".into(),
+        }
     }
 }
 
@@ -187,9 +200,8 @@ impl SystemSource {
                 .any(|&(other, at, _)| (other, at) == (symptom, Place::Process(*process)))
         };
         let extent = Extent::of([replicas().filter(is_affected).count(), replicas().count()], true);
-        let mut label = symptom.label();
-        label.text = locate_extent(&label.text, place, extent, shape);
-        label
+        let site = Site::new(shape, place, true).with_extent(extent);
+        symptom.callout_style().label(symptom.clause(site).to_string())
     }
 
     /// States the measured cause of a harm, or else only its extent.

@@ -6,7 +6,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_machines::detection::MemberStatus;
 use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::cause::words;
+use netsplit_scenario::internal::sentence::Names;
 
 use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
 use crate::figures::axis::{Axis, linear_ticks};
@@ -222,7 +222,7 @@ impl ReplicaTimeline {
                 state_label(replica).style,
                 format!(
                     "{} is {}",
-                    words::process_subject(&moment.plan.shape.topology, *process),
+                    Names(&moment.plan.shape.topology).subject(*process),
                     state_label(replica).text
                 ),
             ),

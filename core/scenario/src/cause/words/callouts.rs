@@ -1,9 +1,10 @@
-//! The short phrases with which figures name a cause. They use the placeholders of [`locate`](super::locate).
+//! The short phrases with which figures name a cause.
 
-use netsplit_base::params::capitalize;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{Delay, Harm, Mechanism, Vacancy, effect, state};
+use super::{Delay, Harm, Mechanism, Site, Vacancy, effect, state};
+use crate::internal_sentence as sentence;
+use crate::sentence::{HAS, IS, Sentence, verb};
 
 /// The headline for a store without a working leader. `election` names the latest election, such as `term 5`.
 pub fn leaderless(reason: Vacancy, election: &str) -> String {
@@ -27,31 +28,40 @@ pub fn leaderless(reason: Vacancy, election: &str) -> String {
     headline.to_owned()
 }
 
-/// A short sentence for the cause of a harm; `None` if the mechanism is unknown.
-pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
+/// A short clause for the cause of a harm; `None` if the mechanism is unknown.
+pub fn callout(harm: Harm, mechanism: Mechanism, at: Site<'_>) -> Option<Sentence> {
     let (victims, fate) = effect(harm, mechanism);
-    Some(format!("{}, so {victims} {fate}", capitalize(&condition(mechanism)?)))
+    Some(sentence![condition(mechanism, at)?, ", so", victims, fate])
 }
 
 /// The [`state`] behind a mechanism, shortened to fit a figure. For a wait, a figure gives the waiting process as the place.
-pub fn condition(mechanism: Mechanism) -> Option<String> {
+pub fn condition(mechanism: Mechanism, at: Site<'_>) -> Option<Sentence> {
     use Mechanism as M;
-    let phrase = match (mechanism, mechanism.delay()) {
-        (M::Spent(Delay::Partition), _) => "# is cut off",
-        (M::Spent(Delay::Lock), _) => "# waits for a lock",
-        (M::Spent(Delay::FollowerLag), _) => "# must catch up first",
-        (M::Spent(Delay::Preempted), _) => "a higher ballot preempts it",
-        (_, Some(Delay::Partition)) => "the network is partitioned",
-        (_, Some(Delay::Retransmission)) => "the network loses packets",
-        (_, Some(Delay::Leaderless(_))) if !mechanism.lacks_replicas() => "@ has no working leader",
-        (M::Failed(Outcome::BreakerOpen), _) => "calls to @ stop at the breaker",
-        (M::LaggingReplica | M::LaggingProjection, _) => "* lags",
-        (M::SmallBurst, _) => "the rate limit's burst is too small",
-        (M::DisjointQuorums, _) => "the read set misses the write set",
-        (M::Unflushed, _) => "@ had not made the write durable",
-        _ => &state(mechanism)?,
-    };
-    phrase.split(':').next().map(str::to_owned)
+    Some(match (mechanism, mechanism.delay()) {
+        (M::Spent(Delay::Partition), _) => sentence![at.process(), IS, "cut off"],
+        (M::Spent(Delay::Lock), _) => {
+            sentence![at.process(), verb("waits", "waited"), "for a lock"]
+        }
+        (M::Spent(Delay::FollowerLag), _) => {
+            sentence![at.process(), verb("must", "had to"), "catch up first"]
+        }
+        (M::Spent(Delay::Preempted), _) => "a higher ballot preempts it".into(),
+        (_, Some(Delay::Partition)) => "the network is partitioned".into(),
+        (_, Some(Delay::Retransmission)) => "the network loses packets".into(),
+        (_, Some(Delay::Leaderless(_))) if !mechanism.lacks_replicas() => {
+            sentence![at.node(), HAS, "no working leader"]
+        }
+        (M::Failed(Outcome::BreakerOpen), _) => {
+            sentence!["calls to", at.node(), "stop at the breaker"]
+        }
+        (M::LaggingReplica | M::LaggingProjection, _) => {
+            sentence![at.replicas(), verb("lags", "lagged")]
+        }
+        (M::SmallBurst, _) => "the rate limit's burst is too small".into(),
+        (M::DisjointQuorums, _) => "the read set misses the write set".into(),
+        (M::Unflushed, _) => sentence![at.node(), verb("had", "had"), "not made the write durable"],
+        _ => state(mechanism, at)?.without_detail(),
+    })
 }
 
 /// The standard term with which a headline about a mechanism begins.

@@ -14,7 +14,7 @@ use crate::cause::Family;
 fn explaining_metric(id: &str) -> &str {
     match Family::of(id) {
         Family::Failures if split_metric_id(id).0 != "availability" => "availability",
-        Family::Backlog => "backlog",
+        Family::Backlog if split_metric_id(id).1.is_none() => "backlog",
         _ => id,
     }
 }

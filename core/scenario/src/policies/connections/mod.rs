@@ -16,6 +16,7 @@ use netsplit_machines::resilience::{ConnectBackoff, ConnectionSettings};
 
 pub(crate) use super::resolved::ResolvedPool as Settings;
 use crate::scenario::{Balance, Call, RetryHost, defaults};
+pub(crate) use observer::refusals;
 use params::{Connections, Tls};
 
 /// Adds the pool settings that a call's other policies imply. `is_addressed` is true if attempts must reach a particular instance.

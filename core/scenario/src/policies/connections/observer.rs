@@ -1,5 +1,6 @@
 //! Connection metrics: connection attempts, refusals and open connections.
 
+use crate::cause::{Mechanism, Part};
 use netsplit_base::internal::SortedSet;
 use netsplit_base::summary::Polarity;
 use netsplit_base::unit::Unit;
@@ -8,7 +9,7 @@ use netsplit_engine::observer::{
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
-use netsplit_engine::vocabulary::{ConnectionChange, EndpointChange, Observed};
+use netsplit_engine::vocabulary::{ConnectionChange, EndpointChange, NO_REQUEST, Observed};
 
 /// The observer of connection pools.
 pub(in crate::policies) const CONNECTIONS: Observer = Observer {
@@ -125,6 +126,17 @@ fn connection_changes<'a>(
         Observed::Connections { open, change } => Some((observation, open, change)),
         _ => None,
     })
+}
+
+/// The connections that servers refused in the measurement window.
+pub(crate) fn refusals(facts: &EvaluationContext<'_>) -> Vec<Part> {
+    let (from, to) = facts.window();
+    let refused = connection_changes(facts).filter(|(observation, _, change)| {
+        *change == ConnectionChange::Refused && (from..to).contains(&observation.at)
+    });
+    refused
+        .map(|(seen, ..)| Mechanism::ConnectionLimit.at(seen.process).hits(NO_REQUEST, seen.at))
+        .collect()
 }
 
 fn count_changes(facts: &EvaluationContext<'_>, kind: ConnectionChange) -> f64 {

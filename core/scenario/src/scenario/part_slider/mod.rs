@@ -9,7 +9,6 @@ use std::iter::once;
 
 use netsplit_base::params::{Field, Kind, shorten, unknown};
 use netsplit_base::topology::Topology;
-use netsplit_base::unit::Unit;
 use serde_json::{Value, json};
 
 use super::extension::FaultKeys;
@@ -204,16 +203,6 @@ impl PartSlider {
     /// The label on the page, such as "App 1 ↔ Database latency".
     pub fn label(&self, topology: &Topology) -> String {
         format!("{} {}", self.part_label(topology), self.setting.noun())
-    }
-
-    /// States the value in a sentence without a full stop: "App 2 error rate is 30 %".
-    pub fn sentence(&self, faults: &[Value], topology: &Topology) -> String {
-        let (verb, unit) = if self.setting == PartSetting::Latency {
-            ("is raised by", Unit::Seconds)
-        } else {
-            ("is", Unit::Share)
-        };
-        format!("{} {verb} {}", self.label(topology), unit.print(self.value(faults)))
     }
 
     /// The display name of the part, such as "App 1 ↔ Database". A caller precedes its callee.

@@ -239,7 +239,7 @@ fn equal_runs_are_explained_as_unchanged() {
         panic!("expected one finding");
     };
     assert_eq!(finding.0, key);
-    assert!(finding.1.says.starts_with("Nothing changes:"), "{finding:?}");
+    assert!(finding.1.says.to_string().starts_with("Nothing changes:"), "{finding:?}");
 }
 
 #[test]

@@ -487,38 +487,6 @@ impl TracedRun<'_> {
             }
         }
     }
-
-    /// The activity that takes most of the time of the traced deliveries to a subscriber in a time range.
-    fn delivery_bottleneck(
-        &self,
-        route: u16,
-        from: Instant,
-        to: Instant,
-    ) -> Option<(Delay, Place)> {
-        let mut segments = Vec::new();
-        for journey in self.request_traces.values() {
-            let mut path = self.path_builder(journey);
-            for call in journey
-                .background()
-                .filter(|call| call.route == route && call.from <= to && from <= call.to)
-            {
-                // A call never ends if its broker crashes. The rest of the run is then no wait for the response.
-                let task = call.decisive().and_then(|attempt| attempt.task);
-                let end = match task {
-                    Some(task) if call.to == Instant::NEVER => journey.tasks[task].left,
-                    _ => call.to,
-                };
-                path.add_call(
-                    call,
-                    self.first_caller(route),
-                    call.from,
-                    end.min(self.recording.end),
-                );
-            }
-            segments.append(&mut path.segments);
-        }
-        self.dominant_delay(&segments)
-    }
 }
 
 /// True if an attempt, or a call below it, was admitted by one of these processes.

@@ -1,5 +1,7 @@
 //! Explains one result of one run: its main cause, and the links that most of that cause's occurrences share.
 
+mod barriers;
+mod story;
 mod text;
 
 use netsplit_base::internal::{SortedMap, split_metric_id};
@@ -7,6 +9,7 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Factor, Harm, Mechanism, Witness};
+use netsplit_scenario::internal::sentence::Sentence;
 
 use super::super::critical_path::TracedRun;
 use super::super::groups::stratified_sample;
@@ -17,6 +20,7 @@ use super::harms::main_growth;
 use super::latency::{self, LatencyBand};
 use super::profile::Profile;
 use super::tally::{CauseGrowth, CauseTotals};
+use crate::diagnosis::trigger::Triggers;
 
 /// The fraction of a metric that must remain, without the parts of cleared faults, to explain it.
 const MIN_REMAINING_RATIO: f64 = 0.15;
@@ -40,8 +44,11 @@ pub struct CauseChain {
     pub subject: String,
     /// The causes, root first.
     pub causes: Vec<Cause>,
-    /// The causes and their effect, in whole sentences.
-    pub text: String,
+    /// The causes and their effect, in at most three sentences.
+    pub text: Sentence,
+    story: story::Story,
+    /// The trigger with which the text opens, if the root is elsewhere.
+    occasion: Option<Sentence>,
     /// The root and its effect in one short sentence, for a figure.
     pub headline: String,
     /// The harm; `None` for a latency.
@@ -52,6 +59,24 @@ pub struct CauseChain {
     pub equals: Vec<Cause>,
 }
 
+impl CauseChain {
+    /// The text with one more sentence, about a setting that is at fault. It still starts at the root and ends at the victims.
+    pub(crate) fn with_setting(&self, setting: &Sentence) -> Sentence {
+        self.story.text(self.occasion.as_ref(), Some(setting))
+    }
+
+    /// Starts the text with a trigger, unless its root is a node that the trigger has hit.
+    ///
+    /// The reruns have shown that the harm needs the trigger, so that much is certain even if the chain does not reach it.
+    #[must_use]
+    pub(crate) fn starting_at(mut self, triggers: &Triggers) -> Self {
+        let is_reached = self.story.root_nodes().any(|node| triggers.nodes.contains(node));
+        self.occasion = triggers.occasion.clone().filter(|_| !is_reached);
+        self.text = self.story.text(self.occasion.as_ref(), None);
+        self
+    }
+}
+
 /// A cause, and whether all its occurrences are at the same process.
 type Link = (Cause, bool);
 
@@ -59,11 +84,21 @@ type Link = (Cause, bool);
 #[derive(Clone, Default, Debug)]
 pub(super) struct Links {
     before: Vec<Link>,
-    /// The load balancing that exposes requests to one replica, and its sentence.
-    balancing: Option<(Cause, String)>,
+    /// The load balancing or the limit on deliveries that lets the harm through, and its clause.
+    exposure: Option<(Cause, Sentence)>,
+    /// The route on which the victims reach the node of the root.
+    entry: Option<u16>,
+    /// The topic of the harmed events.
+    topic: Option<String>,
     after: Vec<Link>,
     /// True if most victims get a response, so that a timeout is not the client's.
     is_answered: bool,
+}
+
+impl Links {
+    fn has_delivery_limit(&self) -> bool {
+        self.exposure.as_ref().is_some_and(|(cause, _)| cause.mechanism == Mechanism::DeliveryLimit)
+    }
 }
 
 /// The largest part of a result.
@@ -95,13 +130,16 @@ impl Profile {
         }
         let mut causes: Vec<_> = links.before.iter().map(|(cause, _)| *cause).collect();
         causes.push(cause);
-        causes.extend(links.balancing.iter().map(|(cause, _)| *cause));
+        causes.extend(links.exposure.iter().map(|(cause, _)| *cause));
         causes.extend(links.after.iter().map(|(cause, _)| *cause));
+        let story = self.describe(id, &main, &links);
         Some(CauseChain {
             subject: id.to_owned(),
             causes,
-            text: self.describe(id, &main, &links),
-            headline: self.headline(id, &main, &links).unwrap_or_default(),
+            text: story.text(None, None),
+            story,
+            occasion: None,
+            headline: self.headline(id, &main, &links).unwrap_or_default().to_string(),
             harm: main.harm,
             equals: main.equals.iter().map(|(cause, _)| *cause).collect(),
             main: Attribution {
@@ -114,7 +152,7 @@ impl Profile {
     }
 
     /// The main cause of a metric's harm or of a verdict's violation, and the sentences that explain it.
-    pub fn attribution(&self, id: &str) -> Option<(Attribution, String)> {
+    pub fn attribution(&self, id: &str) -> Option<(Attribution, Sentence)> {
         self.explain(id).map(|chain| (chain.main, chain.text))
     }
 
@@ -124,14 +162,13 @@ impl Profile {
         id: &str,
         cleared: &[u32],
     ) -> Option<(Cause, Option<Factor>, String)> {
-        let CauseChain { causes, mut text, main, .. } = self.explain_without(id, cleared)?;
-        text.pop();
+        let CauseChain { causes, text, main, .. } = self.explain_without(id, cleared)?;
         let factor = causes.windows(2).find_map(|pair| match (pair[1].mechanism, pair[1].place) {
             (Mechanism::HeldThreads, _) => Some(Factor::HeldThreads(pair[0])),
             (Mechanism::RevisitedHost, Place::Call(route)) => Some(Factor::RevisitedHost(route)),
             _ => None,
         });
-        Some((main.cause, self.duplicate_write(id).or(factor), text))
+        Some((main.cause, self.duplicate_write(id).or(factor), text.without_stop().to_string()))
     }
 
     /// A write of the counterexample to linearizability that was executed more than once.
@@ -211,12 +248,12 @@ impl Profile {
         let faults = self.faults_behind(main.part.cause, &main.witnesses);
         let substitute = (!faults.is_empty()).then(|| self.largest_part(id, &faults)).flatten();
         for main in [main].into_iter().chain(substitute) {
-            self.links.push((id.to_owned(), main.part.cause, self.find_links(run, main)));
+            self.links.push((id.to_owned(), main.part.cause, self.find_links(run, id, main)));
         }
     }
 
     /// Follows a sample of the occurrences of a main cause, and keeps each link that most of them share.
-    fn find_links(&self, run: &TracedRun<'_>, main: MainCause) -> Links {
+    fn find_links(&self, run: &TracedRun<'_>, id: &str, main: MainCause) -> Links {
         let MainCause { harm, part, mut witnesses, .. } = main;
         let is_traced =
             |witness: &Witness| witness.request.is_some_and(|id| run.request_trace(id).is_some());
@@ -248,12 +285,28 @@ impl Profile {
         let balancing = chain
             .filter(is_at_one_replica)
             .find_map(|(cause, _)| run.balancing_behind(cause, &witnesses));
-        Links { before, balancing, after, is_answered: 2 * answered.count() > sample.len() }
+        let origin =
+            harm.and_then(|harm| self.origin_of((harm, split_metric_id(id).1), part.cause));
+        let subscription = origin.and_then(|origin| run.subscription(origin, &witnesses));
+        let limit = subscription
+            .filter(|_| harm == Some(Harm::Backlog))
+            .and_then(|subscription| run.delivery_limit(subscription, part.cause, &witnesses));
+        let root = before.first().map_or(part.cause, |(cause, _)| *cause);
+        Links {
+            exposure: limit.or(balancing),
+            entry: run.route_into(root.place.node(&self.plan.shape), &sample),
+            topic: subscription.map(|found| self.plan.shape.topic_name(found.topic).to_string()),
+            is_answered: 2 * answered.count() > sample.len(),
+            before,
+            after,
+        }
     }
 }
 
 /// The most frequent value, and its count.
-pub(super) fn most_common<T: Ord>(values: impl Iterator<Item = T>) -> Option<(T, usize)> {
+pub(in crate::diagnosis::cause) fn most_common<T: Ord>(
+    values: impl Iterator<Item = T>,
+) -> Option<(T, usize)> {
     let mut counts = SortedMap::new();
     for value in values {
         *counts.entry(value).or_insert(0) += 1;
@@ -271,7 +324,7 @@ fn shared_chain(mut chains: Vec<Vec<Cause>>, shape: &Shape) -> Vec<Link> {
         };
         let Some((main, _)) =
             most_common(chains.iter().filter_map(link)).filter(|((mechanism, _), count)| {
-                2 * count > chains.len() && words::state(*mechanism).is_some()
+                2 * count > chains.len() && words::is_known(*mechanism)
             })
         else {
             return shared;

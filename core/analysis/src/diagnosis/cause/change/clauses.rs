@@ -1,33 +1,51 @@
 //! The words for one effect, with or without its cause.
 
 use netsplit_base::internal::split_metric_id;
+use netsplit_base::summary::Metric;
+use netsplit_scenario::internal::bound_prefix;
 use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::internal::sentence::{Piece, Quantity, Sentence, sentence};
 
 use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, Wording, harms};
 
-/// States an effect without a cause.
-pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
+/// The noun phrase for the metric or the check of an effect.
+pub(super) fn subject_phrase(effect: &Effect<'_>) -> Sentence {
     match effect.subject {
-        Subject::Verdict { name, .. } => {
-            let state = match effect.displayed_means {
-                [_, 0.0] => "now passes",
-                [0.0, 1.0] => "now fails",
-                _ => "fails on more seeds",
-            };
-            format!("\u{201c}{name}\u{201d} {state}")
-        }
-        Subject::Metric(metric) => {
-            let [before, after] = effect.bounds.print(metric.unit, effect.displayed_means);
-            format!(
-                "\u{201c}{}\u{201d} {} from {before} to {after}",
-                metric.name,
-                if effect.has_risen() { "rises" } else { "falls" }
-            )
-        }
+        Subject::Verdict { id, name } => Sentence::check(id, name),
+        Subject::Metric(metric) => Sentence::metric(metric),
     }
+}
+
+/// States an effect without its cause and its values.
+pub(super) fn describe_direction(effect: &Effect<'_>) -> Sentence {
+    let change = match (effect.subject, effect.displayed_means) {
+        (Subject::Metric(_), _) if effect.has_risen() => "rises",
+        (Subject::Metric(_), _) => "falls",
+        (Subject::Verdict { .. }, [_, 0.0]) => "now passes",
+        (Subject::Verdict { .. }, [0.0, 1.0]) => "now fails",
+        (Subject::Verdict { .. }, _) => "fails on more seeds",
+    };
+    sentence![subject_phrase(effect), change]
+}
+
+/// States an effect without a cause.
+pub(super) fn describe_effect(effect: &Effect<'_>) -> Sentence {
+    let values = match effect.subject {
+        Subject::Verdict { .. } => None,
+        Subject::Metric(metric) => Some(values(effect, metric)),
+    };
+    sentence![describe_direction(effect), values]
+}
+
+fn values(effect: &Effect<'_>, metric: &Metric) -> Sentence {
+    let [before, after] = [0, 1].map(|side| {
+        let value = Quantity::measured(metric.unit, effect.displayed_means[side]);
+        sentence![bound_prefix(effect.bounds.0[side]).trim_end(), value]
+    });
+    sentence!["from", before, "to", after]
 }
 
 /// Selects the runs in which to measure the cause of an effect: its most typical seed, then other displayed seeds up to the limit.
@@ -73,7 +91,12 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
         return Some(if pair.wording == Wording::Full {
-            Clause { text: format!("{} {statement}.", clause.text), ..clause }
+            let joint = if clause.text.sentence_count() == 0 {
+                sentence![Piece::Stop]
+            } else {
+                ", and".into()
+            };
+            Clause { text: sentence![clause.text, joint, statement], ..clause }
         } else {
             clause
         });
@@ -84,6 +107,7 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
         .filter(|_| harm != Harm::PartialRequests)?;
     Some(Clause {
         text: harms::with_cause(pair, &main, &statement)?,
+        remarks: Sentence::default(),
         cause: Some((main.cause, pair.bad.witnesses(harm, None, main.cause))),
     })
 }
@@ -130,15 +154,13 @@ pub(super) fn attribution(effect: &Effect<'_>, clause: &Clause) -> Option<Attrib
 }
 
 /// The values that follow the cause of a metric that is not displayed.
-pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String {
+pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> Sentence {
     let (Subject::Metric(metric), false) = (effect.subject, effect.is_seen) else {
-        return String::new();
+        return Sentence::default();
     };
     let (base, kind) = split_metric_id(&metric.id);
-    let [before, after] = effect.bounds.print(metric.unit, effect.displayed_means);
-    let name = &metric.name;
     let is_shown_by_type =
         kind.is_none() && study.focus.iter().any(|shown| split_metric_id(shown).0 == base);
-    let scope = if is_shown_by_type { " of all requests" } else { "" };
-    format!(" \u{201c}{name}\u{201d}{scope} goes from {before} to {after}.")
+    let scope = is_shown_by_type.then_some("of all requests");
+    sentence![Sentence::metric(metric), scope, "goes", values(effect, metric)].stop()
 }

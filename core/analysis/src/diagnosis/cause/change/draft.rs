@@ -1,5 +1,7 @@
 //! Joins statements, and drops lesser sentences until they fit.
 
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
+
 use super::clauses::{attribution, cause_clause, describe_effect, quoted_values};
 use super::evidence::Effect;
 use super::study::{ChangeStudy, RequiredRun};
@@ -7,9 +9,6 @@ use super::{Attribution, Change, Clause, Wording};
 
 /// The number of characters from which an explanation is shortened.
 const MAX_LENGTH: usize = 210;
-
-/// Every node label counts as this many characters, so that renaming a node changes only its name.
-const LABEL_LENGTH: usize = 8;
 
 /// How much a statement says.
 #[derive(Clone, Copy)]
@@ -36,7 +35,7 @@ pub(super) enum Connective {
 pub(super) struct Statement<'a> {
     effect: &'a Effect<'a>,
     pub(super) connective: Connective,
-    pub(super) suffix: String,
+    pub(super) suffix: Sentence,
     /// The clause for its cause, without and with the reason.
     clauses: Option<(Clause, Clause)>,
     detail: Detail,
@@ -51,7 +50,7 @@ impl<'a> Statement<'a> {
         Ok(Self {
             effect,
             connective,
-            suffix: String::new(),
+            suffix: Sentence::default(),
             clauses: cause_clause(study, effect, Wording::Cause)?.zip(cause_clause(
                 study,
                 effect,
@@ -70,42 +69,36 @@ impl<'a> Statement<'a> {
         attribution(self.effect, clause).filter(|_| !matches!(self.detail, Detail::Omitted))
     }
 
-    fn text(&self, study: &ChangeStudy) -> String {
+    fn text(&self, study: &ChangeStudy) -> Sentence {
         let effect = self.effect;
         let displayed = study.displayed_seed_count;
-        let mut words = match (self.detail, &self.clauses) {
-            (Detail::Omitted, _) => return String::new(),
-            (Detail::Values, _) | (_, None) => describe_effect(effect) + ".",
+        let words = match (self.detail, &self.clauses) {
+            (Detail::Omitted, _) => return Sentence::default(),
+            (Detail::Values, _) | (_, None) => describe_effect(effect).stop(),
             (Detail::Reason, Some((clause, _))) if effect.subject.is_verdict() => {
-                clause.text.clone()
+                clause.sentences()
             }
             (Detail::Cause, Some((clause, _))) | (Detail::Reason, Some((_, clause))) => {
-                clause.text.clone()
+                clause.sentences()
             }
             (Detail::Full, Some((_, clause))) => {
-                clause.text.clone() + &quoted_values(study, effect)
+                sentence![clause.sentences(), quoted_values(study, effect)]
             }
         };
         // The table of the displayed seeds does not mark this row.
-        if displayed > 1 && !effect.subject.is_verdict() && !effect.is_significant_over(displayed) {
-            words += if effect.samples.len() > displayed {
-                " Further seeds confirm this."
-            } else {
-                " The amount is uncertain."
-            };
-        }
+        let is_unmarked =
+            displayed > 1 && !effect.subject.is_verdict() && !effect.is_significant_over(displayed);
+        let remark = is_unmarked.then_some(if effect.samples.len() > displayed {
+            "further seeds confirm this"
+        } else {
+            "the amount is uncertain"
+        });
         let connective = match self.connective {
-            Connective::None => return words + &self.suffix,
-            Connective::Also => "Also,",
-            Connective::But => "But",
+            Connective::None => "",
+            Connective::Also => "also,",
+            Connective::But => "but",
         };
-        // A label keeps its case, and so does the name of a metric, which is quoted.
-        if strip_label(&words, &study.labels()).is_none()
-            && let Some(initial) = words.get_mut(..1)
-        {
-            initial.make_ascii_lowercase();
-        }
-        format!("{connective} {words}{}", self.suffix)
+        sentence![sentence![connective, words, remark].stop(), self.suffix]
     }
 }
 
@@ -115,7 +108,7 @@ pub(super) struct Draft<'a> {
     /// The lead, and then at most one effect in the same direction and one in the opposite direction.
     pub(super) statements: Vec<Statement<'a>>,
     /// The sentence for a verdict that differs without a confirmed effect.
-    pub(super) by_chance: Option<String>,
+    pub(super) by_chance: Option<Sentence>,
 }
 
 impl Draft<'_> {
@@ -183,7 +176,7 @@ impl Draft<'_> {
     }
 
     fn fits(&self) -> bool {
-        nominal_length(&self.text(), &self.study.labels()) < MAX_LENGTH
+        self.text().nominal_length() < MAX_LENGTH
     }
 
     /// Reduces the detail of a statement if the text is too long.
@@ -193,30 +186,8 @@ impl Draft<'_> {
         }
     }
 
-    fn text(&self) -> String {
+    fn text(&self) -> Sentence {
         let statements = self.statements.iter().map(|statement| statement.text(self.study));
-        let texts = statements.chain(self.by_chance.clone()).filter(|text| !text.is_empty());
-        texts.collect::<Vec<_>>().join(" ")
+        statements.chain(self.by_chance.clone()).collect()
     }
-}
-
-/// The rest of a text that starts with a label.
-fn strip_label<'a>(text: &'a str, labels: &[&str]) -> Option<&'a str> {
-    let rests = labels.iter().filter_map(|label| text.strip_prefix(label));
-    rests
-        .filter(|rest| rest.len() < text.len() && !rest.starts_with(char::is_alphanumeric))
-        .min_by_key(|rest| rest.len())
-}
-
-/// The number of characters of a text, if each label had [`LABEL_LENGTH`].
-fn nominal_length(mut text: &str, labels: &[&str]) -> usize {
-    let mut length = 0;
-    let mut is_word_start = true;
-    while let Some(letter) = text.chars().next() {
-        let after_label = strip_label(text, labels).filter(|_| is_word_start);
-        length += after_label.map_or(1, |_| LABEL_LENGTH);
-        text = after_label.unwrap_or(&text[letter.len_utf8()..]);
-        is_word_start = letter == ' ';
-    }
-    length
 }

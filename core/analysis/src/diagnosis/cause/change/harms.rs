@@ -1,9 +1,9 @@
 //! Explains the change of a harm by the part that has grown or shrunk most.
 
-use netsplit_base::params::capitalize;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Vacancy};
+use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
 
 use super::super::words;
 use super::intensity::changed_intensity;
@@ -58,12 +58,10 @@ pub(super) fn qualifier(
     amount: f64,
     low: &CauseTotals,
     high: &CauseTotals,
-) -> &'static str {
-    if pair.is_full && amount < DOMINANT_RATIO * (high.total() - low.total()) {
-        pair.pick_by_direction(" There are other causes too.", " There are other gains too.")
-    } else {
-        ""
-    }
+) -> Sentence {
+    let is_partial = pair.is_full && amount < DOMINANT_RATIO * (high.total() - low.total());
+    let remark = pair.pick_by_direction("there are other causes too", "there are other gains too");
+    sentence![is_partial.then_some(remark)].stop()
 }
 
 /// True if a lesser cause leads a small change of a harm, and not on every seed. Noise in the larger causes may then hide their part.
@@ -97,68 +95,88 @@ pub(super) fn change_clause(
     }
     let is_absolute = may_vanish && low.total() == 0.0 && is_fully_traced(pair.good, harm, kind);
     let mut text = describe(pair, (harm, kind), &growth, is_absolute)?;
+    let mut remarks = Sentence::default();
     if harm.metric().is_some() {
-        text += qualifier(pair, growth.amount(), &low, &high);
+        remarks = qualifier(pair, growth.amount(), &low, &high);
     }
+    let is_brief = pair.wording == Wording::Reason || text.sentence_count() > 0;
+    let more = pair.pick_by_direction("more", "fewer");
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
-        if pair.wording == Wording::Reason {
-            pair.pick_by_direction("More requests fail.", "Fewer requests fail.")
-                .clone_into(&mut text);
-        }
-        text = format!(
-            "The request types that fail most make up a {} share of requests. {text}",
-            pair.pick_by_direction("larger", "smaller")
-        );
+        let larger = pair.pick_by_direction("larger", "smaller");
+        let mix =
+            sentence!["the request types that fail most make up a", larger, "share of requests"];
+        text = if is_brief {
+            sentence![mix, ", so", more, "requests fail"]
+        } else {
+            sentence![mix.stop(), text]
+        };
     } else if scales_with_load(pair, harm) {
-        if pair.wording == Wording::Reason {
-            let (victims, fate) = words::effect(harm, growth.cause.mechanism);
-            text = format!("{} {victims} {fate}.", pair.pick_by_direction("More", "Fewer"));
-        }
-        text += " The count is roughly in proportion to the request rate.";
+        let (victims, fate) = words::effect(harm, growth.cause.mechanism);
+        text = if is_brief {
+            sentence![more, victims, fate, ", roughly in proportion to the request rate"]
+        } else {
+            sentence![text.stop(), "the count is roughly in proportion to the request rate"]
+        };
     }
-    Some(Clause { text, cause: Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause))) })
+    let cause = Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause)));
+    Some(Clause { text, remarks, cause })
 }
 
-/// Puts a cause before its effect, which is a clause. A cause that has receded follows it instead.
-pub(super) fn with_cause(pair: RunPair<'_>, growth: &CauseGrowth, effect: &str) -> Option<String> {
-    if let Some(phrase) = changed_intensity(pair, growth) {
-        return Some(format!("{}. {effect}.", growth.locate_in(&capitalize(phrase), pair.bad)));
+/// Joins a cause and its effect, which is a clause. A cause that has receded follows the effect.
+pub(super) fn with_cause(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    effect: &Sentence,
+) -> Option<Sentence> {
+    if let Some(cause) = changed_intensity(pair, growth) {
+        return Some(sentence![cause, ", so", effect]);
     }
     if !pair.is_worse {
         return describe_improvement(pair, growth, effect);
     }
-    let state = words::state(growth.cause.mechanism)?;
-    Some(format!("{}. {effect}.", growth.locate_in(&capitalize(&state), pair.bad)))
+    Some(leading_to(words::state(growth.cause.mechanism, growth.site_in(pair.bad))?, effect))
+}
+
+/// A state and its effect. A state with a detail is a sentence of its own.
+fn leading_to(state: Sentence, effect: &Sentence) -> Sentence {
+    if state.has_detail() {
+        sentence![state.stop(), effect]
+    } else {
+        sentence![state, ", so", effect]
+    }
 }
 
 /// The phrase for a delay. It names the replica if only its queue is long.
-pub(super) fn located_activity(pair: RunPair<'_>, growth: &CauseGrowth, delay: Delay) -> String {
-    let shape = &pair.bad.plan.shape;
-    let node = &shape.topology.nodes[usize::from(growth.cause.place.node(shape))];
-    if delay == Delay::Queue && growth.is_exact && node.replicas > 1 {
-        return "in #'s queue".to_owned();
+pub(super) fn located_activity(pair: RunPair<'_>, growth: &CauseGrowth, delay: Delay) -> Sentence {
+    let at = growth.site_in(pair.bad);
+    if delay == Delay::Queue && growth.is_exact {
+        return sentence!["in", growth.site(pair.bad).process(), Piece::Possessive, "queue"];
     }
-    words::activity(delay)
+    words::activity(delay, at)
 }
 
-/// The sentences for a time that has changed. A missing leader is explained as well.
-pub(super) fn describe_time(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
+/// The words for a time that has changed. A missing leader is explained as well.
+pub(super) fn describe_time(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    effect: &Sentence,
+) -> Sentence {
     let mechanism = growth.cause.mechanism;
-    let sentence = |phrase: &str| growth.locate_in(&capitalize(phrase), pair.bad) + ".";
-    let effect = sentence(phrase);
-    let during = |occasion: &str| sentence(&format!("{phrase} {occasion}"));
-    let explained = match mechanism.vacancy().zip(words::state(mechanism)) {
+    let occasion = |words: &'static str| sentence![effect, words];
+    let explained = match mechanism.vacancy().zip(words::state(mechanism, growth.site_in(pair.bad)))
+    {
         None => effect.clone(),
-        Some((Vacancy::Unnoticed, _)) => during("until an election timeout expires"),
-        Some((Vacancy::Failover, _)) => during("until failover promotes a follower"),
-        Some((Vacancy::Voting, _)) => during("while a candidate collects votes"),
-        Some((_, state)) if pair.is_worse => format!("{} {effect}", sentence(&state)),
-        Some((Vacancy::SplitVote, _)) => during("after split votes"),
-        Some((_, state)) => {
-            format!("{effect} {}", sentence(&format!("that time is lost when {state}")))
+        Some((Vacancy::Unnoticed, _)) => {
+            let longer = pair.pick_by_direction("longer", "less time");
+            sentence!["followers wait", longer, "for an election timeout, so", effect]
         }
+        Some((Vacancy::Failover, _)) => occasion(", until failover promotes a follower"),
+        Some((Vacancy::Voting, _)) => occasion(", while a candidate collects votes"),
+        Some((_, state)) if pair.is_worse => leading_to(state, effect),
+        Some((Vacancy::SplitVote, _)) => occasion("after split votes"),
+        Some((_, state)) => sentence![effect.clone().stop(), "that time is lost when", state],
     };
-    with_reason(pair, growth, &effect, explained)
+    with_reason(pair, growth, effect, explained)
 }
 
 /// The victims of a harm, with their request type or their subscriber.
@@ -166,13 +184,14 @@ pub(super) fn victims_phrase(
     run: &Profile,
     (harm, kind): (Harm, Option<&str>),
     cause: Cause,
-) -> String {
+) -> Sentence {
     let (victims, _) = words::effect(harm, cause.mechanism);
-    let backlog = run.harms.get(&harm).filter(|_| harm == Harm::Backlog);
-    match (backlog.and_then(|parts| parts.iter().find(|(part, _)| part.cause == cause)), kind) {
-        (Some((_, route)), _) => words::locate("events for @", *route, false, &run.plan.shape),
-        (None, Some(kind)) => words::of_request_type(victims, kind),
-        (None, None) => victims.to_owned(),
+    match run.origin_of((harm, kind), cause).filter(|_| harm == Harm::Backlog) {
+        Some(route) => {
+            sentence!["events for", words::Site::new(&run.plan.shape, route, false).node()]
+        }
+        None if harm.is_per_topic() => victims.into(),
+        None => Sentence::of_request_type(victims, kind),
     }
 }
 
@@ -182,34 +201,32 @@ fn describe(
     (harm, kind): (Harm, Option<&str>),
     growth: &CauseGrowth,
     is_absolute: bool,
-) -> Option<String> {
+) -> Option<Sentence> {
     let mechanism = growth.cause.mechanism;
     let now = is_absolute.then_some(pair.pick_by_direction("now", "no longer"));
-    let longer = pair.pick_by_direction("longer", "less time");
-    if let Some(phrase) = words::duration(harm, mechanism, longer, now) {
+    let longer = pair.pick_by_direction("longer", "less time").into();
+    if let Some(phrase) = words::duration((harm, mechanism), growth.site_in(pair.bad), &longer, now)
+    {
         return Some(describe_time(pair, growth, &phrase));
     }
     let victims = victims_phrase(pair.bad, (harm, kind), growth.cause);
     let (_, fate) = words::effect(harm, mechanism);
     let remedy = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures);
-    let effect = capitalize(&match (remedy, now) {
-        (Some(remedy), _) => {
-            format!("{} {victims} {remedy}", pair.pick_by_direction("fewer", "more"))
-        }
-        (None, Some(now)) => format!("{victims} {now} {fate}"),
-        (None, None) => format!("{} {victims} {fate}", pair.pick_by_direction("more", "fewer")),
-    });
-    let followed_by = |phrase: &str| {
-        format!("{effect}{}.", growth.fill_in_place(&format!(" {phrase}"), &pair.bad.plan.shape))
+    let effect = match (remedy, now) {
+        (Some(remedy), _) => sentence![pair.pick_by_direction("fewer", "more"), victims, remedy],
+        (None, Some(now)) => sentence![victims, now, fate],
+        (None, None) => sentence![pair.pick_by_direction("more", "fewer"), victims, fate],
     };
     let explained = match mechanism {
-        _ if remedy.is_some() => followed_by(&format!("when {}", words::state(mechanism)?)),
+        _ if remedy.is_some() => {
+            sentence![effect, "when", words::state(mechanism, growth.site(pair.bad))?]
+        }
         Mechanism::TimedOut(delay) if harm == Harm::Failures && is_gradual(delay) => {
-            followed_by(&located_activity(pair, growth, delay))
+            sentence![effect, located_activity(pair, growth, delay)]
         }
         _ => with_cause(pair, growth, &effect)?,
     };
-    Some(with_reason(pair, growth, &format!("{effect}."), explained))
+    Some(with_reason(pair, growth, &effect, explained))
 }
 
 /// True for a delay that is too long only by the measure of a timeout, so that it neither begins nor ends with its harm.
@@ -248,11 +265,11 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
     let [low, high] =
         pair.pooled(&|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
     let growth = main_growth(&low, &high)?;
-    let effect =
-        pair.pick_by_direction("More attempts get repeated", "Fewer attempts get repeated");
+    let effect = sentence![pair.pick_by_direction("more", "fewer"), "attempts get repeated"];
     let retries = pair.bad.retries.iter().filter(|part| part.cause == growth.cause);
     Some(Clause {
-        text: with_cause(pair, &growth, effect)? + qualifier(pair, growth.amount(), &low, &high),
+        text: with_cause(pair, &growth, &effect)?,
+        remarks: qualifier(pair, growth.amount(), &low, &high),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })
 }

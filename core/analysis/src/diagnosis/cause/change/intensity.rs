@@ -3,7 +3,9 @@
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism, Vacancy};
+use netsplit_scenario::internal::sentence::{HAS, IS, Sentence, sentence, verb};
 
+use super::super::words::Site;
 use super::RunPair;
 use super::harms::failed_attempts;
 use super::network::LinkTotals;
@@ -15,12 +17,14 @@ use super::tally::CauseGrowth;
 const MIN_FACTOR: f64 = 1.1;
 
 /// The phrase for the change of a cause's intensity; `None` if that is not measured, or is about the same in both runs.
-pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static str> {
+pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     use Mechanism as M;
     let mechanism = growth.cause.mechanism;
-    let compare = |measure: &dyn Fn(&Profile) -> Option<f64>, worse, better| {
-        (measure(pair.bad)? > MIN_FACTOR * measure(pair.good)?)
-            .then_some(pair.pick_by_direction(worse, better))
+    let at = growth.site_in(pair.bad);
+    let more = pair.pick_by_direction("more", "fewer");
+    let longer = pair.pick_by_direction("longer", "less time");
+    let compare = |measure: &dyn Fn(&Profile) -> Option<f64>, phrase: Sentence| {
+        (measure(pair.bad)? > MIN_FACTOR * measure(pair.good)?).then_some(phrase)
     };
     // A fault that only one run has is stated as such.
     let positive = |amount: f64| (amount > 0.0).then_some(amount);
@@ -33,39 +37,45 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
     match (mechanism, mechanism.delay()) {
         (M::Down | M::Crashed, _) | (_, Some(Delay::Downtime)) => compare(
             &|run| outage(run, Delay::Downtime),
-            "* is down for longer",
-            "* is down for less time",
+            sentence![at.replicas(), IS, "down for", longer],
         ),
         (_, Some(Delay::Pause)) => compare(
             &|run| outage(run, Delay::Pause),
-            "* is paused for longer",
-            "* is paused for less time",
+            sentence![at.replicas(), IS, "paused for", longer],
         ),
         (M::Minority | M::IsolatedReplica | M::PartitionedWrite, _)
         | (_, Some(Delay::Partition)) => compare(
             &|run| positive(partition_seconds(run)),
-            "the network partition between ^ lasts longer",
-            "the network partition between ^ is shorter",
+            sentence![
+                "the network partition",
+                at.between(),
+                pair.pick_by_direction("lasts longer", "is shorter")
+            ],
         ),
         (_, Some(Delay::Retransmission)) => compare(
             &|run| Some(links(run)?.mean_loss()),
-            "the network loses more packets between ^",
-            "the network loses fewer packets between ^",
+            sentence!["the network loses", more, "packets", at.between()],
         ),
         (_, Some(Delay::Network)) => compare(
             &|run| Some(links(run)?.mean_latency()),
-            "the network between ^ is slower",
-            "the network between ^ is faster",
+            sentence![
+                "the network",
+                at.between(),
+                pair.pick_by_direction("is slower", "is faster")
+            ],
         ),
         (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => compare(
             &|run| Some(count(run, Harm::Elections)),
-            "@ has more split votes",
-            "@ has fewer split votes",
+            sentence![at.node(), HAS, more, "split votes"],
         ),
         (M::Vetoed, _) => compare(
             &|run| positive(count(run, Harm::Compensations)),
-            "@ rejects its step more often",
-            "@ rejects its step less often",
+            sentence![
+                at.node(),
+                verb("rejects", "rejected"),
+                "its step",
+                pair.pick_by_direction("more often", "less often")
+            ],
         ),
         (M::Failed(outcome @ (Outcome::Error | Outcome::ServiceUnavailable)), _) => {
             // Callers that avoid a failing replica see fewer errors, although that replica is as before.
@@ -73,12 +83,11 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
                 !is_one_replica(pair.bad, growth) || pair.good.plan.faults != pair.bad.plan.faults;
             let rate =
                 |run: &Profile| Some(failures(run, outcome)? / attempts(run, &growth.place_name));
-            compare(&rate, "# returns more errors", "# returns fewer errors")
+            compare(&rate, sentence![at.process(), verb("returns", "returned"), more, "errors"])
                 .filter(|_| is_own_change)
         }
         (M::Failed(outcome), _) => {
-            let [worse, better] = failure_phrases(outcome)?;
-            compare(&|run| failures(run, outcome), worse, better)
+            compare(&|run| failures(run, outcome), failure_phrase(pair, outcome, at)?)
         }
         _ => None,
     }
@@ -97,20 +106,18 @@ fn attempts(run: &Profile, name: &str) -> f64 {
         as f64
 }
 
-/// The phrases for more and for fewer attempts with this outcome.
-fn failure_phrases(outcome: Outcome) -> Option<[&'static str; 2]> {
+/// The clause for more or fewer attempts with this outcome.
+fn failure_phrase(pair: RunPair<'_>, outcome: Outcome, at: Site<'_>) -> Option<Sentence> {
+    let [more, fewer] = ["less", "fewer"].map(|word| pair.pick_by_direction("more", word));
     Some(match outcome {
-        Outcome::Rejected => ["@'s queue sheds more load", "@'s queue sheds less load"],
-        Outcome::Conflict => {
-            ["more transactions conflict at @", "fewer transactions conflict at @"]
-        }
+        Outcome::Rejected => sentence![at.queue(), "sheds", more, "load"],
+        Outcome::Conflict => sentence![fewer, "transactions conflict", at.at()],
         Outcome::Unavailable => {
-            ["@ misses its quorum more often", "@ misses its quorum less often"]
+            sentence![at.node(), verb("misses", "missed"), "its quorum", more, "often"]
         }
-        Outcome::BreakerOpen => [
-            "the circuit breaker for @ rejects more calls",
-            "the circuit breaker for @ rejects fewer calls",
-        ],
+        Outcome::BreakerOpen => {
+            sentence!["the circuit breaker for", at.node(), "rejects", fewer, "calls"]
+        }
         _ => return None,
     })
 }

@@ -1,10 +1,11 @@
 //! Explains a change of latency by the component that has grown or shrunk most.
 
-use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
 
 use super::harms::{describe_time, located_activity, main_growth, qualifier};
+use super::network::is_degraded;
 use super::profile::{Profile, Trace};
 use super::tally::{CauseGrowth, CauseTotals};
 use super::{Clause, RunPair};
@@ -39,19 +40,19 @@ impl<'a> LatencyBand<'a> {
     }
 
     /// The noun phrase for the requests in this band.
-    pub(super) fn requests_phrase(self, runs: &[&Profile]) -> String {
+    pub(super) fn requests_phrase(self, runs: &[&Profile]) -> Sentence {
+        let has_failures = runs.iter().any(|run| run.metric_value("availability") < Some(1.0));
+        let success = (self.only_successes && has_failures).then_some("successful");
         let rank = match self.statistic {
             "mean" => "",
-            "p50" => "typical ",
-            "p90" => "90th-percentile ",
-            "p95" => "95th-percentile ",
-            _ => "the slowest ",
+            // "Typical successful requests" is a mouthful, and most requests are typical.
+            "p50" if success.is_some() => "",
+            "p50" => "typical",
+            "p90" => "90th-percentile",
+            "p95" => "95th-percentile",
+            _ => "the slowest",
         };
-        let has_failures = runs.iter().any(|run| run.metric_value("availability") < Some(1.0));
-        let success = if self.only_successes && has_failures { "successful " } else { "" };
-        let kind =
-            self.request_type.map(|kind| format!("\u{201c}{kind}\u{201d} ")).unwrap_or_default();
-        format!("{rank}{success}{kind}requests")
+        sentence![rank, success, Sentence::of_request_type("requests", self.request_type)]
     }
 
     fn with_mean_statistic(self) -> Self {
@@ -107,7 +108,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     if band.request_type.is_none()
         && let Some(text) = super::mix::mix_shift_clause(pair, band)
     {
-        return Some(Clause { text: capitalize(&text) + ".", cause: None });
+        return Some(Clause { text, remarks: Sentence::default(), cause: None });
     }
     let good = pair.good;
     let bad = pair.bad;
@@ -138,52 +139,58 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
         mean_call_count(good, &fast, &growth.place_name),
         mean_call_count(bad, &slow, &growth.place_name),
     ];
-    let spread_activity = match delay {
-        Delay::Network
-            if is_spread && bad_calls <= 2.0 || was_parallel_hop(good, &low, &growth) =>
-        {
-            Some("on the network, over several hops")
-        }
-        Delay::Retransmission if is_spread => Some("waiting for lost packets"),
-        _ => None,
+    let calls = [good_calls, bad_calls];
+    let is_spread = match delay {
+        Delay::Network => is_spread && bad_calls <= 2.0 || was_parallel_hop(good, &low, &growth),
+        Delay::Retransmission => is_spread,
+        _ => false,
     };
-    let explained = spread_activity.map_or(growth.amount(), |_| everywhere);
-    let activity = activity_phrase(pair, &growth, delay, [good_calls, bad_calls]);
-    let traffic_prefix = (delay == Delay::Work
-        && band.statistic == "mean"
-        && is_explained_by_call_count(pair, &growth))
-    .then(|| traffic_phrase(pair));
-    let phrase = format!(
-        "{}{} spend {} {}",
-        traffic_prefix.unwrap_or_default(),
-        capitalize(&band.requests_phrase(&[good, bad])),
-        pair.pick_by_direction("longer", "less time"),
-        spread_activity.unwrap_or(&activity)
-    );
+    let explained = if is_spread { everywhere } else { growth.amount() };
+    let (reason, activity) = match delay {
+        Delay::Network if is_spread => (several_hops(pair), "on the network".into()),
+        Delay::Retransmission if is_spread => (None, "waiting for lost packets".into()),
+        Delay::Network => {
+            (call_count_phrase(pair, &growth, calls), located_activity(pair, &growth, delay))
+        }
+        Delay::Work if band.statistic == "mean" && is_explained_by_call_count(pair, &growth) => {
+            (Some(traffic_phrase(pair, &growth)), "there".into())
+        }
+        _ => (None, located_activity(pair, &growth, delay)),
+    };
+    let reason = reason.map(|reason| sentence![reason, ", so"]);
+    let longer = pair.pick_by_direction("longer", "less time");
+    let effect = sentence![reason, band.requests_phrase(&[good, bad]), "spend", longer, activity];
     Some(Clause {
-        text: describe_time(pair, &growth, &phrase) + qualifier(pair, explained, &low, &high),
+        text: describe_time(pair, &growth, &effect),
+        remarks: qualifier(pair, explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
 }
 
-/// The phrase for a delay. Network time is followed by the number of calls per request.
-fn activity_phrase(
+/// The clause for network time that has changed on several routes, if the change is in their latency.
+fn several_hops(pair: RunPair<'_>) -> Option<Sentence> {
+    let slower = pair.pick_by_direction("longer", "less time");
+    is_degraded(&pair.good.plan, &pair.bad.plan)
+        .then(|| sentence!["each of several hops takes", slower])
+}
+
+/// The clause for the number of calls that a request makes on a route, if there are several.
+fn call_count_phrase(
     pair: RunPair<'_>,
     growth: &CauseGrowth,
-    delay: Delay,
-    [good_calls, bad_calls]: [f64; 2],
-) -> String {
-    let activity = located_activity(pair, growth, delay);
-    match delay {
-        Delay::Network if bad_calls > good_calls.max(1.0) => format!(
-            "{activity}. The calls per request go from {} to {}",
-            pair.pick_by_direction(good_calls, bad_calls),
-            pair.pick_by_direction(bad_calls, good_calls)
-        ),
-        Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
-            format!("{activity}. Each crosses it in {bad_calls} calls")
-        }
-        _ => activity,
+    [good, bad]: [f64; 2],
+) -> Option<Sentence> {
+    let [before, after] = pair.pick_by_direction([good, bad], [bad, good]);
+    let calls = sentence![
+        "each request makes",
+        Quantity::count(after as u64, "call"),
+        "to",
+        growth.site(pair.bad).node()
+    ];
+    if bad > good.max(1.0) {
+        Some(sentence![calls, "instead of", Quantity::number(before)])
+    } else {
+        (bad > 1.0 && bad == good).then_some(calls)
     }
 }
 
@@ -206,14 +213,14 @@ fn grows_on_average(pair: RunPair<'_>, band: LatencyBand<'_>, growth: &CauseGrow
     bad_time >= good_time * MIN_FACTOR
 }
 
-/// The opening words for a change in the number of calls to a node.
-fn traffic_phrase(pair: RunPair<'_>) -> String {
+/// The clause for a change in the number of calls to a node.
+fn traffic_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Sentence {
     let misses = |run: &Profile| 1.0 - run.metric_value("hit_ratio").unwrap_or(f64::NAN);
     let more = pair.pick_by_direction("more", "fewer");
     if misses(pair.bad) > misses(pair.good) * MIN_FACTOR {
-        format!("{more} reads miss the cache, so {more} calls reach @. ")
+        sentence![more, "reads miss the cache and reach", growth.site(pair.bad).node()]
     } else {
-        format!("{more} calls reach @. ")
+        sentence![more, "calls reach", growth.site(pair.bad).node()]
     }
 }
 
@@ -228,7 +235,7 @@ fn is_explained_by_call_count(pair: RunPair<'_>, growth: &CauseGrowth) -> bool {
 }
 
 /// The reason for timeouts during processing that takes as long as before: the network has used up the rest of the time.
-pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     let factor = |delay: Delay| {
         let [short, long] = [pair.good, pair.bad].map(|run| {
             let traces = run.traces.iter().filter(|trace| trace.is_uniform);
@@ -246,7 +253,7 @@ pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Op
         && factor(Delay::Network) > MIN_TRANSIT_FACTOR
         && factor(Delay::Work) < MIN_FACTOR;
     applies.then(|| {
-        format!("The network uses up {} of the timeout.", pair.pick_by_direction("more", "less"))
+        sentence!["the network uses up", pair.pick_by_direction("more", "less"), "of the timeout"]
     })
 }
 

@@ -3,6 +3,7 @@
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::RequestKind;
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
 use super::RunPair;
 use super::latency::LatencyBand;
@@ -155,16 +156,16 @@ fn growth_within_types(pair: RunPair<'_>, band: LatencyBand<'_>, mix: &[f64]) ->
 }
 
 /// The clause for a latency of all request types, if the slower run would be about as fast with the other run's mix.
-pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Option<String> {
+pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Option<Sentence> {
     let good = pair.good;
     let bad = pair.bad;
     if is_survivorship_bias(pair, band) {
         return Some(
             pair.pick_by_direction(
                 "the successes now include slow requests that used to fail",
-                "slow requests now fail. The remaining successes only look faster",
+                "slow requests now fail, so the remaining successes only look faster",
             )
-            .to_owned(),
+            .into(),
         );
     }
     if good.plan.request_types != bad.plan.request_types {
@@ -184,10 +185,8 @@ pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Opti
         && high > low
         && explained_by_mix >= MIN_EXPLAINED_RATIO * (high - low))
         .then(|| {
-            let success = if band.only_successes { "successful " } else { "" };
-            format!(
-                "the slower request types make up a {} share of {success}requests",
-                pair.pick_by_direction("larger", "smaller")
-            )
+            let success = band.only_successes.then_some("successful");
+            let larger = pair.pick_by_direction("larger", "smaller");
+            sentence!["the slower request types make up a", larger, "share of", success, "requests"]
         })
 }

@@ -34,8 +34,10 @@ mod study;
 mod tally;
 
 use netsplit_scenario::internal::cause::{Cause, Witness};
+use netsplit_scenario::internal::sentence::Sentence;
 
 pub use chain::CauseChain;
+pub(super) use chain::most_common;
 pub use evidence::MAX_SEEDS;
 pub(crate) use profile::focus::FocusedProfiler;
 pub use profile::{Profile, Profiler};
@@ -47,7 +49,7 @@ use tally::CauseTotals;
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Change {
     /// A few short sentences.
-    pub says: String,
+    pub says: Sentence,
     /// Whether the largest effect is an improvement; `None` if no effect is confirmed, or neither direction is better.
     pub is_better: Option<bool>,
     /// The id of the metric or verdict whose effect comes first.
@@ -75,10 +77,20 @@ pub struct Attribution {
     pub is_before: bool,
 }
 
-/// The sentences for a cause in the worse of two runs.
+/// The words for a cause in the worse of two runs.
 struct Clause {
-    text: String,
+    /// One or two sentences, without the last full stop.
+    text: Sentence,
+    /// Further sentences that qualify them.
+    remarks: Sentence,
     cause: Option<(Cause, Vec<Witness>)>,
+}
+
+impl Clause {
+    /// The whole sentences.
+    fn sentences(&self) -> Sentence {
+        [self.text.clone().stop(), self.remarks.clone()].into_iter().collect()
+    }
 }
 
 impl Change {
@@ -88,8 +100,8 @@ impl Change {
     }
 
     /// A single sentence that claims no effect.
-    pub fn neutral(says: &str) -> Self {
-        Self { says: says.to_owned(), ..Self::default() }
+    pub fn neutral(says: impl Into<Sentence>) -> Self {
+        Self { says: says.into().stop(), ..Self::default() }
     }
 }
 

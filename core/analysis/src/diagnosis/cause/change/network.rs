@@ -4,6 +4,7 @@ use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Mechanism, Vacancy};
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
 use super::RunPair;
 use super::tally::CauseGrowth;
@@ -73,23 +74,43 @@ fn is_race(mechanism: Mechanism) -> bool {
 }
 
 /// The reason for more races, if the only change makes the links between the replicas slower or lossier.
-pub(super) fn peer_link_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+pub(super) fn peer_link_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     if !pair.is_single || !is_race(growth.cause.mechanism) {
         return None;
     }
     let good = LinkTotals::between_replicas(&pair.good.plan, &growth.place_name)?;
     let bad = LinkTotals::between_replicas(&pair.bad.plan, &growth.place_name)
         .filter(|bad| bad.count == good.count)?;
-    let phrase = match (bad.latency_secs > good.latency_secs, bad.loss > good.loss) {
-        (true, false) => pair.pick_by_direction(
-            "messages between @'s replicas arrive later",
-            "messages between @'s replicas arrive sooner",
-        ),
-        (false, true) => pair.pick_by_direction(
-            "more packets between @'s replicas get lost",
-            "fewer packets between @'s replicas get lost",
-        ),
+    let between = growth.site(pair.bad).of();
+    Some(match (bad.latency_secs > good.latency_secs, bad.loss > good.loss) {
+        (true, false) => {
+            let later = pair.pick_by_direction("later", "sooner");
+            sentence!["messages between the replicas", between, "arrive", later]
+        }
+        (false, true) => {
+            let more = pair.pick_by_direction("more", "fewer");
+            sentence![more, "packets between the replicas", between, "get lost"]
+        }
         _ => return None,
+    })
+}
+
+/// True if a change has only made the surroundings worse: slower or lossier links, or more errors.
+pub(super) fn is_degraded(before: &Plan, after: &Plan) -> bool {
+    let adversity = |plan: &Plan| {
+        let links = (0..plan.shape.routes.len()).filter_map(|route| LinkTotals::of(plan, route));
+        let (latency, loss) =
+            links.fold((0.0, 0.0), |sum, link| (sum.0 + link.latency_secs, sum.1 + link.loss));
+        let faults = plan.faults.iter().filter(|fault| fault.from < fault.to);
+        let errors = faults.filter_map(|fault| match fault.effect {
+            Some(Effect::Errors(ratio)) => Some(ratio),
+            _ => None,
+        });
+        let rates = plan.settings[0].nodes.iter().map(|node| node.error_rate);
+        [latency, loss, errors.chain(rates).sum::<f64>()]
     };
-    Some(growth.sentence(phrase, &pair.bad.plan.shape))
+    let (old, new) = (adversity(before), adversity(after));
+    before.shape.topology.links == after.shape.topology.links
+        && old.iter().zip(&new).all(|(old, new)| new >= old)
+        && old != new
 }

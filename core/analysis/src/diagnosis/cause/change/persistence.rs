@@ -7,6 +7,7 @@ use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::replication::quorum::Regions;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
 use super::super::conditions::outage_delay;
 use super::super::{Place, words};
@@ -15,38 +16,37 @@ use super::harms::failed_attempts;
 use super::profile::Profile;
 use super::tally::CauseGrowth;
 
-/// The sentences for an improvement and the cause of its harm. `effect` is a clause.
+/// The words for an improvement and the cause of its harm, without the last full stop. `effect` is a clause.
 pub(super) fn describe_improvement(
     pair: RunPair<'_>,
     growth: &CauseGrowth,
-    effect: &str,
-) -> Option<String> {
+    effect: &Sentence,
+) -> Option<Sentence> {
     let mechanism = growth.cause.mechanism;
-    let shape = &pair.bad.plan.shape;
-    let state = words::state(mechanism)?;
+    let at = growth.site(pair.bad);
+    let state = words::state(mechanism, at)?;
     let still_harms =
         pair.good.harms.values().flatten().any(|(part, _)| part.cause == growth.cause);
     if growth.low_amount > 0.0 {
-        let phrase = format!(", but some still do because {state}.");
-        let rest =
-            words::locate(&phrase, growth.cause.place, growth.is_exact && still_harms, shape);
-        return Some(format!("{effect}{rest}"));
+        let at = if still_harms { at } else { at.with_extent(words::Extent::SomeReplicas) };
+        return Some(sentence![
+            effect.clone().stop(),
+            "some still do, because",
+            words::state(mechanism, at)?
+        ]);
     }
-    let phrase = match persists(pair, growth) {
+    let quorums = sentence!["the read and write quorums", at.of()];
+    Some(match persists(pair, growth) {
         Some(true) if mechanism == Mechanism::DisjointQuorums => {
-            ", although the read and write quorums of @ need not overlap.".to_owned()
+            sentence![effect, ", although", quorums, "need not overlap"]
         }
-        Some(true) => format!(", although {state}."),
+        Some(true) => sentence![effect, ", although", state],
         Some(false) if mechanism == Mechanism::DisjointQuorums => {
-            let overlap = growth.sentence("the read and write quorums of @ now overlap", shape);
-            return Some(format!("{overlap} {effect}."));
+            sentence![quorums, "now overlap, so", effect]
         }
-        Some(false) if !still_harms => {
-            format!(". Before, {}.", words::state_in_tense(mechanism, true)?)
-        }
-        _ => format!(". The risk arises when {state}."),
-    };
-    Some(format!("{effect}{}", growth.fill_in_place(&phrase, shape)))
+        Some(false) if !still_harms => sentence![effect.clone().stop(), "before,", state.in_past()],
+        _ => sentence![effect.clone().stop(), "the risk arises when", state],
+    })
 }
 
 /// Whether the better run has the state behind a cause that does no harm there; `None` if that is unknown.

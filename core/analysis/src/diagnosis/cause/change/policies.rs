@@ -4,8 +4,10 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::Jitter;
 use netsplit_machines::traffic::QueueDiscipline;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
+use netsplit_scenario::internal::sentence::{Sentence, sentence, verb};
 
-use super::super::{Place, words};
+use super::super::Place;
+use super::super::words::Site;
 use super::RunPair;
 use super::profile::Profile;
 use super::tally::CauseGrowth;
@@ -17,20 +19,20 @@ const HERD_FACTOR: f64 = 1.2;
 const EXHAUSTED_RATIO: f64 = 0.9;
 
 /// The clause that precedes a cause. With several changes, another setting may have the same effect, so there is none.
-pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     let shape = &pair.bad.plan.shape;
     let on_route = |route: usize| {
         let routes = [*pair.good.routes_to(&shape.topology.routes[route].name).first()?, route];
-        let phrase = match growth.cause.mechanism {
-            Mechanism::Spent(Delay::Work) => hedge_budget_reason(pair, routes),
+        let at = Site::new(shape, Place::Call(route as u16), false);
+        match growth.cause.mechanism {
+            Mechanism::Spent(Delay::Work) => hedge_budget_reason(pair, routes, at),
             Mechanism::Spent(Delay::Backoff | Delay::Queue)
             | Mechanism::TimedOut(Delay::Queue)
             | Mechanism::Failed(Outcome::Rejected | Outcome::Conflict) => {
-                jitter_reason(pair, routes)
+                jitter_reason(pair, routes, at)
             }
             _ => None,
-        };
-        Some(words::sentence(phrase?, Place::Call(route as u16), false, shape))
+        }
     };
     let found = pair.bad.routes_to(&growth.place_name).into_iter().find_map(on_route);
     found.or_else(|| queue_order_reason(pair, growth)).filter(|_| pair.is_single)
@@ -42,7 +44,7 @@ fn extra_attempts(run: &Profile, route: usize) -> f64 {
     attempts / originals - 1.0
 }
 
-fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
+fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2], at: Site<'_>) -> Option<Sentence> {
     let backoff = |run: &Profile, route: usize| run.plan.settings[0].routes[route].retry.backoff;
     let jittered = backoff(pair.good, good);
     let fixed = backoff(pair.bad, bad);
@@ -54,13 +56,17 @@ fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static 
         && fixed.jitter == Jitter::None)
         .then(|| {
             pair.pick_by_direction(
-                "without jitter, retries reach @ in waves",
-                "jitter spreads out the retries to @",
+                sentence!["without jitter, retries reach", at.node(), "in waves"],
+                sentence!["jitter spreads out the retries to", at.node()],
             )
         })
 }
 
-fn hedge_budget_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
+fn hedge_budget_reason(
+    pair: RunPair<'_>,
+    [good, bad]: [usize; 2],
+    at: Site<'_>,
+) -> Option<Sentence> {
     let is_exhausted = |run: &Profile, route: usize| {
         let settings = &run.plan.settings[0].routes[route];
         let hedge =
@@ -68,12 +74,12 @@ fn hedge_budget_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'s
         Some(extra_attempts(run, route) * 1000.0 >= EXHAUSTED_RATIO * f64::from(hedge.budget))
     };
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
-        pair.pick_by_direction("the hedge budget for @ runs out", "the hedge budget for @ suffices")
+        sentence!["the hedge budget for", at.node(), pair.pick_by_direction("runs out", "suffices")]
     })
 }
 
 /// The clause for a changed queue discipline, if the cause is queueing. Any change in retry load is a consequence.
-fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     let order = |run: &Profile| {
         Some(
             run.plan.settings[0].nodes[usize::from(run.plan.shape.node(&growth.place_name)?)]
@@ -83,16 +89,16 @@ fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String>
     };
     let good = order(pair.good)?;
     let bad = order(pair.bad)?;
-    let phrase = match pair.pick_by_direction(bad, good) {
-        QueueDiscipline::Fifo => "@ serves the oldest queued request first",
-        QueueDiscipline::Lifo => "@ serves the newest queued request first",
-        QueueDiscipline::Adaptive => "@ serves a standing queue newest first",
-        QueueDiscipline::Priority => "@ lets requests of higher priority overtake",
-        QueueDiscipline::Shares => "@ shares its threads between priorities",
+    let (verb, rest) = match pair.pick_by_direction(bad, good) {
+        QueueDiscipline::Fifo => (verb("serves", "served"), "the oldest queued request first"),
+        QueueDiscipline::Lifo => (verb("serves", "served"), "the newest queued request first"),
+        QueueDiscipline::Adaptive => (verb("serves", "served"), "a standing queue newest first"),
+        QueueDiscipline::Priority => (verb("lets", "let"), "requests of higher priority overtake"),
+        QueueDiscipline::Shares => (verb("shares", "shared"), "its threads between priorities"),
     };
     let is_queueing = matches!(
         growth.cause.mechanism,
         Mechanism::Spent(Delay::Queue) | Mechanism::TimedOut(Delay::Queue)
     );
-    (is_queueing && good != bad).then(|| growth.sentence(phrase, &pair.bad.plan.shape))
+    (is_queueing && good != bad).then(|| sentence![growth.site(pair.bad).node(), verb, rest])
 }

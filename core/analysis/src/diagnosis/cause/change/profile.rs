@@ -63,6 +63,8 @@ pub struct Profile {
     pub(super) traces: Vec<Trace>,
     /// The parts of each harm, each with the place where the harm shows.
     pub(in crate::diagnosis::cause) harms: SortedMap<Harm, Vec<(Part, Place)>>,
+    /// Like `harms`, for the topics that SLOs name.
+    topic_harms: SortedMap<(Harm, String), Vec<(Part, Place)>>,
     /// The harms whose parts are a weighted sample.
     pub(super) sampled_harms: Vec<Harm>,
     /// By id of a failed verdict: the harm that a request of its counterexample suffers.
@@ -105,6 +107,8 @@ pub struct Profiler {
     latencies: Vec<MeasuredRequest>,
     /// Each harm with all its parts, and with the sample to trace.
     harms: Vec<(Harm, Vec<Part>, Vec<Part>)>,
+    /// The sample to trace of each harm to a topic that an SLO names.
+    topic_harms: Vec<((Harm, String), Vec<Part>)>,
     /// The ids of the metrics and verdicts whose causes are followed to their roots.
     subjects: Vec<String>,
     simulation: Simulation,
@@ -145,6 +149,8 @@ impl Profiler {
             followed.extend(untraced_witnesses(&known));
             harms.push((harm, parts, known));
         }
+        let topic_harms = topic_harms(&facts);
+        followed.extend(topic_harms.iter().flat_map(|(_, sample)| untraced_witnesses(sample)));
         let goals = plan.goals.iter().map(|(_, Slo::Metric { id, .. } | Slo::Verdict(id))| &**id);
         let verdicts = summary.verdicts.iter().map(|verdict| &*verdict.id);
         let metrics = harms.iter().filter_map(|(harm, ..)| harm.metric()).chain(["p50", "p99"]);
@@ -168,6 +174,7 @@ impl Profiler {
             sampled_requests: samples,
             subjects,
             harms,
+            topic_harms,
         }
     }
 
@@ -247,6 +254,9 @@ impl Profiler {
                 .iter()
                 .map(|(harm, _, sample)| (*harm, traced_run.attribute(*harm, sample)))
                 .collect(),
+            topic_harms: (self.topic_harms.iter())
+                .map(|(key, sample)| (key.clone(), traced_run.attribute(key.0, sample)))
+                .collect(),
             sampled_harms: sampled_harms.map(|(harm, ..)| *harm).collect(),
             harm_by_verdict: violations,
             latencies: self.latencies,
@@ -271,6 +281,19 @@ impl Profiler {
         }
         profile
     }
+}
+
+/// A sample of the parts of each harm to a topic that an SLO names.
+fn topic_harms(facts: &EvaluationContext<'_>) -> Vec<((Harm, String), Vec<Part>)> {
+    let mut harms = Vec::new();
+    for (_, Slo::Metric { id, .. } | Slo::Verdict(id)) in &facts.plan.goals {
+        let (_, Some(topic)) = split_metric_id(id) else { continue };
+        for harm in focus::harms_of(id).into_iter().filter(|harm| harm.is_per_topic()) {
+            let sample = sample_parts(&harm.parts_of_topic(facts, topic), MAX_WITNESSES);
+            harms.push(((harm, topic.to_owned()), sample));
+        }
+    }
+    harms
 }
 
 /// The parts whose mechanism is known, and a weighted sample of at most `max` others.
@@ -442,11 +465,35 @@ impl Profile {
         Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied()).or_else(behind)
     }
 
-    /// The parts of a harm to requests of one type, or to all.
-    fn parts_of(&self, harm: Harm, kind: Option<&str>) -> impl Iterator<Item = &Part> {
-        self.parts(harm).filter(move |part| {
+    /// The parts of a harm to one request type or topic, or to all. Each comes with the place where the harm shows.
+    pub(super) fn located_parts(
+        &self,
+        harm: Harm,
+        scope: Option<&str>,
+    ) -> impl Iterator<Item = &(Part, Place)> {
+        let (parts, kind) = match scope {
+            Some(topic) if harm.is_per_topic() => {
+                (self.topic_harms.get(&(harm, topic.to_owned())), None)
+            }
+            kind => (self.harms.get(&harm), kind),
+        };
+        parts.into_iter().flatten().filter(move |(part, _)| {
             part.witness.request.is_none_or(|request| self.has_request_type(request, kind))
         })
+    }
+
+    fn parts_of(&self, harm: Harm, scope: Option<&str>) -> impl Iterator<Item = &Part> {
+        self.located_parts(harm, scope).map(|(part, _)| part)
+    }
+
+    /// The place where a cause does most of its harm, such as the route to a subscriber.
+    pub(super) fn origin_of(
+        &self,
+        (harm, scope): (Harm, Option<&str>),
+        cause: Cause,
+    ) -> Option<Place> {
+        let parts = self.located_parts(harm, scope).filter(|(part, _)| part.cause == cause);
+        Some(super::most_common(parts.map(|(_, origin)| *origin))?.0)
     }
 
     pub(super) fn totals_by_cause(&self, harm: Harm, kind: Option<&str>) -> CauseTotals {
@@ -462,13 +509,12 @@ impl Profile {
 
     /// True if a request has this type, or none is given.
     pub(super) fn has_request_type(&self, request: u32, kind: Option<&str>) -> bool {
-        let index = self
-            .request_kinds
-            .get(request as usize)
-            .and_then(|kind| usize::from(kind.0).checked_sub(1));
-        kind.is_none()
-            || kind
-                == index.and_then(|index| self.plan.request_types.get(index)).map(String::as_str)
+        kind.is_none() || kind == self.request_type(request)
+    }
+
+    pub(super) fn request_type(&self, request: u32) -> Option<&str> {
+        let index = usize::from(self.request_kinds.get(request as usize)?.0).checked_sub(1)?;
+        self.plan.request_types.get(index).map(String::as_str)
     }
 
     pub(super) fn metric_value(&self, id: &str) -> Option<f64> {

@@ -3,6 +3,7 @@
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
+use netsplit_scenario::internal::sentence::{HAS, Sentence, sentence};
 
 use super::super::{Place, words};
 use super::profile::Profile;
@@ -21,15 +22,15 @@ const SPIKE_FACTOR: f64 = 10.0;
 /// Steady random arrivals do not exceed their mean by this many standard deviations.
 const SPIKE_DEVIATIONS: f64 = 6.0;
 
-/// Puts the reason behind a cause before its sentences. For a queue, that is the factor of its utilisation that has changed most.
+/// Puts the reason behind a cause before its clause. For a queue, that is the factor of its utilisation that has changed most.
 ///
 /// `clause` states the effect with its cause, and `effect` without.
 pub(super) fn with_reason(
     pair: RunPair<'_>,
     growth: &CauseGrowth,
-    effect: &str,
-    clause: String,
-) -> String {
+    effect: &Sentence,
+    clause: Sentence,
+) -> Sentence {
     let is_queue = growth.cause.mechanism.is_queueing();
     if pair.wording == Wording::Cause {
         return clause;
@@ -44,14 +45,20 @@ pub(super) fn with_reason(
         .or_else(|| super::network::peer_link_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
-        Some(reason) if pair.wording == Wording::Reason => format!("{reason} {effect}"),
-        Some(reason) => format!("{reason} {clause}"),
+        Some(reason)
+            if pair.wording == Wording::Reason
+                || clause == *effect
+                || clause.sentence_count() > 0 =>
+        {
+            sentence![reason, ", so", effect]
+        }
+        Some(reason) => sentence![reason.stop(), clause],
         None => clause,
     }
 }
 
 /// A shorter queue rejects more requests, and a longer one makes them wait. Any change of load from retries follows from that.
-fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
+fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<Sentence> {
     let limit = |run: &Profile| {
         let node = usize::from(run.plan.shape.node(&queue.place_name)?);
         Some(run.plan.settings[0].nodes[node].pool.queue.unwrap_or(u32::MAX))
@@ -67,10 +74,10 @@ fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> 
         && rejects == (bad < good)
         && shorter_queue_run.routes_to(&queue.place_name).iter().any(has_rejections);
     let size = if pair.pick_by_direction(bad < good, good < bad) { "fewer" } else { "more" };
-    applies.then(|| queue.sentence(&format!("@ can queue {size} requests"), &pair.bad.plan.shape))
+    applies.then(|| sentence![queue.site(pair.bad).node(), "can queue", size, "requests"])
 }
 
-fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
+fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<Sentence> {
     let good = pair.good;
     let bad = pair.bad;
     let shape = &pair.bad.plan.shape;
@@ -113,21 +120,26 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     let is_spike = peak(bad) > SPIKE_FACTOR * all_high
         || peak(bad) > all_high + SPIKE_DEVIATIONS * noise
             && all_high < MIN_BURST_FACTOR * first_high;
-    let bursts =
-        format!("attempts reach @ in {} bursts", pair.pick_by_direction("larger", "smaller"));
-    let phrase = match if is_capacity { Some(2) } else { largest } {
+    let node = queue.site(bad).node();
+    let bursts = sentence![
+        "attempts reach",
+        node,
+        "in",
+        pair.pick_by_direction("larger", "smaller"),
+        "bursts"
+    ];
+    Some(match if is_capacity { Some(2) } else { largest } {
         Some(0) => return thread_holder_clause(pair, queue, &long.largest_growth_since(short)?),
         Some(1) if is_spike && peak(bad) > peak(good) => bursts,
-        Some(1) => format!("the load on @ {}", pair.pick_by_direction("rises", "falls")),
-        Some(_) => format!("there are {} threads at @", pair.pick_by_direction("fewer", "more")),
+        Some(1) => sentence!["the load on", node, pair.pick_by_direction("rises", "falls")],
+        Some(_) => sentence![node, HAS, pair.pick_by_direction("fewer", "more"), "threads"],
         // Retries are also an effect of saturation, so any other cause comes first.
         None if all_high / all_low > load_ratio * MIN_FACTORS[1] => {
-            format!("retries add {} load to @", pair.pick_by_direction("more", "less"))
+            sentence!["retries add", pair.pick_by_direction("more", "less"), "load to", node]
         }
         None if peak(bad) > peak(good) * MIN_BURST_FACTOR => bursts,
         None => return None,
-    };
-    Some(queue.sentence(&phrase, shape))
+    })
 }
 
 /// The clause for the activity that holds a node's threads for longer.
@@ -135,38 +147,38 @@ fn thread_holder_clause(
     pair: RunPair<'_>,
     queue: &CauseGrowth,
     holder: &CauseGrowth,
-) -> Option<String> {
+) -> Option<Sentence> {
     let shape = &pair.bad.plan.shape;
     let longer = pair.pick_by_direction("longer", "less time");
     let is_own_call = matches!(holder.cause.place, Place::Call(route)
         if shape.routes[usize::from(route)].from == queue.cause.place.node(shape));
+    let threads = sentence!["the threads of", queue.site(pair.bad).process()];
+    let at = holder.site(pair.bad);
     let activity = match holder.cause.mechanism {
         Mechanism::Spent(Delay::Network) if is_own_call => {
-            return Some(format!(
-                "{} hold {} for {longer}.",
-                holder.fill_in_place("Network round trips to @", shape),
-                queue.fill_in_place("the threads of #", shape)
-            ));
+            return Some(sentence![
+                "network round trips to",
+                at.node(),
+                "hold",
+                threads,
+                "for",
+                longer
+            ]);
         }
         Mechanism::Spent(Delay::Work) if holder.place_name == queue.place_name => {
             if let Some(name) = moved_request_type(pair, &queue.place_name) {
                 let now = pair.pick_by_direction("now", "no longer");
-                let threads = queue.fill_in_place("the threads of @", shape);
-                let requests = words::of_request_type("requests", name);
-                return Some(format!("Slow {requests} {now} occupy {threads}."));
+                let requests = Sentence::of_request_type("requests", Some(name));
+                return Some(sentence!["slow", requests, now, "occupy the threads of", at.node()]);
             }
-            "on the average request".to_owned()
+            "on the average request".into()
         }
-        Mechanism::Spent(Delay::Retransmission) => "waiting for lost packets".to_owned(),
-        Mechanism::Spent(Delay::Work | Delay::Queue) => "waiting for @".to_owned(),
-        Mechanism::Spent(delay) => words::activity(delay),
+        Mechanism::Spent(Delay::Retransmission) => "waiting for lost packets".into(),
+        Mechanism::Spent(Delay::Work | Delay::Queue) => sentence!["waiting for", at.node()],
+        Mechanism::Spent(delay) => words::activity(delay, at),
         _ => return None,
     };
-    Some(format!(
-        "{} spend {longer} {}.",
-        queue.fill_in_place("The threads of #", shape),
-        holder.fill_in_place(&activity, shape)
-    ))
+    Some(sentence![threads, "spend", longer, activity])
 }
 
 /// Finds a request type that reaches `node` only in the worse run, where it holds a thread for more than twice the average time.
@@ -184,7 +196,7 @@ fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) ->
 }
 
 /// The reason for a queue at a lock, if the only change is a longer partition and more transactions stall on it.
-fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
+fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<Sentence> {
     let duration = |run: &Profile| -> f64 {
         let partitions = run.plan.faults.iter().filter(|fault| fault.effect == Some(Effect::Cut));
         partitions.map(|fault| fault.to.since(fault.from).as_secs()).sum()
@@ -197,10 +209,6 @@ fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
         && matches!(growth.cause.mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock))
         && duration(pair.bad) > duration(pair.good)
         && stalled(pair.bad) > stalled(pair.good);
-    applies.then(|| {
-        format!(
-            "{} transactions stall on a network partition.",
-            pair.pick_by_direction("More", "Fewer")
-        )
-    })
+    let more = pair.pick_by_direction("more", "fewer");
+    applies.then(|| sentence![more, "transactions stall on a network partition"])
 }

@@ -2,10 +2,10 @@
 
 use netsplit_base::internal::split_metric_id;
 use netsplit_scenario::internal::Declaration;
-use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::internal::cause::{Family, Harm, is_latency};
+use netsplit_scenario::internal::sentence::{Names, Sentence, sentence};
 
-use super::clauses::{cause_clause, describe_effect, representative_runs};
+use super::clauses::{cause_clause, describe_effect, representative_runs, subject_phrase};
 use super::draft::{Connective, Draft, Statement};
 use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
@@ -19,8 +19,8 @@ const MIN_COMPANION_SIZE: f64 = 1.5;
 /// Two effects on one metric are tied if the smaller has at least this fraction of the larger's size.
 const MIN_TIE_RATIO: f64 = 0.9;
 
-pub(super) const TRUNCATED: &str = "A run was truncated, so the comparison is inconclusive.";
-const NOTHING_CHANGES: &str = "Nothing changes: every result is the same as before.";
+pub(super) const TRUNCATED: &str = "a run was truncated, so the comparison is inconclusive";
+const NOTHING_CHANGES: &str = "nothing changes: every result is the same as before";
 
 /// The effects that are worth reporting.
 pub(super) struct Selection<'a> {
@@ -67,7 +67,7 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     }
     for index in 0..seeds {
         if study.results(BEFORE, index)?.metrics != study.results(AFTER, index)?.metrics {
-            return Ok(Change::neutral("Nothing changes noticeably."));
+            return Ok(Change::neutral("nothing changes noticeably"));
         }
     }
     Ok(same_numbers(study))
@@ -78,7 +78,7 @@ pub(super) fn same_numbers(study: &ChangeStudy) -> Change {
     Change::neutral(if study.has_same_slos() {
         NOTHING_CHANGES
     } else {
-        "The SLOs have changed, but every number is the same as before."
+        "the SLOs have changed, but every number is the same as before"
     })
 }
 
@@ -116,7 +116,7 @@ fn describe(
     let by_chance =
         violation.or(doubtful.first()).and_then(|effect| seed_dependent_verdict(study, effect));
     if confirmed.is_empty() {
-        return Ok(Change::neutral(&by_chance.unwrap_or_else(|| {
+        return Ok(Change::neutral(by_chance.unwrap_or_else(|| {
             inconclusive_sentence(effects, study.displayed_seed_count, seeds)
         })));
     }
@@ -130,7 +130,9 @@ fn describe(
     if let Some(effect) = companion {
         statements.push(Statement::new(study, effect, Connective::None)?);
     } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
-        statements[0].suffix += " Availability and median latency barely change.";
+        statements[0]
+            .suffix
+            .push(&sentence!["availability and median latency barely change"].stop());
     }
     let by_chance = by_chance
         .filter(|_| violation.is_some() || !lead.subject.is_verdict() && trade_off.is_none());
@@ -208,7 +210,7 @@ fn is_same_symptom(lead: &Effect<'_>, effect: &Effect<'_>) -> bool {
 }
 
 /// The sentence used when no effect is confirmed on `seeds` seeds. If several are displayed, it names the largest effect that their table marks.
-fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize) -> String {
+fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize) -> Sentence {
     let judged = if displayed > 1 { displayed } else { seeds };
     let Some(effect) = effects.iter().find(|effect| {
         (displayed > 1 || effect.is_seen || !effect.subject.is_minor())
@@ -216,17 +218,18 @@ fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize)
             && effect.is_significant_over(judged)
     }) else {
         return format!(
-            "No clear effect: over {judged} seeds, the differences are small or within chance."
-        );
+            "no clear effect: over {judged} seeds, the differences are small or within chance"
+        )
+        .into();
     };
-    let statement = describe_effect(effect);
-    if displayed == 1 {
-        format!("{statement} on this seed, which may be chance.")
+    let doubt = if displayed == 1 {
+        "on this seed, which may be chance".to_owned()
     } else if effect.is_significant() {
-        format!("{statement} over {displayed} seeds, but the evidence is too weak to name a cause.")
+        format!("over {displayed} seeds, but the evidence is too weak to name a cause")
     } else {
-        format!("{statement} over {displayed} seeds, but {seeds} seeds do not confirm it.")
-    }
+        format!("over {displayed} seeds, but {seeds} seeds do not confirm it")
+    };
+    sentence![describe_effect(effect), doubt]
 }
 
 /// The index of the largest effect that a step asks about, if it opposes the effect at `lead` or is nearly the same for another request type; otherwise `lead`.
@@ -352,33 +355,27 @@ pub(super) fn is_trade_off(
 }
 
 /// The sentence for a verdict that differs without a confirmed effect.
-pub(super) fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<String> {
-    let Subject::Verdict { name, .. } = effect.subject else {
+pub(super) fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<Sentence> {
+    if !effect.subject.is_verdict() {
         return None;
-    };
+    }
     let [before, after] =
         [0, 1].map(|side| effect.samples.iter().filter(|(_, values)| values[side] > 0.0).count());
     let was_checked = |(index, _): &(usize, [f64; 2])| {
         study.results(BEFORE, *index).is_ok_and(|run| effect.subject.value(run).is_some())
     };
-    if !effect.samples.iter().any(was_checked) {
-        return Some(format!(
-            "\u{201c}{name}\u{201d} fails on {after} of {} seeds, and had no result before.",
-            effect.samples.len()
-        ));
-    }
-    let counts =
-        format!("fails on {after} of {} seeds, against {before} before", effect.samples.len());
-    Some(match (study.displayed_seed_count, effect.has_risen()) {
-        (1, true) => {
-            format!("\u{201c}{name}\u{201d} fails in this run, which may be chance: it {counts}.")
+    let fails = format!("fails on {after} of {} seeds", effect.samples.len());
+    let counts = format!("{fails}, against {before} before");
+    let result = match (study.displayed_seed_count, effect.has_risen()) {
+        _ if !effect.samples.iter().any(was_checked) => {
+            format!("{fails}, and had no result before")
         }
-        (1, false) => {
-            format!("\u{201c}{name}\u{201d} passes in this run, which may be chance: it {counts}.")
-        }
-        _ if effect.is_significant() => format!("\u{201c}{name}\u{201d} {counts}."),
-        _ => format!("\u{201c}{name}\u{201d} {counts}, which may be chance."),
-    })
+        (1, true) => format!("fails in this run, which may be chance: it {counts}"),
+        (1, false) => format!("passes in this run, which may be chance: it {counts}"),
+        _ if effect.is_significant() => counts,
+        _ => format!("{counts}, which may be chance"),
+    };
+    Some(sentence![subject_phrase(effect), result].stop())
 }
 
 /// The influence of each differing setting, on this many seeds.
@@ -406,7 +403,7 @@ fn setting_influences(
 fn responsible_settings(
     study: &ChangeStudy,
     effect: &Effect<'_>,
-) -> Result<(Vec<String>, String), RequiredRun> {
+) -> Result<(Vec<String>, Sentence), RequiredRun> {
     use SettingInfluence::{Dispensable, Needed, Unknown};
     let mut by_setting =
         setting_influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
@@ -426,15 +423,12 @@ fn responsible_settings(
         .zip(&by_setting)
         .filter(|(_, influence)| **influence == reported_influence);
     let paths: Vec<_> = paths.map(|((path, _), _)| path.clone()).collect();
-    let topology = &study.shown_run(1).plan.shape.topology;
-    let label = |path: &String| {
-        PartSlider::parse(path).map_or_else(|| path.clone(), |slider| slider.label(topology))
-    };
-    let labels: Vec<_> = paths.iter().map(label).collect();
+    let names = Names(&study.shown_run(1).plan.shape.topology);
+    let settings: Vec<_> = paths.iter().map(|path| names.setting(path)).collect();
     let words = match paths.len() {
-        _ if reported_influence == Dispensable => " Either of the two changes suffices.".to_owned(),
-        1 | 2 => format!(" This is due to {}.", labels.join(" and ")),
-        _ => String::new(),
+        _ if reported_influence == Dispensable => "either of the two changes suffices".into(),
+        1 | 2 => sentence!["this is due to", Sentence::list(&settings, "and")],
+        _ => Sentence::default(),
     };
-    Ok((paths, words))
+    Ok((paths, words.stop()))
 }

@@ -1,12 +1,16 @@
 //! The statement of a screen: one effect and its cause, in the fullest wording that fits.
 
+use netsplit_base::internal::split_metric_id;
+use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::Declaration;
-use netsplit_scenario::internal::cause::Harm;
+use netsplit_scenario::internal::cause::{Harm, Mechanism, is_latency};
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
-use super::clauses::{attribution, cause_clause, describe_effect};
+use super::clauses::{attribution, cause_clause, describe_direction, describe_effect};
 use super::evidence::{self, Effect, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
-use super::sentence::{self, TRUNCATED};
+use super::network::is_degraded;
+use super::sentence::{self as selection, TRUNCATED};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Wording};
 
@@ -26,8 +30,8 @@ pub fn fits_statement(text: &str) -> bool {
 }
 
 /// The first wording that fits a statement. A label can have any length, so `fallback` must contain none.
-pub fn first_that_fits(wordings: &[String], fallback: &str) -> String {
-    wordings.iter().find(|text| fits_statement(text)).map_or(fallback, String::as_str).to_owned()
+pub fn first_that_fits(wordings: &[Sentence], fallback: Sentence) -> Sentence {
+    wordings.iter().find(|text| fits_statement(&text.to_string())).cloned().unwrap_or(fallback)
 }
 
 /// The statement, or the next run that it needs.
@@ -35,7 +39,7 @@ pub(super) fn state(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     // A step may ask about the lesser side of a trade-off.
     let is_step = study.taught_cause.is_some() || !study.topics.is_empty();
     let is_in_doubt = if is_step { evidence::needs_more_seeds } else { needs_more_seeds };
-    match sentence::measure_effects(study, is_in_doubt)? {
+    match selection::measure_effects(study, is_in_doubt)? {
         Some((effects, _)) => describe(study, &effects),
         None => Ok(Change::neutral(TRUNCATED)),
     }
@@ -77,8 +81,8 @@ fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
     };
     let is_open_price = |effect: &Effect<'_>| {
         let opposes =
-            |other: &Effect<'_>| other.is_confirmed && sentence::is_trade_off(other, effect, &[]);
-        is_watched(effect)
+            |other: &Effect<'_>| other.is_confirmed && selection::is_trade_off(other, effect, &[]);
+        is_price(effect)
             && !effect.is_confirmed
             && effect.is_unanimous()
             && effects.iter().any(opposes)
@@ -100,7 +104,7 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
     if !confirmed.iter().any(|effect| is_prominent(effect) || !has_moved) {
         return describe_unconfirmed(study, effects);
     }
-    let selection = sentence::select_effects(study, &mut confirmed)?;
+    let selection = selection::select_effects(study, &mut confirmed)?;
     let mut stated = None;
     let mut causes = Vec::new();
     for effect in
@@ -120,7 +124,7 @@ fn describe(study: &ChangeStudy, effects: &[Effect<'_>]) -> Result<Change, Requi
         causes.extend(cause);
     }
     let stated = displayed_equivalent(study, &confirmed, stated.unwrap_or(selection.lead))?;
-    let (stated, opposed) = match opposed_effect(study, &confirmed, stated) {
+    let (stated, opposed) = match opposed_effect(study, &confirmed, stated)? {
         Some(other) if is_about_correctness(other) && !is_about_correctness(stated) => {
             (other, Some(stated))
         }
@@ -151,23 +155,45 @@ fn is_about_correctness(effect: &Effect<'_>) -> bool {
         || effect.subject.counts_violations()
 }
 
-/// True for a result that the reader watches: a displayed number, or one that an SLO limits.
-fn is_watched(effect: &Effect<'_>) -> bool {
-    effect.is_seen || effect.has_slo
+/// True for a result that can be a price: a displayed number, one that an SLO limits, or another major one.
+fn is_price(effect: &Effect<'_>) -> bool {
+    effect.is_seen || effect.has_slo || !effect.subject.is_minor()
 }
 
-/// The largest watched result that clearly moves against `stated`: the price of a gain, or the gain that a harm buys.
+/// The largest result that clearly moves against `stated`: the price of a gain, or the gain that a harm buys.
 fn opposed_effect<'a>(
     study: &ChangeStudy,
     confirmed: &[&'a Effect<'a>],
     stated: &Effect<'a>,
-) -> Option<&'a Effect<'a>> {
-    let mut opposed = confirmed.iter().copied().filter(|effect| {
-        is_watched(effect)
-            && sentence::is_trade_off(stated, effect, confirmed)
+) -> Result<Option<&'a Effect<'a>>, RequiredRun> {
+    let hides_latency = stated.is_worse()
+        && Harm::of(split_metric_id(stated.subject.id()).0) == Some(Harm::Failures)
+        && !sheds_load(study, stated)?;
+    let mut opposed: Vec<_> = confirmed.to_vec();
+    opposed.retain(|effect| {
+        // The gain that a harm buys matters only if the reader watches it.
+        (effect.is_seen || effect.has_slo || effect.is_worse() && is_price(effect))
+            && selection::is_trade_off(stated, effect, confirmed)
             && metric_of(study, effect) != metric_of(study, stated)
+            && !(hides_latency && is_latency(split_metric_id(effect.subject.id()).0))
     });
-    opposed.clone().find(|effect| !effect.subject.is_verdict()).or_else(|| opposed.next())
+    let metrics = opposed.iter().rev().filter(|effect| !effect.subject.is_verdict());
+    let largest =
+        metrics.max_by(|left, right| left.intrinsic_size().total_cmp(&right.intrinsic_size()));
+    Ok(largest.or(opposed.first()).copied())
+}
+
+/// True if the failures of an effect are those of a policy that turns some requests away to serve the others.
+fn sheds_load(study: &ChangeStudy, failures: &Effect<'_>) -> Result<bool, RequiredRun> {
+    use Outcome::{BreakerOpen, BulkheadFull, Rejected, TooManyRequests};
+    let cause = cause_clause(study, failures, Wording::Cause)?.and_then(|clause| clause.cause);
+    Ok(cause.is_some_and(|(cause, _)| {
+        matches!(
+            cause.mechanism,
+            Mechanism::Shed
+                | Mechanism::Failed(Rejected | TooManyRequests | BulkheadFull | BreakerOpen)
+        )
+    }))
 }
 
 /// The metric of an effect, or the metric that counts a verdict's violations.
@@ -218,38 +244,46 @@ fn word(
     study: &ChangeStudy,
     effect: &Effect<'_>,
     opposed: Option<&Effect<'_>>,
-) -> Result<(String, Option<Attribution>), RequiredRun> {
+) -> Result<(Sentence, Option<Attribution>), RequiredRun> {
     // The page may end the statement of a harm with a button.
     let button = if effect.is_worse() { " Show me" } else { "" };
-    let price =
-        opposed.map_or_else(String::new, |other| format!(" But {}.", describe_direction(other)));
+    let is_harmful = is_degraded(&study.shown_run(0).plan, &study.shown_run(1).plan);
+    let unexplained = |gain: &Effect<'_>| {
+        (is_harmful && gain.is_better() == Some(true))
+            .then_some(", which this run does not explain")
+    };
+    let mut prices = Vec::new();
+    if let Some(other) = opposed {
+        if unexplained(other).is_some() {
+            let reason = cause_clause(study, other, Wording::Cause)?.map(|clause| clause.text);
+            prices.extend(reason.filter(|text| text.sentence_count() == 0));
+        }
+        prices.push(sentence![describe_direction(other), unexplained(other)]);
+    }
+    let with_prices = |text: &Sentence| -> Vec<Sentence> {
+        let text = match text.sentence_count() {
+            _ if prices.is_empty() => return vec![text.clone().stop()],
+            0 => sentence![text.clone().stop(), "but"],
+            _ => sentence![text, ", but"],
+        };
+        prices.iter().map(|price| sentence![text, price].stop()).collect()
+    };
     for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
-        let clause = cause_clause(study, effect, wording)?;
-        if let Some(clause) =
-            clause.filter(|clause| fits_statement(&[&clause.text, &price, button].concat()))
-        {
-            let cause = attribution(effect, &clause);
-            return Ok((clause.text + &price, cause));
+        let Some(clause) = cause_clause(study, effect, wording)? else { continue };
+        let fits = |text: &Sentence| {
+            text.sentence_count() <= 2 && fits_statement(&format!("{text}{button}"))
+        };
+        if let Some(text) = with_prices(&clause.text).into_iter().find(fits) {
+            return Ok((text, attribution(effect, &clause)));
         }
     }
-    let fallback = if effect.has_risen() { "This number rises." } else { "This number falls." };
-    let fallback =
-        if opposed.is_some() { "One number gets better, and the other worse." } else { fallback };
-    Ok((first_that_fits(&[format!("{}.{price}", describe_effect(effect))], fallback), None))
-}
-
-/// States an effect without its values, which the screen shows beside the statement.
-fn describe_direction(effect: &Effect<'_>) -> String {
-    match effect.subject {
-        Subject::Verdict { .. } => describe_effect(effect),
-        Subject::Metric(metric) => {
-            format!(
-                "\u{201c}{}\u{201d} {}",
-                metric.name,
-                if effect.has_risen() { "rises" } else { "falls" }
-            )
-        }
-    }
+    let fallback = match opposed {
+        Some(_) => "one number gets better, and the other worse",
+        None if effect.has_risen() => "this number rises",
+        None => "this number falls",
+    };
+    let plain = with_prices(&sentence![describe_effect(effect), unexplained(effect)]);
+    Ok((first_that_fits(&plain, sentence![fallback].stop()), None))
 }
 
 /// The statement if no effect is confirmed. It speaks of the displayed number or the check that has moved all the same.
@@ -257,28 +291,27 @@ fn describe_unconfirmed(
     study: &ChangeStudy,
     effects: &[Effect<'_>],
 ) -> Result<Change, RequiredRun> {
-    const MAY_BE_CHANCE: &str = "The differences in this run may be chance.";
+    const MAY_BE_CHANCE: &str = "the differences in this run may be chance";
     let moved = effects.iter().find(|effect| effect.is_seen || effect.subject.is_verdict());
     if let Some(effect) = moved {
         let text = match effect.subject {
-            Subject::Verdict { .. } => sentence::seed_dependent_verdict(study, effect),
-            Subject::Metric(metric) => Some(format!(
-                "\u{201c}{}\u{201d} {} in this run, which may be chance: other seeds do not confirm it.",
-                metric.name,
-                if effect.has_risen() { "rises" } else { "falls" }
-            )),
+            Subject::Verdict { .. } => selection::seed_dependent_verdict(study, effect),
+            Subject::Metric(_) => {
+                let doubt = "in this run, which may be chance: other seeds do not confirm it";
+                Some(sentence![describe_direction(effect), doubt].stop())
+            }
         };
-        return Ok(Change::neutral(&first_that_fits(text.as_slice(), MAY_BE_CHANCE)));
+        return Ok(Change::neutral(first_that_fits(text.as_slice(), MAY_BE_CHANCE.into())));
     }
     let before = study.results(BEFORE, 0)?;
     let after = study.results(AFTER, 0)?;
     if before.metrics == after.metrics {
-        return Ok(sentence::same_numbers(study));
+        return Ok(selection::same_numbers(study));
     }
     let is_measured_once = |id: &String| before.value(id).is_some() != after.value(id).is_some();
     Ok(Change::neutral(if study.focus.iter().any(is_measured_once) {
-        "Only one of the two runs measures all these numbers, so they cannot be compared."
+        "only one of the two runs measures all these numbers, so they cannot be compared"
     } else {
-        "Nothing changes noticeably in these numbers."
+        "nothing changes noticeably in these numbers"
     }))
 }

@@ -197,17 +197,6 @@ impl ChangeStudy {
         }
     }
 
-    /// The node labels of both designs.
-    pub(super) fn labels(&self) -> Vec<&str> {
-        let mut labels = Vec::new();
-        for runs in &self.designs[..2] {
-            for node in &runs.first_run.plan.shape.topology.nodes {
-                labels.push(node.label.as_str());
-            }
-        }
-        labels
-    }
-
     /// All but the first pair of runs share their seed.
     fn seed(&self, design: DesignId, index: usize) -> u32 {
         let side = usize::from(design != BEFORE || index > 0);

@@ -5,8 +5,9 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Part};
 
+use super::super::Place;
 use super::super::critical_path::Segment;
-use super::super::{Place, words};
+use super::super::words::Site;
 use super::profile::Profile;
 
 /// A process is named if it accounts for at least this fraction of its node's amount.
@@ -42,19 +43,16 @@ impl CauseGrowth {
         self
     }
 
-    /// Inserts the place into a phrase about the cause's state, with the replicas that are in that state in `run`.
-    pub(super) fn locate_in(&self, phrase: &str, run: &Profile) -> String {
+    /// The place of the cause, with the replicas that are in its state in `run`.
+    pub(super) fn site_in<'a>(&self, run: &'a Profile) -> Site<'a> {
         let parts = run.harms.values().flatten().filter(|(part, _)| part.cause == self.cause);
         let witnesses: Vec<_> = parts.map(|(part, _)| part.witness).collect();
-        run.locate(phrase, (self.cause, self.is_exact), &witnesses)
+        run.site((self.cause, self.is_exact), &witnesses).implying_only_store()
     }
 
-    pub(super) fn fill_in_place(&self, phrase: &str, shape: &Shape) -> String {
-        words::locate(phrase, self.cause.place, self.is_exact, shape)
-    }
-
-    pub(super) fn sentence(&self, phrase: &str, shape: &Shape) -> String {
-        words::sentence(phrase, self.cause.place, self.is_exact, shape)
+    /// The place of the cause.
+    pub(super) fn site<'a>(&self, run: &'a Profile) -> Site<'a> {
+        Site::new(&run.plan.shape, self.cause.place, self.is_exact).implying_only_store()
     }
 }
 

@@ -38,7 +38,7 @@ pub(in crate::diagnosis::fix) fn blame(
         Trials::truly_meets(target, [&failing, &after]).then(|| {
             format!(
                 "Without the `{key}` of {owner}, {}.",
-                target.check.result_clause(&after.runs[0])
+                target.check.result_clause(&after.runs[0]).clause()
             )
         })
     })

@@ -7,16 +7,35 @@ use netsplit_engine::plan::Plan;
 use netsplit_machines::events::EventChange;
 
 use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
-use super::longest_backlog;
-use crate::cause::{Cause, Mechanism, Part};
+use super::{longest_backlog, topics};
+use crate::cause::{Cause, Harm, Mechanism, Part};
 use crate::node_kinds::database::{outboxes, polling_relays};
 
 /// Events are a burst if they are published this many times as fast as their requests arrived.
 const BURST_FACTOR: u64 = 3;
 
+/// The parts of a harm to the events of one topic, or of all.
+pub(crate) fn of_events(
+    harm: Harm,
+    facts: &EvaluationContext<'_>,
+    topic: Option<&str>,
+) -> Vec<Part> {
+    topics::with_histories(facts, topic, &|histories| {
+        let each = |part: &dyn Fn(&DeliveryHistory) -> Option<Part>| {
+            histories.iter().filter_map(part).collect()
+        };
+        match harm {
+            Harm::Backlog => peak_backlog(facts, histories),
+            Harm::LostEvents => each(&lost_event),
+            Harm::DeadLetters => each(&dead_letter),
+            Harm::RepeatedEvents => each(&|history| repeated_event(facts.plan, history)),
+            _ => Vec::new(),
+        }
+    })
+}
+
 /// The events that are waiting when the backlog peaks, each attributed to the route to its subscriber.
-pub(crate) fn peak_backlog(facts: &EvaluationContext<'_>) -> Vec<Part> {
-    let histories = &facts.get::<DeliveryHistories>().0;
+fn peak_backlog(facts: &EvaluationContext<'_>, histories: &[DeliveryHistory]) -> Vec<Part> {
     let (_, peak_index) = longest_backlog(histories);
     let waiting: Vec<_> = histories
         .iter()
@@ -53,27 +72,26 @@ fn loss_cause(history: &DeliveryHistory) -> Cause {
     mechanism.on(history.route)
 }
 
-pub(crate) fn lost_events(facts: &EvaluationContext<'_>) -> Vec<Part> {
-    let part = |history: &DeliveryHistory| {
-        let DeliveryOutcome::Lost(at) = history.outcome() else {
-            return None;
-        };
-        Some(loss_cause(history).hits(history.request, at))
+fn lost_event(history: &DeliveryHistory) -> Option<Part> {
+    let DeliveryOutcome::Lost(at) = history.outcome() else {
+        return None;
     };
-    facts.get::<DeliveryHistories>().0.iter().filter_map(part).collect()
+    Some(loss_cause(history).hits(history.request, at))
 }
 
-pub(crate) fn repeated_events(facts: &EvaluationContext<'_>) -> Vec<Part> {
-    let part = |history: &DeliveryHistory| {
-        let at = history.repeated_at()?;
-        let cause = match (history.handled_at[1], history.delivery_count) {
-            (None, _) => republication_cause(facts.plan, history),
-            (Some(_), 2..) => Mechanism::Redelivered.on(history.route),
-            (Some(_), _) => Mechanism::DuplicatedMessage.on(history.route),
-        };
-        Some(cause.hits(history.request, at))
+fn dead_letter(history: &DeliveryHistory) -> Option<Part> {
+    let (_, at) = history.final_change.filter(|_| history.is_dead_letter())?;
+    Some(loss_cause(history).hits(history.request, at))
+}
+
+fn repeated_event(plan: &Plan, history: &DeliveryHistory) -> Option<Part> {
+    let at = history.repeated_at()?;
+    let cause = match (history.handled_at[1], history.delivery_count) {
+        (None, _) => republication_cause(plan, history),
+        (Some(_), 2..) => Mechanism::Redelivered.on(history.route),
+        (Some(_), _) => Mechanism::DuplicatedMessage.on(history.route),
     };
-    facts.get::<DeliveryHistories>().0.iter().filter_map(part).collect()
+    Some(cause.hits(history.request, at))
 }
 
 /// The reason why an outbox published a row again. A single relay does so after a crash or a timeout, which only a trace tells apart.

@@ -10,6 +10,7 @@ mod histories;
 mod repeats;
 mod replicas;
 mod republished;
+pub(crate) mod topics;
 mod transforms;
 mod waits;
 
@@ -21,7 +22,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{
     ChartDefinition, DisplayPriority, EvaluationContext, MetricDefinition, Observer, TimeAxis,
-    levels, mean, no_note, quantiles,
+    levels, no_note,
 };
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Observation;
@@ -31,10 +32,9 @@ use netsplit_machines::events::EventChange;
 use super::plan::Settings;
 pub(in crate::node_kinds) use chains::expected_events;
 pub(crate) use histories::pending_predicate;
-use histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
+use histories::{DeliveryHistories, DeliveryHistory};
 pub(crate) use waits::longest_wait;
 
-use crate::censoring::censoring_time;
 use crate::node_kinds::table::{excluded_delay_note, outboxes_flushed_at};
 
 /// The observer of event delivery.
@@ -79,11 +79,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "The 99th percentile of the time from a broker storing an event until a subscriber processed it. If an event is still waiting to be processed when the run ends, its latency is the time that it has waited so far. Lost and dead-lettered events are excluded from event latency. Event latency excludes the time that an event waits in an outbox, which the metric `outbox_p99` reports.",
         applies: has_brokers,
-        measure: |facts| {
-            let mut latencies = event_latencies(facts);
-            let [p99] = quantiles(&mut latencies, [0.99]);
-            p99.map(Span::as_secs)
-        },
+        measure: |facts| topics::value(facts, "event_p99", None),
         note: excluded_delay_note,
     },
     MetricDefinition {
@@ -95,7 +91,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "The mean time from a broker storing an event until a subscriber processed it. Event latency excludes the time that an event waits in an outbox.",
         applies: has_brokers,
-        measure: |facts| mean(&event_latencies(facts)),
+        measure: |facts| topics::value(facts, "event_mean", None),
         note: no_note,
     },
     MetricDefinition {
@@ -107,7 +103,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: Some(("backlog", "all")),
         text: "Peak consumer lag: the largest number of published events that were waiting to be processed, summed over all subscribers.",
         applies: has_brokers,
-        measure: |facts| Some(longest_backlog(&facts.get::<DeliveryHistories>().0).0 as f64),
+        measure: |facts| topics::value(facts, "backlog", None),
         note: no_note,
     },
     MetricDefinition {
@@ -131,11 +127,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Lost events: the number of events that a broker acknowledged but discarded before a subscriber processed them, over the whole run. An event that is lost for several subscribers is counted once for each of those subscribers.",
         applies: has_brokers,
-        measure: |facts| {
-            Some(count_deliveries(facts, |history| {
-                matches!(history.outcome(), DeliveryOutcome::Lost(_))
-            }))
-        },
+        measure: |facts| topics::value(facts, "events_lost", None),
         note: no_note,
     },
     MetricDefinition {
@@ -147,7 +139,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Number of events moved to the dead-letter queue after too many failed deliveries, over the whole run. An event can be both dead-lettered and processed, if the subscriber finishes processing it after the delivery timeout.",
         applies: has_brokers,
-        measure: |facts| Some(count_deliveries(facts, DeliveryHistory::is_dead_letter)),
+        measure: |facts| topics::value(facts, "dead_letters", None),
         note: no_note,
     },
     MetricDefinition {
@@ -176,7 +168,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, or an outbox published them again, over the whole run.",
         applies: has_brokers,
-        measure: |facts| Some(count_deliveries(facts, |history| history.repeated_at().is_some())),
+        measure: |facts| topics::value(facts, "events_twice", None),
         note: |facts| {
             let is_cut_short = |history: &DeliveryHistory| {
                 history.delivery_count > 1 && history.handled_at[1].is_none()
@@ -197,21 +189,6 @@ fn count_deliveries(
 ) -> f64 {
     let histories = facts.get::<DeliveryHistories>();
     histories.0.iter().filter(|history| predicate(history)).count() as f64
-}
-
-/// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
-fn event_latencies(facts: &EvaluationContext<'_>) -> Vec<Span> {
-    let (from, to) = facts.window();
-    let end = censoring_time(facts);
-    let histories = facts.get::<DeliveryHistories>();
-    let measured_events =
-        histories.0.iter().filter(|history| (from..to).contains(&history.published_at));
-    let latency = |history: &DeliveryHistory| match history.outcome() {
-        DeliveryOutcome::Handled => history.handled_at[0].map(|at| at - history.published_at),
-        DeliveryOutcome::Pending => Some(end - history.published_at),
-        DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => None,
-    };
-    measured_events.filter_map(latency).collect()
 }
 
 /// Collects instants in ascending order.

@@ -1,100 +1,319 @@
-//! The sentences and the headline of a chain of causes.
+//! The sentences and the headline of a chain of causes. They start at the root, and end at the requests or events that suffer.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::params::{capitalize, counted};
+use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::QuorumStore;
-use netsplit_scenario::internal::cause::words::{self, callouts};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
+use netsplit_engine::internal::settings_at;
+use netsplit_scenario::internal::cause::words::{self, Site, callouts};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::internal::sentence::{IS, Piece, Quantity, Sentence, sentence};
 use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
 
 use super::super::harms::{DOMINANT_RATIO, victims_phrase};
 use super::super::latency::LatencyBand;
 use super::super::profile::Profile;
+use super::barriers::{is_outage, typical_time, waiting_limit};
+use super::story::{Role, Story};
 use super::{Link, Links, MainCause};
 use crate::diagnosis::cause::links::is_ordinary;
 
 /// A part of at least this fraction stands for its whole metric.
 const WHOLE_RATIO: f64 = 0.95;
 
+/// The victims are named by their request types if they have at most this many.
+const MAX_NAMED_TYPES: usize = 2;
+
+/// What the clause before an effect has named, so that the effect can refer to it.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Reference {
+    Nothing,
+    /// The main cause.
+    Cause,
+    /// The threads for which the victims queue.
+    Threads,
+}
+
 impl Profile {
-    pub(super) fn describe(&self, id: &str, main: &MainCause, links: &Links) -> String {
-        let shape = &self.plan.shape;
+    pub(super) fn describe(&self, id: &str, main: &MainCause, links: &Links) -> Story {
         let mechanism = main.part.cause.mechanism;
-        let duration = self.duration_sentence(id, main);
-        let mut chain = self.stated_roots(links).to_vec();
+        let is_duration = self.duration_clause(id, main, Reference::Nothing).is_some();
+        let mut chain = links.before.clone();
         // The load does not exceed a limit whose burst is too small.
         let is_replaced =
             chain.last().is_some_and(|(root, _)| root.mechanism == Mechanism::SmallBurst);
-        if duration.is_none() && !is_replaced
-            || mechanism.lacks_replicas()
-            || mechanism.vacancy().is_some()
+        let is_own_root = main.harm.is_none()
+            && chain.is_empty()
+            && main.equals.is_empty()
+            && (is_outage(mechanism)
+                || self.slowdown_clause(main.part.cause, &main.witnesses).is_some());
+        let is_stated = mechanism.lacks_replicas() || mechanism.vacancy().is_some();
+        if !is_duration && !is_replaced && mechanism != Mechanism::DeadLetter
+            || is_stated
+            || is_own_root
         {
             chain.push((main.part.cause, main.part.is_exact));
         }
         let mut after = links.after.clone();
-        // A client's own timeout is the effect itself.
-        let client_timeout = after.pop_if(|(cause, _)| match (cause.mechanism, cause.place) {
-            (Mechanism::CallTimeout, Place::Call(route)) => {
-                shape.traits[usize::from(shape.routes[usize::from(route)].from)].sends
-                    && main.harm == Some(Harm::Failures)
-            }
-            _ => false,
-        });
-        // The effect mentions a timeout only if no sentence has, and the victims see it.
+        let client_timeout = after.pop_if(|(cause, _)| self.is_client_timeout(*cause, main.harm));
+        // The effect mentions a timeout only if no clause has, and the victims see it.
         let is_plain =
             chain.iter().chain(&after).any(|(cause, _)| cause.mechanism == Mechanism::CallTimeout)
                 || main.harm == Some(Harm::Failures) && links.is_answered;
-        let state = |link: &Link| self.state_sentence(*link, &main.witnesses);
-        let mut sentences: Vec<_> = chain.iter().filter_map(state).collect();
-        sentences.extend(self.equals_sentence(main).filter(|_| duration.is_none()));
-        sentences.extend(links.balancing.iter().map(|(_, sentence)| sentence.clone()));
-        sentences.extend(after.iter().filter_map(state));
-        // A call that waits for a pool is held up by another that waits for the same pool.
-        sentences.dedup();
-        if let Some(sentence) = duration {
-            sentences.push(sentence + ".");
-        } else if let Some(harm) = main.harm {
-            let (_, fate) =
-                words::effect(harm, if is_plain { Mechanism::Unknown } else { mechanism });
-            let victims = victims_phrase(self, (harm, split_metric_id(id).1), main.part.cause);
-            let after = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
-            sentences.push(capitalize(&format!("{victims} {fate}{}.", after.unwrap_or_default())));
-            let rest =
-                1.0 - main.totals.related_total(main.part.cause, shape) / main.totals.total();
-            if rest > 1.0 - DOMINANT_RATIO {
-                sentences.push(format!("Other causes account for {:.0} %.", 100.0 * rest));
+        let mut causes = self.root_clauses(&chain, main, links);
+        causes.extend(links.exposure.iter().map(|(_, clause)| (Role::Condition, clause.clone())));
+        let timeout = after.first().filter(|_| links.exposure.is_none());
+        let merged = chain
+            .last()
+            .zip(timeout)
+            .and_then(|(last, next)| self.late_response_clause(last.0, next.0, main));
+        if let (Some(clause), Some(last)) = (&merged, causes.last_mut()) {
+            last.1 = clause.clone();
+        }
+        let policies = after
+            .iter()
+            .skip(merged.iter().len())
+            .filter_map(|link| self.state_clause(*link, &main.witnesses));
+        causes.extend(policies.map(|clause| (Role::Condition, clause)));
+        let ending = if is_plain { Mechanism::Unknown } else { mechanism };
+        let timeout = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
+        let effect = |reference| {
+            self.duration_clause(id, main, reference).unwrap_or_else(|| {
+                sentence![self.harm_clause(id, main, links, (ending, reference)), timeout]
+            })
+        };
+        Story {
+            causes,
+            effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),
+            queued_effect: (mechanism.delay() == Some(Delay::Queue))
+                .then(|| effect(Reference::Threads)),
+            remark: self.remark(main, &chain).filter(|_| !is_duration),
+        }
+    }
+
+    /// One clause for ordinary work and the timeout that it outlasts; `None` for other causes.
+    fn late_response_clause(
+        &self,
+        work: Cause,
+        timeout: Cause,
+        main: &MainCause,
+    ) -> Option<Sentence> {
+        let shape = &self.plan.shape;
+        let is_late = work.mechanism.delay() == Some(Delay::Work)
+            && timeout.mechanism == Mechanism::CallTimeout
+            && work.place.node(shape) == timeout.place.node(shape)
+            && self.slowdown_clause(work, &main.witnesses).is_none();
+        let at = Site::new(shape, timeout.place, false);
+        let after = self.timeout_phrase(timeout);
+        is_late.then(|| {
+            sentence![
+                at.node(),
+                IS,
+                "still working when calls from",
+                at.caller(),
+                "time out",
+                after
+            ]
+        })
+    }
+
+    /// True for a client's own timeout, which is the effect itself.
+    fn is_client_timeout(&self, cause: Cause, harm: Option<Harm>) -> bool {
+        let shape = &self.plan.shape;
+        matches!((cause.mechanism, cause.place, harm), (Mechanism::CallTimeout, Place::Call(route), Some(Harm::Failures))
+            if shape.traits[usize::from(shape.routes[usize::from(route)].from)].sends)
+    }
+
+    /// The clauses for the links of a chain. Threads that fill up one node after another are one clause, which implies their queues.
+    fn root_clauses(
+        &self,
+        chain: &[Link],
+        main: &MainCause,
+        links: &Links,
+    ) -> Vec<(Role, Sentence)> {
+        let shape = &self.plan.shape;
+        let witnesses = &main.witnesses;
+        let mut clauses: Vec<(Role, Sentence)> = Vec::new();
+        let mut full_nodes = Vec::new();
+        let mut spread = None;
+        let mut is_stated = false;
+        for (index, &link @ (cause, _)) in chain.iter().enumerate() {
+            let node = cause.place.node(shape);
+            let next = chain.get(index + 1).map(|(next, _)| *next);
+            let holds_threads = next.is_some_and(|next| next.mechanism == Mechanism::HeldThreads);
+            let late_response = next.and_then(|next| self.late_response_clause(cause, next, main));
+            let clause = match (cause.mechanism, cause.place) {
+                _ if std::mem::replace(&mut is_stated, late_response.is_some()) => None,
+                (Mechanism::HeldThreads, Place::Call(route)) => {
+                    let caller = shape.routes[usize::from(route)].from;
+                    if full_nodes.contains(&caller) {
+                        continue;
+                    }
+                    full_nodes.push(caller);
+                    if let Some((position, first)) = &spread {
+                        let caller = Site::new(shape, cause.place, false).caller();
+                        clauses[*position] =
+                            (Role::Threads, sentence![first, ", and then those of", caller]);
+                        continue;
+                    }
+                    let clause = self.held_threads_clause(route, &clauses, main);
+                    spread = Some((clauses.len(), clause.clone()));
+                    Some((Role::Threads, clause))
+                }
+                (Mechanism::BusyThreads, _) if !full_nodes.contains(&node) => {
+                    full_nodes.push(node);
+                    let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..cause };
+                    let slowdown = self.slowdown_clause(work, witnesses).filter(|_| index == 0);
+                    let busy =
+                        sentence![self.threads(link, witnesses, slowdown.is_some()), "are busy"];
+                    clauses.extend(slowdown.map(|clause| (Role::Result, clause)));
+                    Some((Role::Threads, busy))
+                }
+                (Mechanism::BusyThreads, _) => None,
+                (mechanism, _)
+                    if mechanism.delay() == Some(Delay::Queue) && full_nodes.contains(&node) =>
+                {
+                    None
+                }
+                // The next clause names the node whose ordinary work fills the threads or the partitions.
+                _ if is_ordinary(cause)
+                    && (holds_threads || next.is_none() && links.has_delivery_limit()) =>
+                {
+                    self.slowdown_clause(cause, witnesses).map(|clause| (Role::Result, clause))
+                }
+                _ => late_response.or_else(|| self.state_clause(link, witnesses)).map(|state| {
+                    let is_direct = index == 0 && !holds_threads && links.exposure.is_none();
+                    let barrier = self.barrier((cause, main.harm), links.entry, witnesses);
+                    (Role::Result, sentence![state, barrier.filter(|_| is_direct)])
+                }),
+            };
+            // A call that waits for a pool is held up by another that waits for the same pool.
+            if let Some(clause) = clause.filter(|clause| !clauses.contains(clause)) {
+                clauses.push(clause);
             }
         }
-        sentences.join(" ")
+        clauses
+    }
+
+    /// The clause for the calls on a route that hold the threads of their caller.
+    fn held_threads_clause(
+        &self,
+        route: u16,
+        earlier: &[(Role, Sentence)],
+        main: &MainCause,
+    ) -> Sentence {
+        let shape = &self.plan.shape;
+        let ends = &shape.routes[usize::from(route)];
+        let callee = Site::new(shape, Place::Call(route), false).node();
+        let callee_key = &shape.topology.nodes[usize::from(ends.to)].name;
+        let first = shape.topology.nodes[usize::from(ends.from)].first;
+        let threads =
+            self.threads((Mechanism::HeldThreads.at(first), false), &main.witnesses, false);
+        let call =
+            &settings_at(&self.plan, typical_time(&main.witnesses)).routes[usize::from(route)];
+        let root = earlier
+            .last()
+            .map(|(_, clause)| clause.nodes().map(|node| &node.key).collect::<Vec<_>>());
+        let calls = match (root.as_deref(), earlier) {
+            (Some([key]), [_]) if *key == callee_key => {
+                sentence!["calls to it wait", waiting_limit(call), "and"]
+            }
+            (Some([_]), [_]) => sentence!["calls to", callee, "wait for it and"],
+            (Some([key]), _) if *key == callee_key => "calls to it".into(),
+            _ => sentence!["calls to", callee],
+        };
+        sentence![calls, "hold", threads]
+    }
+
+    /// The clause for what the victims of a harm suffer.
+    fn harm_clause(
+        &self,
+        id: &str,
+        main: &MainCause,
+        links: &Links,
+        (ending, reference): (Mechanism, Reference),
+    ) -> Sentence {
+        let Some(harm) = main.harm else { return "requests are delayed".into() };
+        let scope = split_metric_id(id).1;
+        let (noun, fate) = words::effect(harm, ending);
+        let topic = links.topic.clone().map(|topic| sentence!["on the topic", Piece::Topic(topic)]);
+        match harm {
+            Harm::Backlog => {
+                sentence![victims_phrase(self, (harm, scope), main.part.cause), fate, topic]
+            }
+            _ if harm.is_per_topic() => sentence![noun, topic, fate],
+            Harm::Failures | Harm::Fallbacks => {
+                let queue =
+                    (reference == Reference::Threads).then_some("queue for those threads and");
+                sentence![self.victim_types(scope, main), queue, fate]
+            }
+            _ => sentence![Sentence::of_request_type(noun, scope), fate],
+        }
+    }
+
+    /// The harmed requests, by their types if those are few and others are spared.
+    fn victim_types(&self, scope: Option<&str>, main: &MainCause) -> Sentence {
+        let parts = main.harm.iter().flat_map(|harm| self.located_parts(*harm, scope));
+        let at_root = parts.filter(|(part, _)| part.cause.mechanism == main.part.cause.mechanism);
+        let harmed: Vec<_> =
+            at_root.filter_map(|(part, _)| self.request_type(part.witness.request?)).collect();
+        let types = self.plan.request_types.iter().filter(|name| harmed.contains(&name.as_str()));
+        let names: Vec<_> = types.map(|name| sentence![Piece::RequestType(name.clone())]).collect();
+        match (scope, &harmed[..]) {
+            (None, [only, ..]) if names.len() == 1 && self.plan.request_types.len() > 1 => {
+                Sentence::of_request_type("requests", Some(only))
+            }
+            (None, _)
+                if (2..=MAX_NAMED_TYPES).contains(&names.len())
+                    && names.len() < self.plan.request_types.len() =>
+            {
+                sentence![Sentence::list(&names, "and"), "requests"]
+            }
+            _ => Sentence::of_request_type("requests", scope),
+        }
+    }
+
+    /// The sentence on the equal parts of the main cause, or else on the other causes, without its full stop.
+    fn remark(&self, main: &MainCause, chain: &[Link]) -> Option<Sentence> {
+        let shape = &self.plan.shape;
+        let is_named = |other: Cause| {
+            chain.iter().any(|(cause, _)| cause.place.node(shape) == other.place.node(shape))
+        };
+        let rest = 1.0
+            - main.totals.related_total(main.part.cause, &self.plan.shape) / main.totals.total();
+        match main.equals[..] {
+            [] => (rest > 1.0 - DOMINANT_RATIO)
+                .then(|| sentence!["other causes account for", Quantity::percent(rest)]),
+            [(other, _)] if is_named(other) => None,
+            [(other, _)] => Some(sentence!["likewise,", self.state_clause((other, false), &[])?]),
+            _ => Some(sentence!["the same goes for", equal_places(main)?]),
+        }
     }
 
     /// The root and the effect, without the links between them.
-    pub(super) fn headline(&self, id: &str, main: &MainCause, links: &Links) -> Option<String> {
+    pub(super) fn headline(&self, id: &str, main: &MainCause, links: &Links) -> Option<Sentence> {
         let root = self.stated_roots(links).first().copied();
         if root.is_none() && main.harm.is_none() {
-            return self.duration_sentence(id, main);
+            return self.duration_clause(id, main, Reference::Nothing);
         }
         let root = root.unwrap_or((main.part.cause, main.part.is_exact));
         // The condition of a plain wait is worded for the waiting process, which a chain does not give.
-        let condition = callouts::condition(match root.0.mechanism {
-            Mechanism::Spent(delay) => Mechanism::TimedOut(delay),
-            other => other,
-        })?;
+        let condition = match root.0.mechanism {
+            _ if is_ordinary(root.0) => self.state_clause(root, &main.witnesses),
+            Mechanism::Spent(delay) => {
+                callouts::condition(Mechanism::TimedOut(delay), self.site(root, &main.witnesses))
+            }
+            other => callouts::condition(other, self.site(root, &main.witnesses)),
+        };
         let ending = if links.is_answered { Mechanism::Unknown } else { main.part.cause.mechanism };
         let (victims, fate) =
             main.harm.map_or(("requests", "are delayed"), |harm| words::effect(harm, ending));
-        let state = self.locate(&capitalize(&condition), root, &main.witnesses);
         let has_equals = !main.equals.is_empty() && links.before.is_empty();
-        let others = if has_equals && matches!(root.0.place, Place::Process(_)) {
-            ", among others"
-        } else {
-            ""
-        };
-        Some(format!("{state}{others}, so {victims} {fate}"))
+        let others =
+            (has_equals && matches!(root.0.place, Place::Process(_))).then_some(", among others");
+        Some(sentence![condition?, others, ", so", victims, fate])
     }
 
-    /// The links before the main cause that get a sentence. That for held threads already names the callee whose ordinary work holds them.
+    /// The links before the main cause that a headline can state. That for held threads names the callee whose ordinary work holds them.
     fn stated_roots<'a>(&self, links: &'a Links) -> &'a [Link] {
         let shape = &self.plan.shape;
         let is_implied = matches!(links.before[..], [(root, _), (next, _), ..]
@@ -102,85 +321,55 @@ impl Profile {
         &links.before[usize::from(is_implied)..]
     }
 
-    /// The sentence for a result that is a time, without its full stop.
-    fn duration_sentence(&self, id: &str, main: &MainCause) -> Option<String> {
+    /// The clause for a result that is a time.
+    fn duration_clause(
+        &self,
+        id: &str,
+        main: &MainCause,
+        reference: Reference,
+    ) -> Option<Sentence> {
         let (base, kind) = split_metric_id(id);
         let mechanism = main.part.cause.mechanism;
+        let at = self.site((main.part.cause, main.part.is_exact), &main.witnesses);
         let metric = main.harm.and_then(Harm::metric).unwrap_or(id);
-        let prefix = bound_prefix(has_lower_bound(&self.summary.metrics, metric));
-        let time = |seconds| prefix.to_owned() + &Unit::Seconds.print(seconds);
+        let prefix = bound_prefix(has_lower_bound(&self.summary.metrics, metric)).trim_end();
+        let time = |seconds| sentence![prefix, Quantity::measured(Unit::Seconds, seconds)];
         let amount = main.part.high_amount;
-        let phrase = match main.harm {
-            // The words for this harm name no part of it, so their time must be the metric's.
-            Some(harm @ Harm::Leaderless) => match self.metric_value(metric)? {
-                total if amount >= WHOLE_RATIO * total => {
-                    words::duration(harm, mechanism, &time(total), None)?
+        let Some(harm) = main.harm else {
+            let requests = LatencyBand::of(base, kind)?.requests_phrase(&[self]);
+            let total = time(main.equals.iter().fold(amount, |sum, (_, amount)| sum + amount));
+            let activity = match (mechanism.delay()?, main.equals.len() + 1) {
+                (Delay::Work | Delay::Network, _) if reference == Reference::Cause => {
+                    "there".into()
                 }
-                total => format!(
-                    "that accounts for {:.0} % of the time without a leader",
-                    100.0 * amount / total
-                ),
+                _ if reference == Reference::Cause => "waiting for it".into(),
+                (_, 1) if reference == Reference::Threads => "waiting for those threads".into(),
+                (delay, 1) => words::activity(delay, at),
+                (Delay::Network, count) => {
+                    sentence![format!("on {count} similar network hops, such as"), at.between()]
+                }
+                (delay, _) => sentence![
+                    "in total",
+                    words::activity(delay, at),
+                    ", and likewise at",
+                    equal_places(main)?
+                ],
+            };
+            return Some(sentence![requests, "spend", total, activity]);
+        };
+        match harm {
+            // The words for this harm name no part of it, so their time must be the metric's.
+            Harm::Leaderless => match self.metric_value(metric)? {
+                total if amount >= WHOLE_RATIO * total => {
+                    words::duration((harm, mechanism), at, &time(total), None)
+                }
+                total => {
+                    let whole = words::duration((harm, mechanism), at, &time(amount), None);
+                    Some(sentence![whole?, ", of", time(total), "in all"])
+                }
             },
-            Some(harm) => words::duration(harm, mechanism, &time(amount), None)?,
-            None => {
-                let requests = LatencyBand::of(base, kind)?.requests_phrase(&[self]);
-                let total = time(main.equals.iter().fold(amount, |sum, (_, amount)| sum + amount));
-                let activity = match (mechanism.delay()?, main.equals.len() + 1) {
-                    (delay, 1) => words::activity(delay),
-                    (Delay::Network, count) => {
-                        format!("on {count} similar network hops, such as between ^")
-                    }
-                    (delay, _) => format!(
-                        "in total {}, and likewise at {}",
-                        words::activity(delay),
-                        equal_places(main)?
-                    ),
-                };
-                format!("{requests} spend {total} {activity}")
-            }
-        };
-        Some(self.locate(
-            &capitalize(&phrase),
-            (main.part.cause, main.part.is_exact),
-            &main.witnesses,
-        ))
-    }
-
-    /// The sentence that extends the main cause to its equal parts.
-    fn equals_sentence(&self, main: &MainCause) -> Option<String> {
-        match main.equals[..] {
-            [(other, _)] => self.state_sentence((other, false), &[]),
-            _ => Some(format!("The same goes for {}.", equal_places(main)?)),
+            _ => words::duration((harm, mechanism), at, &time(amount), None),
         }
-    }
-
-    /// The words that give the value of an expired timeout, if it is the same throughout the run.
-    fn timeout_phrase(&self, cause: Cause) -> Option<String> {
-        let (Mechanism::CallTimeout, Place::Call(route)) = (cause.mechanism, cause.place) else {
-            return None;
-        };
-        let mut timeouts =
-            self.plan.settings.iter().map(|all| all.routes[usize::from(route)].timeout);
-        let first = timeouts.next()?.filter(|first| timeouts.all(|other| other == Some(*first)))?;
-        Some(format!(" after {}", Unit::Seconds.print(first.as_secs())))
-    }
-
-    /// The sentence for one cause, with the number of replicas that most witnesses find down.
-    fn state_sentence(&self, link @ (cause, _): Link, witnesses: &[Witness]) -> Option<String> {
-        let mut phrase =
-            words::state(cause.mechanism)? + &self.timeout_phrase(cause).unwrap_or_default();
-        if cause.mechanism.lacks_replicas()
-            && let Some((outages, total)) = self.usual_outages(cause.place, witnesses)
-        {
-            let quorums = QuorumStore::of(&self.plan, cause.place.node(&self.plan.shape).into());
-            phrase = words::lost_quorum(
-                cause.mechanism,
-                [outages.len(), total],
-                outages.contains(&Delay::Pause),
-                quorums.is_some_and(|store| store.ring().is_sharded()),
-            );
-        }
-        Some(self.locate(&capitalize(&phrase), link, witnesses) + ".")
     }
 }
 

@@ -1,13 +1,12 @@
 //! Counts the replicas that a cause involves, so that its words blame neither more nor fewer.
 
-use netsplit_base::params::capitalize;
 use netsplit_base::time::Instant;
 use netsplit_engine::recording::ProcessSeries;
 use netsplit_engine::vocabulary::Status;
-use netsplit_scenario::internal::cause::words::{self, Extent};
+use netsplit_scenario::internal::cause::words::{Extent, Site};
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place, Witness};
 
-use super::super::chain::most_common;
+use super::super::most_common;
 use super::Profile;
 use crate::diagnosis::cause::conditions::outage_delay;
 
@@ -21,21 +20,15 @@ pub(super) fn queue_time(series: &ProcessSeries) -> Option<u64> {
 }
 
 impl Profile {
-    /// Inserts the node of a cause into a phrase, or those of its replicas that are down or saturated.
-    pub(in crate::diagnosis::cause) fn locate(
+    /// The node of a cause, or those of its replicas that are down or saturated.
+    pub(in crate::diagnosis::cause) fn site(
         &self,
-        phrase: &str,
         (cause, is_exact): (Cause, bool),
         witnesses: &[Witness],
-    ) -> String {
-        let shape = &self.plan.shape;
+    ) -> Site<'_> {
+        let site = Site::new(&self.plan.shape, cause.place, is_exact);
         if let Some((count, busiest)) = self.saturated_replicas(cause) {
-            let mut counted = words::of_replicas(phrase, count);
-            // A sentence that started with the node's name now starts with a word.
-            if phrase.starts_with('@') {
-                counted = capitalize(&counted);
-            }
-            return words::locate(&counted, Place::Process(busiest), true, shape);
+            return site.saturated(count, busiest);
         }
         let is_outage =
             matches!(cause.mechanism, Mechanism::Down | Mechanism::Crashed | Mechanism::Killed)
@@ -47,7 +40,7 @@ impl Profile {
             _ if is_exact => Extent::Process,
             _ => Extent::SomeReplicas,
         };
-        words::locate_extent(phrase, cause.place, extent, shape)
+        site.with_extent(extent)
     }
 
     /// The outages that most witnesses find at a node, and its number of replicas then. If they find none, those of its longest outage.

@@ -109,6 +109,7 @@ impl Profiler {
             sampled_requests: Default::default(),
             latencies: Vec::new(),
             harms,
+            topic_harms: super::topic_harms(&facts),
             subjects: ids.to_vec(),
             simulation: traced_rerun(&run.plan, &run.recording, seed, &[]),
             lineage: Lineage::default(),
@@ -149,6 +150,10 @@ impl Profiler {
                 followed.extend(witnesses);
             }
         }
+        for (_, sample) in &self.topic_harms {
+            end = Instant::NEVER;
+            followed.extend(untraced_witnesses(sample));
+        }
         followed.extend(&self.sampled_requests[1]);
         for request in followed.iter().map(|id| &operations[*id as usize]) {
             // The margin lets a callee finish the work that its caller has abandoned.
@@ -167,7 +172,7 @@ impl Profiler {
 }
 
 /// The harms that a metric measures or results from.
-fn harms_of(id: &str) -> Vec<Harm> {
+pub(super) fn harms_of(id: &str) -> Vec<Harm> {
     let (base, _) = split_metric_id(id);
     Harm::behind(base)
         .iter()

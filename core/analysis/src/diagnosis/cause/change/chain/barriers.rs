@@ -1,0 +1,193 @@
+//! The clause for the root of a chain: its state, and the safeguard whose absence lets it through.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::{QuorumStore, settings_at};
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::RouteSettings;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::cause::words::{self, Extent};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy, Witness};
+use netsplit_scenario::internal::sentence::{HAS, IS, Names, Quantity, Sentence, sentence, verb};
+
+use super::super::profile::Profile;
+use super::Link;
+use crate::diagnosis::cause::links::{is_ordinary, slowdown};
+
+/// The time of the middle occurrence.
+pub(super) fn typical_time(witnesses: &[Witness]) -> Instant {
+    witnesses.get(witnesses.len() / 2).map_or(Instant::ZERO, |witness| witness.at)
+}
+
+/// True if a process is down or paused.
+pub(super) fn is_outage(mechanism: Mechanism) -> bool {
+    matches!(mechanism, Mechanism::Down | Mechanism::Crashed)
+        || matches!(mechanism.delay(), Some(Delay::Downtime | Delay::Pause))
+}
+
+impl Profile {
+    /// The clause for one cause, with the number of replicas that most witnesses find down.
+    pub(super) fn state_clause(
+        &self,
+        link @ (cause, _): Link,
+        witnesses: &[Witness],
+    ) -> Option<Sentence> {
+        let at = self.site(link, witnesses);
+        let node = cause.place.node(&self.plan.shape);
+        if cause.mechanism.lacks_replicas()
+            && let Some((outages, total)) = self.usual_outages(cause.place, witnesses)
+        {
+            let is_ring = QuorumStore::of(&self.plan, node.into())
+                .is_some_and(|store| store.ring().is_sharded());
+            let is_paused = outages.contains(&Delay::Pause);
+            return Some(words::lost_quorum(
+                (cause.mechanism, at),
+                [outages.len(), total],
+                is_paused,
+                is_ring,
+            ));
+        }
+        Some(match (cause.mechanism, cause.mechanism.delay()) {
+            (_, Some(delay @ (Delay::Work | Delay::Network))) => {
+                // A part is slow only if its own time has grown. Its replicas differ only if a fault makes them.
+                let at = at.with_extent(Extent::SomeReplicas);
+                self.slowdown_clause(cause, witnesses).unwrap_or_else(|| match delay {
+                    Delay::Work => sentence!["work at", at.node(), "takes most of the time"],
+                    _ => sentence!["round trips", at.between(), "take most of the time"],
+                })
+            }
+            (Mechanism::BusyThreads, _) => {
+                sentence![self.threads(link, witnesses, false), "are busy"]
+            }
+            (_, Some(Delay::Leaderless(Vacancy::Failover))) => {
+                sentence![at.node(), HAS, "no leader until failover promotes a follower"]
+            }
+            (mechanism, _) => sentence![words::state(mechanism, at)?, self.timeout_phrase(cause)],
+        })
+    }
+
+    /// The clause for the fault that slows down the work or the network of a cause.
+    pub(super) fn slowdown_clause(&self, cause: Cause, witnesses: &[Witness]) -> Option<Sentence> {
+        let last = witnesses.iter().map(|witness| witness.at).max().unwrap_or(Instant::NEVER);
+        let fault = slowdown(&self.plan, cause, last)?;
+        let shape = &self.plan.shape;
+        let node = cause.place.node(shape);
+        let at = words::Site::new(shape, cause.place, false);
+        let Some(Effect::Slow(factor)) = fault.effect else {
+            return Some(sentence!["the network", at.between(), "is slow"]);
+        };
+        let mut slowed = fault.processes.clone();
+        slowed.retain(|process| shape.processes[*process as usize].node == node);
+        let total = shape.topology.nodes[usize::from(node)].members() as usize;
+        let extent = Extent::of([slowed.len().min(total), total], true);
+        let at =
+            words::Site::new(shape, Place::Process(*slowed.first()?), true).with_extent(extent);
+        Some(sentence![
+            at.replicas(),
+            IS,
+            Quantity::with_unit(&factor.to_string(), "times"),
+            "slower"
+        ])
+    }
+
+    /// The noun phrase for the threads of the node of a cause, or of its saturated replicas. `is_named` is true if a pronoun can stand for the node.
+    pub(super) fn threads(
+        &self,
+        link @ (cause, _): Link,
+        witnesses: &[Witness],
+        is_named: bool,
+    ) -> Sentence {
+        let index = usize::from(cause.place.node(&self.plan.shape));
+        let is_single = self.plan.shape.topology.nodes[index].members() == 1;
+        let count = settings_at(&self.plan, typical_time(witnesses)).nodes[index].pool.slots;
+        let threads = match count.filter(|count| is_single && *count > 1) {
+            Some(count) => sentence![Quantity::count(count.into(), "thread")],
+            None => "threads".into(),
+        };
+        if is_named && self.saturated_replicas(cause).is_none() {
+            return sentence!["all of its", threads];
+        }
+        sentence!["all", threads, "of", self.site(link, witnesses).node()]
+    }
+
+    /// The words that give the value of an expired timeout, if it is the same throughout the run.
+    pub(super) fn timeout_phrase(&self, cause: Cause) -> Option<Sentence> {
+        let (Mechanism::CallTimeout, Place::Call(route)) = (cause.mechanism, cause.place) else {
+            return None;
+        };
+        let mut timeouts =
+            self.plan.settings.iter().map(|all| all.routes[usize::from(route)].timeout);
+        let first = timeouts.next()?.filter(|first| timeouts.all(|other| other == Some(*first)))?;
+        Some(sentence!["after", Quantity::exact(first)])
+    }
+
+    /// The continuation of the clause for a root that says why it does harm. `entry` is the route on which the victims reach it.
+    pub(super) fn barrier(
+        &self,
+        (root, harm): (Cause, Option<Harm>),
+        entry: Option<u16>,
+        witnesses: &[Witness],
+    ) -> Option<Sentence> {
+        let shape = &self.plan.shape;
+        let index = usize::from(root.place.node(shape));
+        let node = &shape.topology.nodes[index];
+        let settings = settings_at(&self.plan, typical_time(witnesses));
+        let is_seen = matches!(harm, None | Some(Harm::Failures | Harm::Backlog));
+        if is_outage(root.mechanism) && node.members() == 1 && is_seen {
+            let spare = if shape.traits[index].is_store { "standby" } else { "second instance" };
+            return Some(sentence!["and has no", spare]);
+        }
+        let route = usize::from(entry.filter(|_| is_seen)?);
+        let (call, from) = (&settings.routes[route], usize::from(shape.routes[route].from));
+        if shape.traits[from].calls_later {
+            return None;
+        }
+        let caller = Names(&shape.topology).node(from);
+        match root.mechanism {
+            mechanism if is_outage(mechanism) => {
+                let (outages, total) = self.usual_outages(root.place, witnesses)?;
+                let is_watched = settings.nodes[index].readiness.is_some() || call.has_primary;
+                let reason =
+                    dead_replica_reason(call, is_watched).filter(|_| outages.len() < total)?;
+                Some(sentence![", and", caller, reason])
+            }
+            Mechanism::Failed(Outcome::Error) if !call.fallback && call.retry.attempts <= 1 => {
+                Some(sentence![", and", caller, HAS, "no retry or fallback for it"])
+            }
+            _ if harm.is_none()
+                && is_ordinary(root)
+                && root.mechanism.delay() == Some(Delay::Work) =>
+            {
+                self.slowdown_clause(root, witnesses)?;
+                Some(sentence![
+                    ", and",
+                    caller,
+                    verb("waits", "waited"),
+                    "for it",
+                    waiting_limit(call)
+                ])
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The words for how long a caller waits.
+pub(super) fn waiting_limit(call: &RouteSettings) -> Sentence {
+    match call.timeout.into_iter().chain(call.deadline).min() {
+        Some(limit) => sentence!["up to", Quantity::exact(limit)],
+        None => "without a timeout".into(),
+    }
+}
+
+/// The verb phrase for why a caller still calls a dead replica. `is_watched` is true if something else than the call's policies replaces it.
+fn dead_replica_reason(call: &RouteSettings, is_watched: bool) -> Option<Sentence> {
+    let keeps = verb("keeps", "kept");
+    Some(match call.dns_ttl {
+        Some(ttl) => sentence![keeps, "its cached DNS address for up to", Quantity::exact(ttl)],
+        None if is_watched || call.discovery.is_some() || call.eject.is_some() => return None,
+        None if call.health_check.is_some() => {
+            sentence![keeps, "calling it until the health check fails"]
+        }
+        None => sentence![keeps, "calling it without a health check"],
+    })
+}

@@ -1,0 +1,378 @@
+//! Words an [`Impact`]: the incidents, then what requests and events suffered meanwhile, then the counts of the whole run.
+
+use netsplit_base::sort;
+use netsplit_base::unit::Unit;
+use netsplit_scenario::evaluation;
+use netsplit_scenario::internal::impact::{HarmList, Victim};
+use netsplit_scenario::internal::sentence::{Names, Piece, Quantity, Sentence, sentence};
+use netsplit_scenario::internal::{Damage, Declaration, bound_prefix};
+use netsplit_scenario::runner::Run;
+
+use super::impact::{Impact, MeasuredHarm};
+use crate::diagnosis::trigger::suspects::{self, Suspect};
+
+/// The most request types or topics that a clause names. It counts the others.
+const MAX_NAMED: usize = 3;
+
+/// From this ratio on, a harm hits nearly every request.
+const NEARLY_ALL: f64 = 0.95;
+
+/// Request types suffer alike if the smallest ratio is at least this fraction of the largest.
+const ALIKE_RATIO: f64 = 0.75;
+
+/// A recovery that outlasts the incidents by less than this many seconds is not mentioned.
+const MIN_RECOVERY: f64 = 0.75;
+
+/// The text of an impact. `active` has the victims with work in its periods.
+pub(super) fn describe(
+    impact: &Impact,
+    [harmful, harmless]: [&[&Suspect]; 2],
+    active: &[&Victim],
+    (run, list): (&Run, &HarmList),
+) -> Sentence {
+    let counts = count_clauses(
+        &impact.harms,
+        Names(&run.plan.shape.topology),
+        list,
+        !impact.incidents.is_empty(),
+    );
+    let counted = Sentence::list(&counts, ", and").stop();
+    if impact.incidents.is_empty() {
+        return counted;
+    }
+    let opening = match (harmful, harmless) {
+        (_, []) => suspects::describe(harmful),
+        ([], _) => suspects::describe(harmless),
+        _ => {
+            sentence![suspects::describe(harmful), "; without harm,", suspects::describe(harmless)]
+        }
+    };
+    let is_harmed = |victim: &Victim| {
+        impact.harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated)
+    };
+    let clauses = period_clauses(&impact.harms, active);
+    let has_failures = impact.harms.iter().any(|harm| harm.damage == Damage::Failed);
+    let none_fails = if list.count(Damage::Failed) == 0 {
+        "no request fails"
+    } else {
+        "no more requests fail than usual"
+    };
+    if clauses.is_empty() {
+        let is_harmless = impact.harms.iter().all(|harm| harm.is_unrelated);
+        let verdict = is_harmless.then_some("that does no harm:");
+        let rest = sentence![verdict, none_fails, ", and none is clearly slower"].stop();
+        return sentence![opening.stop(), rest, counts_of_run(counted, is_harmless)];
+    }
+    let when = recovery_phrase(impact, harmful, run.summary.duration);
+    let has_time = when.is_some();
+    let when = when.unwrap_or_else(|| "meanwhile".into());
+    let when = if has_failures {
+        sentence![when, ","]
+    } else {
+        sentence![none_fails, ", but", when, has_time.then_some(",")]
+    };
+    let middle = sentence![when, Sentence::list(&clauses, ", and")];
+    let spared = spared_clause(active, &is_harmed);
+    match counted.is_empty() {
+        true => sentence![opening.stop(), middle.stop(), spared].stop(),
+        false => {
+            let spared = spared.map(|clause| sentence![";", clause]);
+            sentence![
+                opening.stop(),
+                sentence![middle, spared].stop(),
+                counts_of_run(counted, true)
+            ]
+        }
+    }
+}
+
+/// Sets the counts apart from what precedes them, or else contrasts them with it.
+fn counts_of_run(counted: Sentence, is_apart: bool) -> Option<Sentence> {
+    (!counted.is_empty())
+        .then(|| sentence![if is_apart { "in the whole run," } else { "but" }, counted])
+}
+
+/// The words that say until when the harm lasts; `None` if it ends with the incidents.
+fn recovery_phrase(impact: &Impact, incidents: &[&Suspect], duration: f64) -> Option<Sentence> {
+    let ends = incidents.iter().flat_map(|incident| &incident.periods).map(|(_, to)| *to);
+    let end = ends.fold(0.0, f64::max);
+    let own = impact.periods.iter().filter(|(from, _)| *from <= end);
+    let recovered = own.map(|(_, to)| *to).fold(0.0, f64::max);
+    match recovered {
+        _ if (recovered - end).abs() < MIN_RECOVERY => None,
+        _ if recovered >= duration => Some("until the end of the run".into()),
+        _ => Some(sentence!["until", Quantity::with_unit(&recovered.to_string(), "s")]),
+    }
+}
+
+fn request_type(victim: &Victim) -> Option<&str> {
+    match victim {
+        Victim::Requests(name) => name.as_deref(),
+        _ => None,
+    }
+}
+
+fn is_requests(victim: &Victim) -> bool {
+    matches!(victim, Victim::Requests(_))
+}
+
+/// The clauses for failures, fallbacks and slowness.
+fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<Sentence> {
+    let worst_first = |damage: Damage, of_requests: bool| {
+        let mut harms: Vec<_> = harms
+            .iter()
+            .filter(|harm| harm.damage == damage && is_requests(&harm.victim) == of_requests)
+            .collect();
+        let size = |harm: &MeasuredHarm| match harm.values {
+            Some([latency, usual]) if damage == Damage::Slow => latency / usual,
+            _ => value(harm),
+        };
+        sort::by(&mut harms, |left, right| size(right).total_cmp(&size(left)));
+        harms
+    };
+    let type_count = active.iter().filter(|victim| is_requests(victim)).count();
+    let failed = worst_first(Damage::Failed, true);
+    let mut slow = worst_first(Damage::Slow, true);
+    // The few survivors of an outage say little.
+    slow.retain(|harm| {
+        failed.iter().all(|other| other.victim != harm.victim || value(other) < 0.5)
+    });
+    let clauses = [
+        ratio_clause(&failed, type_count, ["fails", "fail"]),
+        ratio_clause(
+            &worst_first(Damage::Fallback, true),
+            type_count,
+            ["gets a fallback", "get a fallback"],
+        ),
+        latency_clause(&slow, "request type"),
+        latency_clause(&worst_first(Damage::Slow, false), "topic"),
+    ];
+    clauses.into_iter().flatten().collect()
+}
+
+fn value(harm: &MeasuredHarm) -> f64 {
+    harm.values.map_or(0.0, |[value, _]| value)
+}
+
+/// The clause for a harm to some of `type_count` request types, with its verb in the singular and the plural.
+fn ratio_clause(
+    harms: &[&MeasuredHarm],
+    type_count: usize,
+    [one, many]: [&'static str; 2],
+) -> Option<Sentence> {
+    let (highest, lowest) = (value(harms.first()?), value(harms.last()?));
+    let is_alike = harms.len() == type_count && lowest >= ALIKE_RATIO * highest;
+    if harms.len() == 1 || is_alike {
+        let name = request_type(&harms[0].victim).filter(|_| harms.len() == 1);
+        let [high, low] = [highest, lowest].map(Quantity::percent);
+        return Some(match lowest {
+            1.0 => sentence!["every", Sentence::of_request_type("request", name), one],
+            NEARLY_ALL.. => {
+                sentence!["nearly every", Sentence::of_request_type("request", name), one]
+            }
+            _ if harms.len() == 1 => sentence![
+                high,
+                "of",
+                Sentence::of_request_type("requests", name),
+                many,
+                usual_phrase(harms[0])
+            ],
+            _ if high == low => sentence![high, "of the requests of every type", many],
+            _ => sentence![low, "to", high, "of the requests of every type", many],
+        });
+    }
+    let name = |harm: &MeasuredHarm| {
+        request_type(&harm.victim)
+            .map_or_else(|| "other".into(), |name| sentence![Piece::RequestType(name.to_owned())])
+    };
+    let count = if harms.len() > MAX_NAMED { MAX_NAMED - 1 } else { harms.len() };
+    let is_total = value(harms[count - 1]) == 1.0;
+    let share = |harm: &&MeasuredHarm| {
+        sentence![(!is_total).then(|| sentence![Quantity::percent(value(harm)), "of"]), name(harm)]
+    };
+    let named: Vec<_> = harms[..count].iter().map(share).collect();
+    let others =
+        others(harms.len(), count, "type").map(|count| sentence![", as do requests of", count]);
+    Some(sentence![
+        is_total.then_some("all"),
+        Sentence::list(&named, "and"),
+        "requests",
+        many,
+        others
+    ])
+}
+
+/// The ratio without the incidents, if that is notable.
+fn usual_phrase(harm: &MeasuredHarm) -> Option<Sentence> {
+    let [_, usual] = harm.values.filter(|[ratio, usual]| *usual >= 0.1 * ratio)?;
+    Some(sentence!["instead of", Quantity::percent(usual)])
+}
+
+fn others(count: usize, named: usize, noun: &str) -> Option<Quantity> {
+    (count > named).then(|| Quantity::count((count - named) as u64, &format!("other {noun}")))
+}
+
+/// The clause for the slowest request type or topic.
+fn latency_clause(harms: &[&MeasuredHarm], noun: &str) -> Option<Sentence> {
+    let worst = harms.first()?;
+    let [latency, usual] = worst.values?.map(|seconds| Quantity::measured(Unit::Seconds, seconds));
+    let definition =
+        evaluation::metrics().find(|metric| Some(metric.id) == worst.metric.as_deref())?;
+    let metric = Piece::Metric {
+        id: definition.id.to_owned(),
+        name: definition.name.to_owned(),
+        unit: Some(definition.unit),
+    };
+    let scope = match &worst.victim {
+        Victim::Topic(topic) => Some(sentence!["on the topic", Piece::Topic(topic.clone())]),
+        victim => request_type(victim)
+            .map(|name| sentence!["of", Sentence::of_request_type("requests", Some(name))]),
+    };
+    let others = match harms[1..] {
+        [] => None,
+        [only] => Some(sentence!["(", victim_phrase(&only.victim), "are slower too)"]),
+        _ => Some(sentence!["(", others(harms.len(), 1, noun), "are slower too)"]),
+    };
+    Some(sentence![
+        metric,
+        scope,
+        "rises from",
+        usual,
+        "to",
+        bound_prefix(worst.is_lower_bound).trim_end(),
+        latency,
+        others
+    ])
+}
+
+fn victim_phrase(victim: &Victim) -> Sentence {
+    match victim {
+        Victim::Topic(topic) => sentence!["events on", Piece::Topic(topic.clone())],
+        victim => Sentence::of_request_type("requests", request_type(victim)),
+    }
+}
+
+/// The clause for the request types without a harm, if others have one.
+fn spared_clause(active: &[&Victim], is_harmed: &dyn Fn(&Victim) -> bool) -> Option<Sentence> {
+    let spared =
+        active.iter().filter(|victim| !is_harmed(victim)).filter_map(|victim| request_type(victim));
+    let names: Vec<_> = spared.map(|name| sentence![Piece::RequestType(name.to_owned())]).collect();
+    let has_harmed_type = active.iter().any(|victim| is_requests(victim) && is_harmed(victim));
+    match names.len() {
+        count if count == 0 || !has_harmed_type => None,
+        count if count > MAX_NAMED => {
+            Some(sentence![Quantity::count(count as u64, "request type"), "are unaffected"])
+        }
+        _ => Some(sentence![Sentence::list(&names, "and"), "requests are unaffected"]),
+    }
+}
+
+/// One clause for each metric that counts dropped, lost, duplicated, refused, stale or reordered work.
+fn count_clauses(
+    harms: &[MeasuredHarm],
+    names: Names<'_>,
+    list: &HarmList,
+    has_incident: bool,
+) -> Vec<Sentence> {
+    let mut counted: Vec<_> = harms.iter().filter(|harm| harm.values.is_none()).collect();
+    sort::by_key(&mut counted, |harm| (harm.damage, harm.metric.clone(), u64::MAX - harm.count));
+    let groups: Vec<_> = counted
+        .chunk_by(|left, right| left.metric == right.metric && left.metric.is_some())
+        .collect();
+    let total = |group: &[&MeasuredHarm]| group.iter().map(|harm| harm.count).sum::<u64>();
+    // A redelivered event is also a duplicate write of its handler.
+    let is_restated = |group: &[&MeasuredHarm]| {
+        groups.iter().any(|other| {
+            let restated = other[0]
+                .metric
+                .as_deref()
+                .and_then(Declaration::of)
+                .and_then(|result| result.restated_metric);
+            restated.is_some()
+                && restated == group[0].metric.as_deref()
+                && total(other) >= total(group)
+        })
+    };
+    let clause = |group: &&[&MeasuredHarm]| {
+        let is_unrelated = has_incident && group.iter().all(|harm| harm.is_unrelated);
+        sentence![
+            count_clause(group, total(group), names, list),
+            is_unrelated.then_some("(also without an incident)")
+        ]
+    };
+    groups.iter().filter(|group| !is_restated(group)).map(clause).collect()
+}
+
+/// The clause for the victims of one metric, the worst first.
+fn count_clause(
+    group: &[&MeasuredHarm],
+    total: u64,
+    names: Names<'_>,
+    list: &HarmList,
+) -> Sentence {
+    let first = group[0];
+    let (noun, singular, plural) = match (first.damage, &first.victim, first.metric.as_deref()) {
+        (_, Victim::AsyncCalls(..), _) => {
+            ("async call", "fails, so its work is lost", "fail, so their work is lost")
+        }
+        (_, _, Some("rows_untold")) => {
+            ("committed row", "never gets its event", "never get their event")
+        }
+        (Damage::Lost, Victim::Topic(_), _) => ("event", "is lost", "are lost"),
+        (Damage::Lost, ..) => ("acknowledged write", "is lost", "are lost"),
+        (Damage::DeadLettered, ..) => {
+            ("event", "ends in the dead-letter queue", "end in the dead-letter queue")
+        }
+        (Damage::Duplicated, Victim::Topic(_), _) => {
+            ("event", "is processed twice", "are processed twice")
+        }
+        (Damage::Duplicated, ..) => ("duplicate write", "is executed", "are executed"),
+        (Damage::Refused, ..) => ("connection", "is refused", "are refused"),
+        (Damage::Stale, ..) => ("read", "returns stale data", "return stale data"),
+        (Damage::Reordered, ..) => {
+            ("event", "is processed out of order", "are processed out of order")
+        }
+        (Damage::Failed | Damage::Fallback | Damage::Slow, ..) => {
+            ("request", "is harmed", "are harmed")
+        }
+    };
+    let node = first.node.as_ref().filter(|_| group.iter().all(|harm| harm.node == first.node));
+    let node = node.map(|key| names.node_with_key(key)).filter(|_| first.damage != Damage::Stale);
+    let count = Quantity::count(total, noun);
+    let fate = if total == 1 { singular } else { plural };
+    match (&first.victim, group.len()) {
+        (Victim::AsyncCalls(from, to), _) => {
+            sentence![count, "from", names.node_with_key(from), "to", names.node_with_key(to), fate]
+        }
+        (Victim::Topic(topic), 1) => {
+            let all = Quantity::count(
+                list.flows.get(&first.victim).map_or(0, |flow| flow.work.len() as u64),
+                noun,
+            );
+            sentence![
+                Quantity::number(total as f64),
+                "of",
+                all,
+                "on the topic",
+                Piece::Topic(topic.clone()),
+                fate
+            ]
+        }
+        (Victim::Topic(topic), topics) => {
+            sentence![
+                count,
+                "on",
+                Piece::Topic(topic.clone()),
+                "and",
+                others(topics, 1, "topic"),
+                fate
+            ]
+        }
+        (victim, types) => {
+            let name = request_type(victim).filter(|_| types == 1);
+            let source =
+                name.map(|name| sentence!["of", Sentence::of_request_type("requests", Some(name))]);
+            sentence![count, source, fate, node.map(|node| sentence!["at", node])]
+        }
+    }
+}

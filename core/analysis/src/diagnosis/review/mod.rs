@@ -1,0 +1,190 @@
+//! What the SLOs of an own design leave unsaid: the impact of its incidents, and whether its passes hold on other seeds.
+
+mod impact;
+mod impact_words;
+mod seeds;
+
+use std::rc::Rc;
+
+use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::summary::Summary;
+use netsplit_engine::observer::EvaluationContext;
+use netsplit_engine::simulation::Progress;
+use netsplit_scenario::internal::impact::HarmList;
+use netsplit_scenario::internal::{Caveats, custom_document};
+use netsplit_scenario::runner::Run;
+use netsplit_scenario::scenario::Document;
+use serde::{Deserialize, Serialize};
+
+pub use impact::{Impact, MeasuredHarm};
+
+use super::TRIGGER_BUDGET_RATIO;
+use super::answer::EXPERIMENT_EVENT_BUDGET;
+use crate::experiment::store::{Detail, PlannedRun, RunKey, RunStore};
+use crate::guidance::simulator::{Simulator, planning_events};
+
+/// The events after which a review starts no further run. Every machine thus gives the same answer.
+const EVENT_BUDGET: f64 = TRIGGER_BUDGET_RATIO * EXPERIMENT_EVENT_BUDGET;
+
+/// The result of a review. It is empty for a lab.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Review {
+    /// `None` if there is no incident, and no work is dropped, lost or duplicated.
+    pub impact: Option<Impact>,
+    /// The SLOs whose warning about a small sample the further seeds have settled or replaced.
+    resampled_slos: Vec<String>,
+    warnings: Vec<Caveat>,
+}
+
+/// What a review reads of a rerun.
+struct Rerun {
+    summary: Summary,
+    harms: HarmList,
+    /// The sample of each SLO.
+    samples: Vec<Caveats>,
+}
+
+/// Simulates a design on a seed; `None` if that run is unavailable.
+type Runner<'a> = &'a dyn Fn(&Document, u32) -> Option<Rc<Rerun>>;
+
+impl Review {
+    /// Reviews a run. The seeds are left out unless `checks_seeds`.
+    pub(super) fn of(
+        (run, seed): (&Run, u32),
+        simulator: &Simulator<'_>,
+        checks_seeds: bool,
+        is_cancelled: &dyn Fn() -> bool,
+    ) -> Self {
+        let spent_before = simulator.spent_events();
+        let runner = |document: &Document, other_seed| {
+            let spent = simulator.spent_events() - spent_before;
+            if !is_affordable(spent, run) || is_cancelled() {
+                return None;
+            }
+            let sample =
+                simulator.run_on_seed(std::slice::from_ref(document), other_seed).pop()??;
+            let rerun = &sample.runs[0];
+            let (harms, samples) = (rerun.harms(), rerun.slo_samples());
+            Some(Rc::new(Rerun {
+                summary: Summary::clone(rerun),
+                harms: harms.clone(),
+                samples: samples.to_vec(),
+            }))
+        };
+        Self::with_runner((run, seed), &Baseline::of(run), &runner, checks_seeds)
+    }
+
+    fn with_runner(
+        (run, seed): (&Run, u32),
+        own: &Baseline,
+        runner: Runner<'_>,
+        checks_seeds: bool,
+    ) -> Self {
+        let is_whole = run.summary.truncated.is_none() && run.recording.sampled == 0;
+        let Some(document) = custom_document(&run.plan).filter(|_| is_whole) else {
+            return Self::default();
+        };
+        let mut review = Self {
+            impact: Impact::of((document, seed), run, &own.harms, runner),
+            ..Self::default()
+        };
+        if checks_seeds {
+            seeds::confirm(&mut review, (document, seed), (run, &own.samples), runner);
+        }
+        review
+    }
+
+    /// Adds the warnings of the further seeds to those of the run, and removes those that they replace.
+    pub fn amend(&self, caveats: &mut Vec<Caveat>) {
+        caveats.retain(|caveat| {
+            caveat.code != CaveatCode::SmallSample
+                || !caveat.slo.as_ref().is_some_and(|slo| self.resampled_slos.contains(slo))
+        });
+        caveats.extend_from_slice(&self.warnings);
+    }
+}
+
+/// The first rerun is always affordable, because the Impact needs it.
+fn is_affordable(spent: f64, run: &Run) -> bool {
+    spent == 0.0 || spent + run.summary.events as f64 <= EVENT_BUDGET
+}
+
+/// What a review reads of the run itself.
+struct Baseline {
+    harms: HarmList,
+    samples: Vec<Caveats>,
+}
+
+impl Baseline {
+    fn of(run: &Run) -> Self {
+        let facts = EvaluationContext::new(&run.plan, &run.recording);
+        Self { harms: HarmList::of(&facts), samples: Caveats::samples_of_slos(&facts) }
+    }
+}
+
+/// A [`Review`] that is computed in slices, so that a drag can preempt it.
+pub struct ReviewJob {
+    run: Run,
+    seed: u32,
+    own: Baseline,
+    /// Simulates the reruns, which thus displace none of the caller's runs.
+    store: RunStore,
+    reruns: Vec<(RunKey, Rc<Rerun>)>,
+    pending: Option<PlannedRun>,
+}
+
+impl ReviewJob {
+    /// Starts the review of a run with its seed.
+    pub fn new(run: Run, seed: u32) -> Self {
+        Self {
+            own: Baseline::of(&run),
+            run,
+            seed,
+            store: RunStore::for_studies(),
+            reruns: Vec::new(),
+            pending: None,
+        }
+    }
+
+    /// Simulates up to `events` events, and returns the review once it is complete.
+    pub fn advance(&mut self, events: u32) -> Option<Review> {
+        if self.advance_rerun(events) == Progress::Running {
+            return None;
+        }
+        let missing = std::cell::OnceCell::new();
+        let spent: u64 = self
+            .reruns
+            .iter()
+            .map(|(key, rerun)| planning_events(key) + rerun.summary.events)
+            .sum();
+        let runner = |document: &Document, seed| {
+            let key = RunKey::of(document, seed);
+            let known = self.reruns.iter().find(|(other, _)| *other == key);
+            if known.is_none() && is_affordable(spent as f64, &self.run) && missing.get().is_none()
+            {
+                missing.set(self.store.plan(document, seed).ok()?).ok()?;
+            }
+            known.map(|(_, rerun)| Rc::clone(rerun))
+        };
+        let review = Review::with_runner((&self.run, self.seed), &self.own, &runner, true);
+        self.pending = missing.into_inner();
+        self.pending.is_none().then_some(review)
+    }
+
+    fn advance_rerun(&mut self, events: u32) -> Progress {
+        let Some(run) = &self.pending else { return Progress::Ended };
+        let stored = self.store.advance(run, Detail::Recording, events);
+        let Some((recorded, (summary, _))) =
+            stored.and_then(|run| run.recorded.take().zip(run.summary.take()))
+        else {
+            return Progress::Running;
+        };
+        let Baseline { harms, samples } = Baseline::of(&Run {
+            plan: recorded.plan,
+            recording: recorded.recording,
+            summary: summary.clone(),
+        });
+        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, harms, samples })));
+        Progress::Ended
+    }
+}

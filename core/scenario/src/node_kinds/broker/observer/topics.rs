@@ -1,0 +1,110 @@
+//! The subscriptions of a design, and the metrics of events for one topic or for all.
+
+use netsplit_base::internal::split_metric_id;
+use netsplit_base::params::capitalize;
+use netsplit_base::summary::Metric;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::observer::{EvaluationContext, mean, quantiles};
+use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::RequestKind;
+use netsplit_machines::events::SubscriptionSettings;
+
+use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
+use super::{METRICS, longest_backlog};
+use crate::censoring::censoring_time;
+use crate::node_kinds::broker::plan::Settings;
+
+/// One subscriber's subscription to a topic.
+#[derive(Clone, Copy, Debug)]
+pub struct Subscription {
+    /// The topic.
+    pub topic: RequestKind,
+    /// The route from the broker to the subscriber.
+    pub route: u16,
+    /// How its events are delivered.
+    pub settings: SubscriptionSettings,
+}
+
+/// Every subscription of a design.
+pub fn subscriptions(plan: &Plan) -> impl Iterator<Item = Subscription> {
+    let plans = plan.nodes_with::<Settings>().flat_map(|(_, broker)| &broker.subscriptions);
+    plans.map(|plan| Subscription { topic: plan.topic, route: plan.route, settings: plan.settings })
+}
+
+/// Applies a function to the deliveries of one topic, or of all.
+pub(super) fn with_histories<T>(
+    facts: &EvaluationContext<'_>,
+    topic: Option<&str>,
+    read: &dyn Fn(&[DeliveryHistory]) -> T,
+) -> T {
+    let all = facts.get::<DeliveryHistories>();
+    let Some(topic) = topic else {
+        return read(&all.0);
+    };
+    let is_wanted =
+        |history: &&DeliveryHistory| facts.plan.shape.topic_name(history.event.topic()) == topic;
+    read(&all.0.iter().filter(is_wanted).copied().collect::<Vec<_>>())
+}
+
+/// The value of a metric that is declared for single topics.
+pub(crate) fn value(facts: &EvaluationContext<'_>, id: &str, topic: Option<&str>) -> Option<f64> {
+    with_histories(facts, topic, &|histories| {
+        let count = |is_counted: fn(&DeliveryHistory) -> bool| {
+            Some(histories.iter().filter(|history| is_counted(history)).count() as f64)
+        };
+        match id {
+            "event_p99" => {
+                quantiles(&mut latencies(facts, histories), [0.99])[0].map(Span::as_secs)
+            }
+            "event_mean" => mean(&latencies(facts, histories)),
+            "backlog" => Some(longest_backlog(histories).0 as f64),
+            "events_lost" => count(|history| matches!(history.outcome(), DeliveryOutcome::Lost(_))),
+            "dead_letters" => count(DeliveryHistory::is_dead_letter),
+            "events_twice" => count(|history| history.repeated_at().is_some()),
+            _ => None,
+        }
+    })
+}
+
+/// The metric with an id such as `event_p99 of rides`.
+pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> {
+    let (name, topic) = split_metric_id(id);
+    let topic = topic?;
+    let definition = METRICS.iter().find(|definition| definition.id == name)?;
+    Some(Metric {
+        id: id.to_owned(),
+        name: format!("{} for {}", definition.name, capitalize(topic)),
+        value: value(facts, name, Some(topic)),
+        unit: definition.unit,
+        definition: format!("For the topic `{topic}` only. {}", definition.text),
+        better: definition.better,
+        note: None,
+        line: None,
+    })
+}
+
+/// The publication time of each delivery of a topic, and the time when it was handled: never if it is pending, and `None` if it was dropped.
+pub(crate) fn delivery_times(
+    facts: &EvaluationContext<'_>,
+    topic: &str,
+) -> Vec<(Instant, Option<Instant>)> {
+    let times =
+        |history: &DeliveryHistory| (history.published_at, handled_at(history, Instant::NEVER));
+    with_histories(facts, Some(topic), &|histories| histories.iter().map(times).collect())
+}
+
+fn handled_at(history: &DeliveryHistory, if_pending: Instant) -> Option<Instant> {
+    match history.outcome() {
+        DeliveryOutcome::Handled => history.handled_at[0],
+        DeliveryOutcome::Pending => Some(if_pending),
+        DeliveryOutcome::DeadLettered | DeliveryOutcome::Lost(_) => None,
+    }
+}
+
+/// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
+fn latencies(facts: &EvaluationContext<'_>, histories: &[DeliveryHistory]) -> Vec<Span> {
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
+    let measured = histories.iter().filter(|history| (from..to).contains(&history.published_at));
+    measured.filter_map(|history| Some(handled_at(history, end)? - history.published_at)).collect()
+}

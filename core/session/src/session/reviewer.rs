@@ -1,0 +1,50 @@
+//! Reviews an own design's run while nothing else is to do: the impact of its incidents, and its passes on other seeds.
+
+use std::sync::Arc;
+
+use netsplit_analysis::internal::{Detail, PlannedRun, ReviewJob, RunStore};
+use netsplit_scenario::internal::is_custom_design;
+use netsplit_scenario::runner::Run;
+
+use super::moves::Update;
+
+/// The review of the run with a number. A new run cancels it.
+#[derive(Default)]
+pub(super) struct Reviewer {
+    /// The run whose review is wanted or under way.
+    wanted: Option<(u32, PlannedRun)>,
+    job: Option<ReviewJob>,
+    /// The number of the latest run that was asked for.
+    latest: u32,
+}
+
+impl Reviewer {
+    /// Asks for the review of a run, unless it is a lab or has been asked for.
+    pub(super) fn request(&mut self, number: u32, run: &PlannedRun) {
+        if self.latest != number && is_custom_design(&run.plan) {
+            *self = Self { wanted: Some((number, run.clone())), job: None, latest: number };
+        }
+    }
+
+    pub(super) fn is_idle(&self) -> bool {
+        self.wanted.is_none()
+    }
+
+    /// Simulates up to `events` events. Returns the review once it is complete.
+    pub(super) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Update> {
+        let (number, run) = self.wanted.as_ref()?;
+        let Some(job) = &mut self.job else {
+            let stored = store.advance(run, Detail::Recording, events)?;
+            let recording = Arc::clone(&stored.recorded.as_ref()?.recording);
+            let summary = stored.summary.as_ref()?.0.clone();
+            self.job = Some(ReviewJob::new(
+                Run { plan: Arc::clone(&run.plan), recording, summary },
+                run.key.seed,
+            ));
+            return None;
+        };
+        let update = Update::Reviewed(*number, Box::new(job.advance(events)?));
+        (self.wanted, self.job) = (None, None);
+        Some(update)
+    }
+}

@@ -1,0 +1,205 @@
+//! The Impact of an incident, SLOs on a topic, and passes that are repeated on other seeds.
+
+use netsplit_core::guidance::Job;
+use netsplit_core::internal::analysis::{Diagnosis, Impact, Review, ReviewJob};
+use netsplit_core::internal::base::{Caveat, CaveatCode};
+use netsplit_core::internal::scenario::impact::Victim;
+use netsplit_core::internal::scenario::{Damage, evaluate};
+use netsplit_core::observer::EvaluationContext;
+use netsplit_core::{experiment, presets};
+use netsplit_tests::labs;
+use serde_json::{Value, json};
+
+use super::{broker_design, design, document, service};
+
+fn impact(scenario: &Value) -> Option<Impact> {
+    Diagnosis::minimal(&labs::run(&document(scenario), 1), 1).review.impact
+}
+
+fn text(scenario: &Value) -> String {
+    let impact = impact(scenario).expect("there is an impact");
+    assert!(impact.text.sentence_count() <= 3, "{}", impact.text);
+    impact.text.to_string()
+}
+
+/// The review of `netsplit run`, which the page's sliced one must equal, and the caveats that it leaves.
+fn review(scenario: &Value, seed: u32) -> (Review, Vec<Caveat>) {
+    let document = document(scenario);
+    let run = labs::run(&document, seed);
+    let mut diagnosis = Diagnosis::default();
+    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+    diagnosis.review_and_experiment(&document, (&run, seed), &run_jobs, &|| false);
+    let (_, mut caveats) = evaluate(&EvaluationContext::new(&run.plan, &run.recording));
+    let mut job = ReviewJob::new(run, seed);
+    assert_eq!(
+        std::iter::repeat_with(|| job.advance(5000)).flatten().next(),
+        Some(diagnosis.review.clone())
+    );
+    diagnosis.review.amend(&mut caveats);
+    (diagnosis.review, caveats)
+}
+
+/// Only the requests of the type `order` call `target`.
+fn shop(fault: &Value) -> Value {
+    let mut scenario = design(&json!([{ "work": "1ms" }]), &service(&json!([{ "work": "5ms" }])));
+    scenario["requests"] =
+        json!({ "browse": { "weight": 1 }, "order": { "weight": 1, "operation": "write" } });
+    scenario["workload"]["users"]["mix"] = json!({ "requests": ["browse", "order"] });
+    scenario["nodes"]["app"]["handlers"]["order"] = json!([{ "call": "target" }]);
+    scenario["nodes"]["target"]["label"] = json!("Checkout");
+    scenario["faults"] = json!([fault]);
+    scenario
+}
+
+#[test]
+fn an_impact_names_the_incident_its_victim_and_who_is_spared() {
+    let crash = json!({ "fault": "crash", "target": "target", "at": "2s", "duration": "3s" });
+    assert_eq!(
+        text(&shop(&crash)),
+        "Checkout is down from 2 to 5 s. Meanwhile, every Order request fails. Browse requests are unaffected."
+    );
+    let mut masked = shop(&crash);
+    masked["calls"] = json!({ "app->target": { "fallback": "static" } });
+    assert!(
+        text(&masked)
+            .contains("No request fails, but meanwhile every Order request gets a fallback.")
+    );
+}
+
+#[test]
+fn a_harmless_incident_is_called_so() {
+    let slow =
+        json!({ "fault": "slow", "target": "target", "factor": 2, "at": "2s", "duration": "3s" });
+    assert!(
+        text(&shop(&slow))
+            .starts_with("Checkout is 2 times slower from 2 to 5 s. That does no harm")
+    );
+}
+
+#[test]
+fn a_longer_run_does_not_dilute_an_impact() {
+    let slow =
+        json!({ "fault": "slow", "target": "target", "factor": 100, "at": "2s", "duration": "1s" });
+    let [short, long] = ["10s", "300s"].map(|duration| {
+        let mut scenario = shop(&slow);
+        scenario["duration"] = json!(duration);
+        impact(&scenario).expect("there is an incident").harms
+    });
+    assert_eq!(short, long);
+    // 100 times 5 ms of work, and four hops of 1 ms.
+    let [latency, usual] = short[0].values.expect("it is a percentile");
+    assert!((latency - 0.504).abs() < 1e-3 && (usual - 0.009).abs() < 1e-3, "{short:?}");
+}
+
+#[test]
+fn an_incident_is_not_blamed_for_the_usual_failures() {
+    let mut scenario = shop(
+        &json!({ "fault": "slow", "target": "target", "factor": 2, "at": "2s", "duration": "3s" }),
+    );
+    scenario["nodes"]["target"]["handlers"]["any"] =
+        json!([{ "work": "5ms" }, { "fail": { "503": "30%" } }]);
+    assert!(text(&scenario).contains("no more requests fail than usual"));
+}
+
+#[test]
+fn dropped_work_is_stated_without_an_incident_and_equals_its_metric() {
+    let failing = json!([{ "fail": { "503": "100%" } }]);
+    let scenario = broker_design(json!({ "delivery": "queue", "max_deliveries": 2 }), &failing);
+    let run = labs::run(&document(&scenario), 1);
+    let count = run
+        .summary
+        .metric("dead_letters")
+        .and_then(|metric| metric.value)
+        .expect("it has a broker");
+    let harms = impact(&scenario).expect("events are dropped").harms;
+    let found: Vec<_> =
+        harms.iter().map(|harm| (harm.damage, &harm.victim, harm.count as f64)).collect();
+    assert_eq!(found, [(Damage::DeadLettered, &Victim::Topic("sent".to_owned()), count)]);
+    assert!(text(&scenario).ends_with("events on the topic sent end in the dead-letter queue."));
+}
+
+#[test]
+fn a_failed_async_call_is_lost_work() {
+    let mut scenario =
+        design(&json!([{ "async": ["target"] }]), &service(&json!([{ "work": "1ms" }])));
+    scenario["faults"] =
+        json!([{ "fault": "crash", "target": "target", "at": "2020ms", "duration": "3s" }]);
+    // 20 requests a second for 3 s.
+    assert!(
+        text(&scenario).contains("60 async calls from app to target fail"),
+        "{}",
+        text(&scenario)
+    );
+}
+
+#[test]
+fn a_healthy_design_and_a_lab_have_no_impact() {
+    assert_eq!(impact(&broker_design(json!({}), &json!([{ "work": "1ms" }]))), None);
+    let lab = labs::run(&presets::first().document(), 1);
+    assert_eq!(Diagnosis::minimal(&lab, 1).review, Review::default());
+}
+
+#[test]
+fn an_slo_can_name_a_topic() {
+    let mut scenario = broker_design(json!({}), &json!([{ "work": "1ms" }]));
+    scenario["nodes"]["target"]["topics"]["billed"] = json!({ "to": ["mail"], "partitions": 1 });
+    scenario["nodes"]["mail"]["handlers"]["billed"] = json!([{ "work": "100ms" }]);
+    scenario["nodes"]["app"]["handlers"]["any"] =
+        json!([{ "publish": "sent", "to": "target" }, { "publish": "billed", "to": "target" }]);
+    scenario["cool_down"] = json!("1s");
+    scenario["slos"] = json!(["event_p99 of sent <= 100ms", "event_p99 of billed <= 100ms"]);
+    let run = labs::run(&document(&scenario), 1);
+    let results: Vec<_> =
+        run.summary.objectives.iter().map(|slo| format!("{:?}", slo.holds)).collect();
+    assert_eq!(results, ["Yes", "No"]);
+    let cause =
+        Diagnosis::of(&run, 1).answers[0].cause_text.clone().expect("it is known").to_string();
+    assert!(cause.contains("the topic billed has 1 partition"), "{cause}");
+    scenario["slos"] = json!(["event_p99 of biled <= 1s"]);
+    let problem = experiment::plan(&document(&scenario)).err().expect("no such topic").to_string();
+    assert!(problem.contains("topic") && problem.contains("billed"), "{problem}");
+}
+
+#[test]
+fn a_lucky_pass_names_the_seeds_that_fail() {
+    let replication =
+        json!({ "mode": "leader-follower", "replicas": 2, "lag": "50ms", "timeout": "1s" });
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &json!({ "kind": "store", "replication": replication }),
+    );
+    scenario["workload"]["users"]["arrivals"] = json!("poisson");
+    scenario["faults"] = json!([{ "fault": "crash", "target": "leader:target", "at": "3s" }]);
+    scenario["slos"] = json!(["nothing-lost"]);
+    let loses = |seed| {
+        let run = labs::run(&document(&scenario), seed);
+        run.summary.metric("writes_lost").and_then(|metric| metric.value) > Some(0.0)
+    };
+    let lucky = (1..40).find(|seed| !loses(*seed)).expect("some seed loses nothing");
+    let unlucky =
+        (lucky + 1..lucky + 8).find(|seed| loses(*seed)).expect("a later seed loses a write");
+    let (_, caveats) = review(&scenario, lucky);
+    let warning =
+        caveats.iter().find(|caveat| caveat.code == CaveatCode::OtherSeeds).expect("a warning");
+    assert!(
+        warning.is_about(Some("nothing-lost"))
+            && warning.text.contains(&format!("with seed {unlucky},")),
+        "{warning}"
+    );
+}
+
+#[test]
+fn a_small_sample_is_dropped_only_if_the_seeds_confirm_the_pass() {
+    // Without a failure, 95 % confidence takes 299 requests for 99 %, and 2,995 for 99.9 %. Eight seeds have 1,600.
+    for (slo, is_confirmed) in [("availability >= 99%", true), ("availability >= 99.9%", false)] {
+        let mut scenario = design(&json!([{ "call": "target" }]), &json!({ "kind": "store" }));
+        scenario["slos"] = json!([slo]);
+        let (_, caveats) = review(&scenario, 1);
+        let warning = caveats.iter().find(|caveat| caveat.code == CaveatCode::SmallSample);
+        assert_eq!(warning.is_none(), is_confirmed, "{caveats:?}");
+        assert!(
+            warning.is_none_or(|warning| warning.text.contains("0 of 1,600 requests")),
+            "{caveats:?}"
+        );
+    }
+}
