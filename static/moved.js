@@ -1,9 +1,9 @@
-// Follows a link to a section of the manual that has moved to another address.
+// Follows a link to a section or a page of the manual that has moved to another address.
 
 /** @returns {void} */
 function follow() {
-  const link = document.getElementById(location.hash.slice(1));
-  if (link instanceof HTMLAnchorElement && link.matches(".moved")) location.replace(link.href);
+  const link = document.getElementById(location.hash.slice(1)) ?? document.querySelector(".moved-page");
+  if (link instanceof HTMLAnchorElement && link.matches(".moved, .moved-page")) location.replace(link.href);
 }
 
 addEventListener("hashchange", follow);

@@ -184,7 +184,7 @@ pub(crate) struct Run {
     /// Also prints every verdict, metric, node, route and notice.
     #[arg(long, short)]
     pub(crate) verbose: bool,
-    /// Skips the diagnosis, which repeats the run up to 20 times to find the trigger and a fix of each failed SLO.
+    /// Skips the reruns that find the trigger and a fix of each failed SLO, and that repeat doubtful passes on other seeds. The Impact stays.
     #[arg(long)]
     pub(crate) no_diagnosis: bool,
     /// Prints JSON. Values are in seconds, ratios from 0 to 1, dollars and counts.

@@ -92,7 +92,7 @@ fn write_pages(folder: &Path, template: &Path) -> Result<(), String> {
 fn write_manual(folder: &Path) -> Result<(), String> {
     let repository = manual::repository_root();
     let manual = Manual::read(&repository)?;
-    for (path, html) in manual.rendered_pages() {
+    for (path, html) in manual.rendered_pages().chain(manual::Manual::redirect_pages()) {
         write_file(&folder.join(path).join("index.html"), html)?;
     }
     for asset in manual.assets() {

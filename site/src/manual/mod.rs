@@ -86,6 +86,16 @@ impl Manual {
         self.pages.iter().map(|page| (page_folder(&page.name), self.render_page(page)))
     }
 
+    /// The pages that only redirect, in the same form.
+    pub(crate) fn redirect_pages() -> impl Iterator<Item = (String, String)> {
+        moved::merged_pages().map(|(name, body)| {
+            let folder = format!("docs/{}", page_folder(name));
+            let page_info =
+                PageInfo { folder: &folder, title: "Moved", description: "This page has moved." };
+            (page_folder(name), html_document(&page_info, &body))
+        })
+    }
+
     /// The images and other files that the pages link to, relative to `docs/`.
     pub(crate) fn assets(&self) -> impl Iterator<Item = &str> {
         let links = self.pages.iter().flat_map(|page| &page.links);

@@ -3,7 +3,7 @@
 use super::links::LinkTarget;
 use super::{FRONT_PAGE, path_to_root, repository_root};
 
-/// One line per released section: its original link relative to `docs/`, followed by its new link if it has moved.
+/// One line per released section: its original link relative to `docs/`, followed by its new link if it has moved. A line without an anchor moves a page.
 const RELEASED_SECTIONS: &str = include_str!("../../released-sections.txt");
 
 /// The former anchors of a page, each with its new link.
@@ -30,6 +30,19 @@ pub(super) fn render_redirects(page: &str) -> String {
     format!("{links}<script type=\"module\" src=\"{}moved.js\"></script>\n", path_to_root(page))
 }
 
+/// The name and the body of each page that has been merged into another. It only redirects.
+pub(super) fn merged_pages() -> impl Iterator<Item = (&'static str, String)> {
+    RELEASED_SECTIONS.lines().filter_map(|line| {
+        let (page, link) = line.split_once(".md ")?;
+        let address = LinkTarget::resolve(link, FRONT_PAGE, &repository_root()).relative_url(page)?;
+        let redirects = render_redirects(page);
+        let body = format!(
+            "  <main>\n<h1>This page has moved</h1>\n<p><a class=\"moved-page\" href=\"{address}\">Go to its new address.</a></p>\n{redirects}  </main>\n"
+        );
+        Some((page, body))
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -39,7 +52,13 @@ mod tests {
     fn every_released_section_exists_or_redirects_to_one_that_does() {
         let repository = repository_root();
         let manual = Manual::read(&repository).unwrap();
-        for link in RELEASED_SECTIONS.split_whitespace() {
+        let merged: Vec<_> = merged_pages().map(|(page, _)| format!("{page}.md")).collect();
+        let links = RELEASED_SECTIONS.lines().flat_map(|line| {
+            let is_redirected =
+                line.contains(' ') && merged.iter().any(|page| line.starts_with(page));
+            line.split(' ').skip(usize::from(is_redirected))
+        });
+        for link in links {
             let missing_target = LinkTarget::resolve(link, FRONT_PAGE, &repository)
                 .describe_if_missing(&manual.pages, &repository);
             assert_eq!(
@@ -47,6 +66,11 @@ mod tests {
                 "give {link} a new address in site/released-sections.txt"
             );
         }
+        let (_, causes) = merged_pages().find(|(page, _)| *page == "causes").unwrap();
+        assert!(
+            causes.contains("id=\"root-causes\" href=\"../../docs/diagnosis/#the-cause\""),
+            "{causes}"
+        );
         assert!(
             render_redirects("nodes")
                 .contains("id=\"rebalances\" href=\"../../docs/brokers/#rebalances\"")
