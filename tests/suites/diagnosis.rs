@@ -151,7 +151,10 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
     let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
     assert_eq!(answer.triggers.paths, ["errors@api/2"]);
     let text = answer.triggers.text.expect("the slider is the trigger").to_string();
-    assert!(text.starts_with("Orders 2 error rate is 20.0 %. Without that"), "{text}");
+    assert!(
+        text.starts_with("Orders 2 fails 20 % of its calls throughout the run. Without that"),
+        "{text}"
+    );
     let fix = answer.fix.expect("a retry hides the errors");
     assert_eq!(fix.trigger_setting.as_deref(), Some("errors@api/2"));
     let statement = &fix.statement;
@@ -205,5 +208,5 @@ fn a_latency_slider_is_stated_as_an_increase() {
         .expect("the link exists");
     let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
     let text = answer.triggers.text.expect("the slider is the trigger").to_string();
-    assert!(text.contains("latency is raised by 60.0 ms."), "{text}");
+    assert!(text.contains("take 60 ms longer throughout the run."), "{text}");
 }

@@ -116,7 +116,7 @@ slos: [availability >= 90%]";
     assert_eq!(warning(&[]), "");
     assert_eq!(warning(&["faults.outage.enabled=false"]), "");
     assert!(
-        warning(&["faults.outage.target=spare"]).starts_with("`faults.outage` hits only spare,")
+        warning(&["faults.outage.target=spare"]).starts_with("The fault “outage” hits only spare,")
     );
     let unconnected = warning(&["nodes.app.handlers.any=[{ call: spare }]"]);
     assert!(unconnected.starts_with("No call leads from a client to main,"), "{unconnected}");

@@ -28,7 +28,7 @@ pub use crate::scenario::extension::{
     CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
 };
 pub use crate::scenario::fault_clause::{FaultClause, period};
-pub use crate::scenario::fault_sentence::{MESSAGE_LOSS, fault_sentence};
+pub use crate::scenario::fault_sentence::MESSAGE_LOSS;
 pub use crate::scenario::introduction::{Introduction, IntroductionPage, ResolvedPage};
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
@@ -55,7 +55,7 @@ pub mod cause {
 /// The harms that users care about, by request type and topic.
 pub mod impact {
     pub use crate::evaluation::harm_list::{Flow, HarmList, Occurrence, Suffering, Victim, Work};
-    pub use crate::node_kinds::broker::observer::topics::{Subscription, subscriptions};
+    pub use crate::node_kinds::topics::{Subscription, subscriptions};
 }
 
 /// Prose as data.

@@ -40,6 +40,7 @@ pub use crate::session::curves::{
 pub use crate::session::design::{control_name, is_lab_design, source_link};
 pub use crate::session::edit_command::{Command, EditRequest, step_document};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
+pub use crate::session::fault_title::fault_title;
 pub use crate::session::introduction::{
     Page, has_introduction, implied_page, introduction, page_document,
 };

@@ -40,7 +40,7 @@ fn a_queue_is_followed_to_the_paused_node_that_holds_its_threads() {
     let chain = explain(&scenario, "availability");
     assert_eq!(
         chain.text.to_string(),
-        "bank is paused. Calls to target hold the threads of app. app's queue is too long. Requests time out after 500 ms."
+        "bank is paused, so calls to target wait for it and hold all 4 threads of app. As a result, requests wait in app's queue and time out after 500 ms."
     );
     let mechanisms: Vec<_> = chain.causes.iter().map(|cause| cause.mechanism).collect();
     let queue = Mechanism::TimedOut(Delay::Queue);
@@ -59,8 +59,8 @@ fn a_queue_is_blamed_on_the_cpu_only_if_that_is_saturated() {
         target["queue"] = json!(2);
         target["cpu"] = json!({ "cores": cores });
         let text = explain(&calling(&target, &json!({})), "availability").text.to_string();
-        assert_eq!(text.starts_with("target runs out of CPU."), is_blamed, "{text}");
-        assert!(text.contains("All threads of target are busy."), "{text}");
+        assert_eq!(text.starts_with("target runs out of CPU,"), is_blamed, "{text}");
+        assert!(text.contains("ll 2 threads of target are busy"), "{text}");
     }
 }
 
@@ -71,8 +71,8 @@ fn a_lost_quorum_is_named_with_its_count() {
     let raft = json!({ "mode": "raft", "replicas": 5 });
     let targets = ["target/1", "target/2", "target/3"];
     for (replication, down, expected) in [
-        (raft, 3, "target has no majority: 3 of its 5 replicas are down."),
-        (paxos, 2, "target has no commit quorum: 2 of its 5 replicas are down."),
+        (raft, 3, "target has no majority: 3 of its 5 replicas are down"),
+        (paxos, 2, "target has no commit quorum: 2 of its 5 replicas are down"),
     ] {
         for scope in ["process", "host"] {
             let store = json!({ "kind": "store", "replication": replication });
@@ -90,7 +90,7 @@ fn a_leader_that_fences_itself_is_not_a_slow_failover() {
     let store = json!({ "kind": "store", "zones": ["eu/a", "eu/b", "eu/c", "eu/monitor"], "replication": replication });
     let mut scenario = calling(&store, &json!({ "timeout": "1s" }));
     scenario["faults"] = crashes(&["zone:eu/monitor"], "process");
-    assert_explains(&scenario, "availability", "target's leader fences itself");
+    assert_explains(&scenario, "availability", "The leader of target fences itself");
 }
 
 #[test]
@@ -100,7 +100,7 @@ fn a_retry_limit_is_named_only_if_it_denies_the_retry() {
         let retry = json!({ "attempts": 3, "active": { "minimum": minimum, "ratio": "0%" } });
         let text =
             explain(&calling(&flaky, &json!({ "retry": retry })), "availability").text.to_string();
-        assert_eq!(text.contains("The retry limit on calls to target denies"), is_named, "{text}");
+        assert_eq!(text.contains("the retry limit on calls to target denies"), is_named, "{text}");
     }
 }
 
@@ -120,7 +120,10 @@ fn a_torn_saga_names_its_step() {
     let slow = json!([{ "work": "uniform(1ms, 130ms)" }, charge]);
     let rejecting = json!([charge, { "fail": { "400": "20%" } }]);
     for (handler, expected) in [
-        (slow, "pay is too slow. Calls from target time out after 100 ms. pay is not idempotent"),
+        (
+            slow,
+            "pay is still working when calls from target time out after 100 ms, and pay is not idempotent",
+        ),
         (rejecting, "pay commits a saga step and then rejects it"),
     ] {
         let step = json!({ "call": "pay", "endpoint": "charge", "compensate": "pay", "compensate_endpoint": "refund", "idempotent": false });
@@ -143,7 +146,7 @@ fn a_step_without_a_compensation_is_followed_to_the_rollback() {
     let mut scenario = calling(&json!({ "kind": "orchestrator", "steps": steps }), &json!({}));
     scenario["nodes"]["bank"] = database("0ms");
     scenario["nodes"]["ship"] = service(&json!([{ "fail": { "400": "30%" } }]));
-    let expected = "ship rejects its step. The saga step at bank is never undone.";
+    let expected = "ship rejects its step, and the saga step at bank is never undone";
     assert_explains(&scenario, "all-or-compensated", expected);
 }
 
@@ -158,7 +161,7 @@ fn a_follower_that_no_saga_waits_for_is_not_blamed() {
         json!({ "mode": "raft", "replicas": 5, "first_leader": 1, "election_timeout": "2s" });
     scenario["workload"]["users"]["rate"] = json!("4/s");
     scenario["faults"] = crashes(&["bank/5"], "process");
-    assert_explains(&scenario, "availability", "bank's disk (fsync) is too slow.");
+    assert_explains(&scenario, "availability", "The disk (fsync) of bank is too slow");
 }
 
 #[test]
@@ -170,7 +173,7 @@ fn a_saga_whose_participant_cannot_log_is_not_rejected() {
     scenario["nodes"]["log"] = json!({ "kind": "store", "replication": { "mode": "quorum", "write": 3, "coordinators": 1 } });
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "log/2", "at": "2s", "duration": "3s" }]);
-    assert_explains(&scenario, "availability", "log has no quorum: 1 of its 3 replicas is down.");
+    assert_explains(&scenario, "availability", "log has no quorum: 1 of its 3 replicas is down");
 }
 
 #[test]

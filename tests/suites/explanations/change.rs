@@ -58,10 +58,7 @@ fn a_metric_without_a_breakdown_is_reported_without_a_cause() {
     let sentences = explain_both_ways("caching", ("ttl", "1s"), "hit_ratio");
     assert_each_contains(
         &sentences,
-        [
-            "Hit ratio\u{201d} falls from 78.0 % to 57.5 %.",
-            "Hit ratio\u{201d} rises from 57.5 % to 78.0 %.",
-        ],
+        ["hit ratio falls from 78.0 % to 57.5 %.", "hit ratio rises from 57.5 % to 78.0 %."],
     );
 }
 
@@ -72,8 +69,8 @@ fn duplicates_are_attributed_to_broker_redelivery() {
     assert_each_contains(
         &sentences,
         [
-            "redelivered to Payment. More writes get applied twice.",
-            "Fewer writes get applied twice, but some still do because unacknowledged events are redelivered to Payment",
+            "redelivered to Payment, so more writes get applied twice.",
+            "Fewer writes get applied twice. Some still do, because unacknowledged events are redelivered to Payment",
         ],
     );
 }
@@ -90,7 +87,7 @@ fn saga_latency_is_attributed_to_the_slow_network() {
 fn a_changed_store_verdict_is_reported_with_its_cause() {
     let sentences =
         explain_both_ways("raft-partition", ("nodes.db.replication.reads", "leader-local"), "p99");
-    assert_each_contains(&sentences, ["\u{201c}Linearizability\u{201d} now fails.", "now passes."]);
+    assert_each_contains(&sentences, ["The linearizability check now fails.", "now passes."]);
     assert!(
         sentences
             .iter()
@@ -190,8 +187,8 @@ const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
     ("raft-membership", "transition=joint", "writes_lost", "two disjoint majorities"),
     ("multi-paxos", "quorums=1 write and 5 elect", "availability", "no quorum: too few replicas"),
     ("pacelc", "wait=writers", "stale_reads", "reached only some replicas"),
-    ("rate-limiting", "rate=20/s", "availability", "the limit that Limiter enforces"),
-    ("multi-leader", "clock=2s", "writes_lost", "lock skew at"),
+    ("rate-limiting", "rate=20/s", "availability", "the rate limit of Limiter"),
+    ("multi-leader", "clock=2s", "writes_lost", "lock skew gives"),
     ("shopping-cart", "conflicts=crdt", "items_back", "concurrent versions"),
     ("shard-coordinator", "fencing=true", "availability", "stale fencing token"),
     ("shard-coordinator", "shards=81", "lock_wait", "behind other holders"),
@@ -212,9 +209,9 @@ const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
     ("saga-choreography", "declined=30%", "phantoms_passing", "Payment reject"),
     ("two-phase-commit", "down=4s", "availability of payment", "an in-doubt transaction h"),
     ("retry-rules", "global.latency=51ms", "duplicates", "network uses up"),
-    ("cache-stampede", "jitter=56%", "mean", "calls reach Database"),
+    ("cache-stampede", "jitter=56%", "mean", "and reach Database"),
     ("retry-jitter", "jitter=additive", "availability", "shed"),
-    ("two-is-not-enough", "power=100s", "availability", "Server cluster is down for"),
+    ("two-is-not-enough", "power=100s", "availability", "server cluster is down for"),
     ("retry-jitter", "jitter=equal", "availability", "itter"),
     ("hedged-requests", "after=6ms", "p90", "hedge budget"),
     ("cpu-throttling", "pods=11", "p99", "throttled by the CPU limit"),
@@ -265,12 +262,7 @@ fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
 #[ignore = "slow: cargo xtask test"]
 fn the_sentence_names_what_has_changed_behind_a_harm() {
     for (lab, setting, metric, phrase) in [
-        (
-            "god-service",
-            ("services", "six"),
-            "availability of orders",
-            "\u{201c}analytics\u{201d} requests no",
-        ),
+        ("god-service", ("services", "six"), "availability of orders", "Analytics requests no"),
         ("raft-membership", ("rate", "50/s"), "writes_lost", "in proportion to the request rate"),
         ("two-phase-commit", ("cut", "4s"), "availability of payment", "network partition"),
     ] {
@@ -362,11 +354,11 @@ fn a_second_large_effect_is_stated() {
     assert_means_say(
         4,
         &[
-            ("exactly-once", "who=the broker", "Availability\u{201d} falls"),
-            ("idempotency-keys", "timeout=69ms", "Duplicate writes\u{201d} rises"),
+            ("exactly-once", "who=the broker", "Availability falls"),
+            ("idempotency-keys", "timeout=69ms", "duplicate writes rises"),
             ("cqrs", "reads=14%", "p50"),
             ("hedged-requests", "leaves=5", "p50"),
-            ("flash-sale", "acknowledge=sync", "reprice"),
+            ("flash-sale", "acknowledge=sync", "Reprice"),
             ("cap", "third=east", "ast-read"),
             ("multi-paxos", "rate=15/s", "But \u{201c}Messages"),
         ],

@@ -39,7 +39,10 @@ fn a_trigger_names_its_metric_by_the_label() {
     let (run, finding) = diagnose(&replication, "writes_lost <= 0", &[crash("db/1", "3s", "6s")]);
     let name = &run.summary.metric("writes_lost").unwrap().name;
     let trigger = part(&finding, "Trigger");
-    assert!(trigger.ends_with(&format!("“{name}” is 0.")), "{trigger}");
+    assert!(
+        trigger.ends_with(&format!("the number of {} is 0.", name.to_lowercase())),
+        "{trigger}"
+    );
 }
 
 #[test]
@@ -48,7 +51,7 @@ fn a_part_of_the_time_without_a_leader_is_not_given_as_the_whole() {
     let (_, finding) = diagnose(&replication, "leaderless <= 1s", &[crash("db", "5s", "2s")]);
     let cause = part(&finding, "Cause");
     assert!(
-        cause.ends_with("% of the time without a leader.") && !cause.contains(" s "),
+        cause.contains("no working leader for 2.00 s, of 2.") && cause.ends_with(" s in all."),
         "{cause}"
     );
 }

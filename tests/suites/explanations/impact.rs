@@ -190,7 +190,7 @@ fn a_lucky_pass_names_the_seeds_that_fail() {
 
 #[test]
 fn a_small_sample_is_dropped_only_if_the_seeds_confirm_the_pass() {
-    // Without a failure, 95 % confidence takes 299 requests for 99 %, and 2,995 for 99.9 %. Eight seeds have 1,600.
+    // Without a failure, 95 % confidence takes 299 requests for 99 %, and 2,995 for 99.9 %. Eight seeds have 179 each.
     for (slo, is_confirmed) in [("availability >= 99%", true), ("availability >= 99.9%", false)] {
         let mut scenario = design(&json!([{ "call": "target" }]), &json!({ "kind": "store" }));
         scenario["slos"] = json!([slo]);
@@ -198,7 +198,7 @@ fn a_small_sample_is_dropped_only_if_the_seeds_confirm_the_pass() {
         let warning = caveats.iter().find(|caveat| caveat.code == CaveatCode::SmallSample);
         assert_eq!(warning.is_none(), is_confirmed, "{caveats:?}");
         assert!(
-            warning.is_none_or(|warning| warning.text.contains("0 of 1,600 requests")),
+            warning.is_none_or(|warning| warning.text.contains("0 of 1,432 requests")),
             "{caveats:?}"
         );
     }

@@ -121,7 +121,7 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
                 large_read_quorum,
                 "nodes.weak.replication.read",
                 "1",
-                "does not overlap",
+                "do not overlap",
             )
         },
         planted_weakness(
@@ -309,7 +309,7 @@ fn a_truncated_run_is_not_explained() {
     limits.events = 500;
     assert_eq!(
         explain(&good, &bad.with_limits(limits)),
-        Change::neutral("A run was truncated, so the comparison is inconclusive.")
+        Change::neutral("a run was truncated, so the comparison is inconclusive")
     );
 }
 

@@ -1,6 +1,8 @@
 //! After a drag, the statement is short, names one effect and its price, and agrees with the numbers beside it.
 
 use netsplit_core::internal::analysis::MAX_STATEMENT_WORDS;
+use netsplit_core::internal::base::split_metric_id;
+use netsplit_core::internal::scenario::sentence::Piece;
 use netsplit_core::internal::session::{
     Finder, Finding, FindingOptions, coarse_scale, default_controls, opening_controls,
 };
@@ -50,18 +52,16 @@ fn problems(finding: &Finding, summaries: [&Summary; 2]) -> Vec<String> {
     let is_stray_value = |pair: &[&str]| {
         ["%", "s", "ms"].contains(&pair[1]) && !values.contains(&Some(pair.join(" ")))
     };
-    let is_absent_metric = |name: &str| {
-        let mut named = summaries[1].metrics.iter().filter(|metric| metric.name == name).peekable();
-        named.peek().is_some()
-            && !named.any(|metric| {
-                let stated = finding.topic.metric.iter().chain(&finding.topic.opposed_metric);
-                finding.metrics.iter().chain(stated).any(|id| *id == metric.id)
-            })
+    let is_absent_metric = |piece: &Piece| {
+        let stated = finding.topic.metric.iter().chain(&finding.topic.opposed_metric);
+        let mut shown = finding.metrics.iter().chain(stated).map(|id| split_metric_id(id).0);
+        matches!(piece, Piece::Metric { id, unit: Some(_), .. } if !shown.any(|other| other == id))
     };
     let is_about_verdict = says.contains("now passes") || says.contains("now fails");
     let checks = [
         ("it is empty", words.is_empty()),
         ("it is too long", words.len() > MAX_STATEMENT_WORDS),
+        ("it has more than two sentences", finding.says.sentence_count() > 2),
         ("it shows a path or an id", words.iter().any(is_id)),
         ("it has a second effect", ASIDES.iter().any(|aside| says.contains(aside))),
         (
@@ -69,7 +69,7 @@ fn problems(finding: &Finding, summaries: [&Summary; 2]) -> Vec<String> {
             says.contains(". But ") && !is_about_verdict && finding.topic.opposed_metric.is_none(),
         ),
         ("it quotes a value that is not shown", words.windows(2).any(is_stray_value)),
-        ("it names a number that is not shown", says.split(['“', '”']).any(is_absent_metric)),
+        ("it names a number that is not shown", finding.says.pieces().iter().any(is_absent_metric)),
         (
             "no number shows its effect",
             finding.is_better.is_some() && !is_about_verdict && values[0] == values[1],
@@ -144,18 +144,10 @@ fn a_cause_is_reported_as_gone_only_if_it_is() {
     let design = store_with_stale_reads("Store");
     let [faster, slower] = drag(&design, "network.links.db->db.latency", "10us");
     assert!(faster.says.to_string().contains("arrive sooner"), "{}", faster.says);
-    assert!(
-        faster.says.to_string().contains("quorums of Store need not overlap"),
-        "{}",
-        faster.says
-    );
+    assert!(faster.says.to_string().contains("quorums need not overlap"), "{}", faster.says);
     assert!(slower.says.to_string().contains("arrive later"), "{}", slower.says);
     let [overlapping, _] = drag(&design, "nodes.db.replication.read", "3");
-    assert!(
-        overlapping.says.to_string().contains("quorums of Store now overlap"),
-        "{}",
-        overlapping.says
-    );
+    assert!(overlapping.says.to_string().contains("quorums now overlap"), "{}", overlapping.says);
 }
 
 #[test]
@@ -166,8 +158,8 @@ fn a_fault_of_both_runs_is_stated_by_its_change() {
     ));
     design.intervene(json!({ "fault": "crash", "target": "target", "at": "2s", "duration": "1s" }));
     let [longer, shorter] = drag(&design, "faults.0.duration", "3s");
-    assert_eq!(longer.says.to_string(), "target is down for longer. More requests fail.");
-    assert_eq!(shorter.says.to_string(), "target is down for less time. Fewer requests fail.");
+    assert_eq!(longer.says.to_string(), "target is down for longer, so more requests fail.");
+    assert_eq!(shorter.says.to_string(), "target is down for less time, so fewer requests fail.");
 }
 
 #[test]
@@ -190,10 +182,12 @@ fn a_replica_returns_fewer_errors_only_if_its_error_rate_falls() {
 
 #[test]
 fn a_long_label_gives_a_shorter_wording_with_its_number() {
-    let design = store_with_stale_reads(&["a"; 19].join(" "));
-    for finding in drag(&design, "nodes.db.replication.read", "3") {
-        assert!(finding.says.to_string().starts_with("“Stale reads”"), "{}", finding.says);
-        assert_eq!(finding.topic.metric.as_deref(), Some("stale_reads"));
+    let mut target = super::service(&json!([{ "work": "1ms" }]));
+    target["label"] = json!(["a"; 25].join(" "));
+    let design = super::document(&super::design(&json!([{ "call": "target" }]), &target));
+    for finding in drag(&design, "errors@target", "30%") {
+        assert!(finding.says.to_string().starts_with("Availability "), "{}", finding.says);
+        assert_eq!(finding.topic.metric.as_deref(), Some("availability"));
     }
 }
 

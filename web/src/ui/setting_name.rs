@@ -1,6 +1,7 @@
 //! Converts scenario paths to readable setting names.
 
 use netsplit_base::params::capitalize;
+use netsplit_session::internal::fault_title;
 use netsplit_session::session::Design;
 
 /// Returns a readable name for `path`. For example, `calls.orders->stock.retry.attempts` becomes `Orders → Stock: retry attempts`.
@@ -18,7 +19,7 @@ pub(crate) fn setting_name(design: &Design, path: &str) -> String {
         (Some("calls"), None) => "Every call".to_owned(),
         (Some("nodes"), _) if name == "*" => "Every node".to_owned(),
         (Some("nodes" | "workload"), _) => label(name),
-        (Some("faults"), _) => format!("Fault {}", name.replace('-', " ")),
+        (Some("faults"), _) => fault_title(design, name),
         _ => return capitalize(&words(path)),
     };
     match parts.next() {

@@ -72,7 +72,9 @@ impl Check {
         if let Slo::Metric { id, .. } = &mut goal
             && Family::of(id) == Family::Latency
         {
-            *id = id.replacen(split_metric_id(id).0, "mean", 1);
+            *id = split_metric_id(id)
+                .1
+                .map_or_else(|| "mean".to_owned(), |kind| format!("mean of {kind}"));
         }
         Self { name: self.name.clone(), slo_index: self.slo_index, goal }
     }

@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use super::backlog::async_routes;
 use super::harms::has_failed;
 use crate::cause::{Harm, Part};
-use crate::node_kinds::broker::observer::topics;
+use crate::node_kinds::topics;
 use crate::results::{Damage, Declaration, counted_verdict};
 
 /// The work that suffers a harm.

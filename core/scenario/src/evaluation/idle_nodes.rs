@@ -14,7 +14,7 @@ pub(super) fn warnings(facts: &EvaluationContext<'_>, scenario: &Scenario) -> Ve
     let is_used = spread(plan, scenario, &|route| facts.recording.routes[route].was_used());
     let names = |nodes: &SortedSet<u16>| {
         let nodes = nodes.iter().map(|node| &plan.shape.topology.nodes[usize::from(*node)]);
-        join_names(nodes.map(|node| node.name.as_str()))
+        join_names(nodes.map(|node| node.label.as_str()))
     };
     let unconnected: SortedSet<u16> =
         (0..).zip(&is_connected).filter_map(|(node, is)| (!is).then_some(node)).collect();
@@ -33,8 +33,8 @@ pub(super) fn warnings(facts: &EvaluationContext<'_>, scenario: &Scenario) -> Ve
         let is_idle = targets.iter().all(|node| !is_used[usize::from(*node)]);
         (is_idle && targets.iter().any(|node| !unconnected.contains(node))).then(|| {
             format!(
-                "`{}` hits only {}, which got no request, so this run does not test that fault.",
-                parts[0].path.as_str(),
+                "{} hits only {}, which got no request, so this run does not test that fault.",
+                super::unexercised::fault_name(plan, &parts[0]),
                 names(&targets)
             )
         })

@@ -8,7 +8,7 @@ use super::incident::{is_incident_metric, may_cost_more};
 use super::requests::{PERCENTILES, resolve_metric_id};
 use crate::cause::Family;
 use crate::censoring::{in_worst_case, is_worst_case, mark_lower_bound};
-use crate::node_kinds::broker::observer::topics;
+use crate::node_kinds::topics;
 use crate::results::Declaration;
 
 /// The factor by which unfinished work may raise a value that still counts as measured. A few unfinished items only move a percentile by a few ranks.

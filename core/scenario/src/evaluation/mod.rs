@@ -48,7 +48,7 @@ use netsplit_engine::plan::Slo;
 use netsplit_engine::recording::Recording;
 
 use crate::assumptions;
-use crate::node_kinds::{self, broker::observer::topics};
+use crate::node_kinds::{self, topics};
 use crate::policies;
 use crate::results::counted_verdict;
 use crate::violations;

@@ -1,6 +1,7 @@
 //! The parts of a scenario that a run did not exercise, so that a pass says nothing about them.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::params::Field;
 use netsplit_base::params::join_names;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -12,6 +13,7 @@ use netsplit_engine::vocabulary::Outcome;
 
 use crate::assumptions::document_of;
 use crate::node_kinds::{exposed_periods, transaction_counts};
+use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{Document, FaultKind};
 
 /// The read ratios at an orchestrator above which a caveat is raised: `.0` if a default causes the reads, `.1` otherwise.
@@ -72,13 +74,26 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
             return None;
         };
         Some(CaveatCode::NotExercised.with(format!(
-            "`{}` {when} at {}, so no measured request starts during it. Start it {advice}.",
-            first_fault.path.as_str(),
+            "{} {when} at {}, so no measured request starts during it. Start it {advice}.",
+            fault_name(plan, first_fault),
             edge - Instant::ZERO
         )))
     };
     let faults = plan.faults.chunk_by(|fault, next| fault.origin == next.origin);
     faults.filter_map(describe).collect()
+}
+
+/// A fault as the subject of a warning: by the name that the user gave it, or else by its label.
+pub(super) fn fault_name(plan: &Plan, fault: &PlannedFault) -> String {
+    let scenario = document_of(plan).and_then(|document| document.scenario().ok());
+    let written =
+        scenario.as_ref().and_then(|scenario| scenario.faults.get(fault.origin as usize)?.name());
+    match scenario.as_ref().and_then(|scenario| PartSlider::at(scenario, fault.origin as usize)) {
+        Some(slider) => {
+            format!("The slider \u{201c}{}\u{201d}", slider.label(&plan.shape.topology))
+        }
+        None => format!("The fault \u{201c}{}\u{201d}", written.unwrap_or(&fault.label)),
+    }
 }
 
 fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<String> {
@@ -98,15 +113,15 @@ fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<S
             "no outage in".to_owned()
         };
         format!(
-            "`{}` drew {outage_phrase} the measurement, although each target is down for {} of the time in the long run. Raise `duration` to several times `mttf`, or add a `crash`.",
-            fault.path.as_str(), Unit::Share.print(expected_downtime_ratio)
+            "{} drew {outage_phrase} the measurement, although each target is down for {} of the time in the long run. Raise `duration` to several times `mttf`, or add a `crash`.",
+            fault_name(facts.plan, fault), Unit::Share.print(expected_downtime_ratio)
         )
     })
 }
 
 fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
     let scenario = document.scenario().ok()?;
-    let (index, fault) = scenario.faults.iter().enumerate().find(|(index, fault)| {
+    let (_, fault) = scenario.faults.iter().enumerate().find(|(index, fault)| {
         matches!(fault.kind, FaultKind::Chaos(_))
             && fault.is_enabled()
             && !plan
@@ -114,7 +129,8 @@ fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
                 .iter()
                 .any(|drawn| drawn.origin as usize == *index && drawn.does_something())
     })?;
-    Some(format!("`{}` drew no fault.", fault.path(index).as_str()))
+    let name = fault.name().map(|name| format!(" \u{201c}{name}\u{201d}")).unwrap_or_default();
+    Some(format!("The `chaos` entry{name} drew no fault."))
 }
 
 /// Warns if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
@@ -139,8 +155,8 @@ fn idle_coordinator_warning(facts: &EvaluationContext<'_>, document: &Document) 
             // A third of the way in, participants are at work and the outcome is still open.
             let at = Instant((from + (to - from).scaled(0.3)).0.next_multiple_of(10_000));
             warning = Some(format!(
-                "`{}` stops the orchestrator while no transaction awaits its decision or next step, so this fault does not test that case. A decision already sent still arrives. On this seed, `at: {}` interrupts a transaction.",
-                fault.path.as_str(),
+                "{} stops the orchestrator while no transaction awaits its decision or next step, so this fault does not test that case. A decision already sent still arrives. On this seed, `at: {}` interrupts a transaction.",
+                fault_name(facts.plan, fault),
                 at - Instant::ZERO
             ));
         }

@@ -128,6 +128,8 @@ pub(crate) fn resolve_lifecycle(
     settings
 }
 
+pub(crate) use broker::observer::topics;
+
 /// The functions that attribute the metrics of node kinds to their causes.
 pub(crate) mod parts {
     pub(crate) use super::broker::observer::causes::of_events;

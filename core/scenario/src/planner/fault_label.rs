@@ -17,14 +17,7 @@ pub const NOT_STARTED: &str = "not started";
 /// A short label for the fault with this index in the scenario, or for one that it has generated.
 pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Shape) -> String {
     let hits_disk = FaultKeys::hits_disk(scenario, index);
-    let subject = |target: &str| {
-        let topology = &shape.topology;
-        let node = topology.nodes.iter().position(|node| node.name == target);
-        node.map_or_else(
-            || display_name(target, shape),
-            |node| Names(topology).node(node).subject(),
-        )
-    };
+    let subject = |target: &str| subject(target, shape);
     let display_name = |target: &str| display_name(target, shape);
     let label_list = |targets: &[String]| {
         let display_name = targets.iter().map(|target| display_name(target));
@@ -85,6 +78,12 @@ pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Sh
             fault.name().map_or_else(|| format!("{} changed", set.path), str::to_owned)
         }
     }
+}
+
+/// The display name of a fault target as the subject of a singular verb.
+fn subject(target: &str, shape: &Shape) -> String {
+    let node = shape.node(target).map(|node| Names(&shape.topology).node(node.into()));
+    node.map_or_else(|| display_name(target, shape), |node| node.subject())
 }
 
 /// The display name of a fault target.

@@ -55,7 +55,7 @@ fn unretried_conflicts(plan: &Plan, recording: &Recording, route: usize) -> Opti
     let conflicts = outcomes[Outcome::Conflict as usize];
     let is_common = conflicts as f64 > MIN_CONFLICT_RATIO * outcomes.iter().sum::<u64>() as f64;
     (is_common && call.retry.attempts > 1 && !call.retried.contain(Outcome::Conflict)).then(|| {
-        format!("{conflicts} attempts ended in a conflict, which this call does not retry; to retry them, add `conflict` to `retry.on`")
+        format!("{conflicts} attempts ended in a conflict, which this call does not retry; to retry them, add `conflict` to `retry.on`, with a backoff that outlasts the conflict")
     })
 }
 

@@ -6,7 +6,7 @@ use netsplit_base::unit::Unit;
 use super::extension::FaultKeys;
 use super::fault_sentence::MESSAGE_LOSS;
 use super::phrase::region_title;
-use super::{FaultKind, Scenario, Scope};
+use super::{Clock, FaultKind, Scenario, Scope};
 use crate::internal_sentence as sentence;
 use crate::sentence::{IS, Names, Quantity, Sentence, verb};
 
@@ -69,22 +69,7 @@ impl FaultClause {
                 (sentence![target(&errors.target), verb("fails", "failed"), calls], false)
             }
             FaultKind::Clock(clock) => {
-                let direction = if clock.behind { "behind" } else { "ahead" };
-                let offset = (clock.offset != Span::ZERO)
-                    .then(|| sentence!["is", Quantity::exact(clock.offset), direction]);
-                let rate = (clock.rate != 1.0)
-                    .then(|| sentence![format!("runs {} times as fast", clock.rate)]);
-                let deviations: Vec<_> = offset.into_iter().chain(rate).collect();
-                let correct = deviations.is_empty().then_some("is correct");
-                (
-                    sentence![
-                        "the clock of",
-                        target(&clock.target),
-                        Sentence::list(&deviations, "and"),
-                        correct
-                    ],
-                    false,
-                )
+                (sentence!["the clock of", target(&clock.target), clock_state(clock)], false)
             }
             FaultKind::Set(set) => {
                 let value = set.value.as_str().map_or_else(|| set.value.to_string(), str::to_owned);
@@ -155,6 +140,15 @@ pub fn period(from: f64, to: f64, end: f64) -> Sentence {
         (false, true) => sentence!["from", time(from), "on"],
         (false, false) => sentence!["from", number(from), "to", time(to)],
     }
+}
+
+fn clock_state(clock: &Clock) -> Sentence {
+    let direction = if clock.behind { "behind" } else { "ahead" };
+    let offset = (clock.offset != Span::ZERO)
+        .then(|| sentence!["is", Quantity::exact(clock.offset), direction]);
+    let rate = (clock.rate != 1.0).then(|| sentence![format!("runs {} times as fast", clock.rate)]);
+    let deviations: Vec<_> = offset.into_iter().chain(rate).collect();
+    sentence![Sentence::list(&deviations, "and"), deviations.is_empty().then_some("is correct")]
 }
 
 fn targets(texts: &[String], names: Names<'_>) -> Sentence {

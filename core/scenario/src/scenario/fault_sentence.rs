@@ -2,35 +2,10 @@
 
 use netsplit_base::time::Span;
 
-use super::extension::FaultKeys;
-use super::{Chaos, Fault, FaultKind, Scenario, Scope};
+use super::{Chaos, Fault, FaultKind, Scope};
 
 /// The duration of a one-way network partition that represents the loss of a single message.
 pub const MESSAGE_LOSS: Span = Span(2000);
-
-/// Like [`Fault::sentence`] for the fault with this index, but includes its effect on disks, and recognises the loss of a single message.
-pub fn fault_sentence(scenario: &Scenario, index: usize) -> String {
-    let fault = &scenario.faults[index];
-    if let FaultKind::Cut(cut) = &fault.kind
-        && let Some(to) = cut.to.as_ref().filter(|_| cut.one_way && cut.lasts == Some(MESSAGE_LOSS))
-    {
-        let at = fault.at().as_secs();
-        return format!(
-            "at {at:.3} s a message from {} to {} is lost",
-            cut.from.join(", "),
-            to.join(", ")
-        );
-    }
-    let sentence = fault.sentence();
-    let keys = FaultKeys::of(scenario, &index.to_string());
-    if keys.slow.disk {
-        sentence.replacen("work on", "an fsync on", 1)
-    } else if keys.crash.wipe_disk {
-        format!("{sentence}, which erases its disk")
-    } else {
-        sentence
-    }
-}
 
 impl Fault {
     /// Describes the fault in a sentence without a full stop: `at 12 s db/1 crashes for 500 ms`.

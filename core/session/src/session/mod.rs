@@ -14,6 +14,7 @@ pub(crate) mod design;
 mod documents;
 pub(crate) mod edit_command;
 pub(crate) mod explainer;
+pub(crate) mod fault_title;
 pub(crate) mod introduction;
 pub(crate) mod message;
 pub(crate) mod metric_groups;

@@ -7,7 +7,6 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Witness};
 use netsplit_scenario::internal::impact::{Subscription, subscriptions};
 use netsplit_scenario::internal::sentence::{HAS, Piece, Quantity, Sentence, sentence, verb};
 
-use super::change::most_common;
 use super::critical_path::TracedRun;
 use super::deliveries::{Delivery, collect_deliveries};
 use super::{Place, words};
@@ -77,21 +76,32 @@ impl TracedRun<'_> {
         }
     }
 
-    /// The subscription on a route to which most events of these requests belong.
-    pub(super) fn subscription(&self, place: Place, witnesses: &[Witness]) -> Option<Subscription> {
+    /// The subscription on a route to this topic, or else to the topic on which the events of these requests wait longest.
+    pub(super) fn subscription(
+        &self,
+        place: Place,
+        topic: Option<&str>,
+        witnesses: &[Witness],
+    ) -> Option<Subscription> {
         let Place::Call(route) = place else { return None };
-        let on_route: Vec<_> =
+        let shape = &self.plan.shape;
+        let mut candidates: Vec<_> =
             subscriptions(self.plan).filter(|known| known.route == route).collect();
-        if on_route.len() < 2 {
-            return on_route.first().copied();
+        candidates.retain(|known| topic.is_none_or(|topic| shape.topic_name(known.topic) == topic));
+        if candidates.len() < 2 {
+            return candidates.pop();
         }
         let mut requests: Vec<_> = witnesses.iter().filter_map(|witness| witness.request).collect();
         requests.sort_unstable();
-        let harmed = self
-            .deliveries_on(route)
-            .filter(|delivery| requests.binary_search(&delivery.request).is_ok());
-        let (topic, _) = most_common(harmed.map(|delivery| delivery.topic))?;
-        on_route.into_iter().find(|known| known.topic == topic)
+        candidates.into_iter().max_by_key(|known| {
+            let harmed = self.deliveries_on(route).filter(|delivery| {
+                delivery.topic == known.topic && requests.binary_search(&delivery.request).is_ok()
+            });
+            let waits = harmed.map(|delivery| {
+                delivery.handled_at.unwrap_or(self.recording.end).since(delivery.published_at).0
+            });
+            waits.fold(0, u64::saturating_add)
+        })
     }
 
     /// The limit on concurrent deliveries and its clause, if events wait for it and the subscriber could take more.

@@ -45,22 +45,7 @@ impl TracedRun<'_> {
             (.., Place::Process(process)) if mechanism.is_queueing() => {
                 self.thread_holder(journey, process, depth)
             }
-            (_, Some(Delay::Work), Place::Process(process)) => {
-                let tasks = journey.tasks.iter().filter(|task| task.process == process);
-                let (at, _) = tasks.flat_map(|task| &task.works).next_back()?;
-                let bin = (at.0 / self.recording.bin.0) as usize;
-                let usage = self.recording.cpus.get(&node)?.bins.get(bin)?;
-                // A replica that is still starting has a CPU, but gets no requests.
-                let replicas = node_of(self.plan, process).processes();
-                let serving = replicas.filter(|replica| {
-                    let load = self.recording.processes[*replica as usize].bins.get(bin);
-                    load.is_some_and(|load| load.slot_area > 0)
-                });
-                let cpu = settings_at(self.plan, *at).nodes[usize::from(node)].cpu?;
-                let capacity = self.recording.bin.scaled(cpu.capacity() * serving.count() as f64);
-                (usage.used > capacity.min(usage.available).scaled(CPU_SATURATION))
-                    .then(|| vec![Mechanism::CpuSaturated.at(process)])
-            }
+            (_, Some(Delay::Work), Place::Process(process)) => self.cpu_shortage(journey, process),
             (Mechanism::Failed(Outcome::BreakerOpen), _, Place::Call(route)) => {
                 let at = journey.calls.iter().rfind(|call| call.route == route)?.from;
                 let failures = self.sent_attempts(route).filter(|(.., attempt)| {
@@ -109,6 +94,25 @@ impl TracedRun<'_> {
             }
             _ => None,
         }
+    }
+
+    /// The root of a request's work at a process, if its node is out of CPU then.
+    fn cpu_shortage(&self, journey: &CallTree, process: u32) -> Option<Vec<Cause>> {
+        let node = self.plan.shape.processes[process as usize].node;
+        let tasks = journey.tasks.iter().filter(|task| task.process == process);
+        let (at, _) = tasks.flat_map(|task| &task.works).next_back()?;
+        let bin = (at.0 / self.recording.bin.0) as usize;
+        let usage = self.recording.cpus.get(&node)?.bins.get(bin)?;
+        // A replica that is still starting has a CPU, but gets no requests.
+        let replicas = node_of(self.plan, process).processes();
+        let serving = replicas.filter(|replica| {
+            let load = self.recording.processes[*replica as usize].bins.get(bin);
+            load.is_some_and(|load| load.slot_area > 0)
+        });
+        let cpu = settings_at(self.plan, *at).nodes[usize::from(node)].cpu?;
+        let capacity = self.recording.bin.scaled(cpu.capacity() * serving.count() as f64);
+        (usage.used > capacity.min(usage.available).scaled(CPU_SATURATION))
+            .then(|| vec![Mechanism::CpuSaturated.at(process)])
     }
 
     /// The reasons why an attempt holds a connection or a permit of a route at an instant, the nearest first.

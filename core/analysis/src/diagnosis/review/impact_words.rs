@@ -311,31 +311,7 @@ fn count_clause(
     list: &HarmList,
 ) -> Sentence {
     let first = group[0];
-    let (noun, singular, plural) = match (first.damage, &first.victim, first.metric.as_deref()) {
-        (_, Victim::AsyncCalls(..), _) => {
-            ("async call", "fails, so its work is lost", "fail, so their work is lost")
-        }
-        (_, _, Some("rows_untold")) => {
-            ("committed row", "never gets its event", "never get their event")
-        }
-        (Damage::Lost, Victim::Topic(_), _) => ("event", "is lost", "are lost"),
-        (Damage::Lost, ..) => ("acknowledged write", "is lost", "are lost"),
-        (Damage::DeadLettered, ..) => {
-            ("event", "ends in the dead-letter queue", "end in the dead-letter queue")
-        }
-        (Damage::Duplicated, Victim::Topic(_), _) => {
-            ("event", "is processed twice", "are processed twice")
-        }
-        (Damage::Duplicated, ..) => ("duplicate write", "is executed", "are executed"),
-        (Damage::Refused, ..) => ("connection", "is refused", "are refused"),
-        (Damage::Stale, ..) => ("read", "returns stale data", "return stale data"),
-        (Damage::Reordered, ..) => {
-            ("event", "is processed out of order", "are processed out of order")
-        }
-        (Damage::Failed | Damage::Fallback | Damage::Slow, ..) => {
-            ("request", "is harmed", "are harmed")
-        }
-    };
+    let (noun, singular, plural) = counted_words(first);
     let node = first.node.as_ref().filter(|_| group.iter().all(|harm| harm.node == first.node));
     let node = node.map(|key| names.node_with_key(key)).filter(|_| first.damage != Damage::Stale);
     let count = Quantity::count(total, noun);
@@ -373,6 +349,35 @@ fn count_clause(
             let source =
                 name.map(|name| sentence!["of", Sentence::of_request_type("requests", Some(name))]);
             sentence![count, source, fate, node.map(|node| sentence!["at", node])]
+        }
+    }
+}
+
+/// The noun for the occurrences of a harm, and what happens to one and to several.
+fn counted_words(harm: &MeasuredHarm) -> (&'static str, &'static str, &'static str) {
+    match (harm.damage, &harm.victim, harm.metric.as_deref()) {
+        (_, Victim::AsyncCalls(..), _) => {
+            ("async call", "fails, so its work is lost", "fail, so their work is lost")
+        }
+        (_, _, Some("rows_untold")) => {
+            ("committed row", "never gets its event", "never get their event")
+        }
+        (Damage::Lost, Victim::Topic(_), _) => ("event", "is lost", "are lost"),
+        (Damage::Lost, ..) => ("acknowledged write", "is lost", "are lost"),
+        (Damage::DeadLettered, ..) => {
+            ("event", "ends in the dead-letter queue", "end in the dead-letter queue")
+        }
+        (Damage::Duplicated, Victim::Topic(_), _) => {
+            ("event", "is processed twice", "are processed twice")
+        }
+        (Damage::Duplicated, ..) => ("duplicate write", "is executed", "are executed"),
+        (Damage::Refused, ..) => ("connection", "is refused", "are refused"),
+        (Damage::Stale, ..) => ("read", "returns stale data", "return stale data"),
+        (Damage::Reordered, ..) => {
+            ("event", "is processed out of order", "are processed out of order")
+        }
+        (Damage::Failed | Damage::Fallback | Damage::Slow, ..) => {
+            ("request", "is harmed", "are harmed")
         }
     }
 }

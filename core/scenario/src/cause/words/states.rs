@@ -151,6 +151,15 @@ fn mechanism_state(mechanism: Mechanism, at: Site<'_>) -> Option<Sentence> {
         M::UncompensatedStep => sentence!["the saga step at", at.node(), IS, "never undone"],
         M::LateStep => sentence!["the saga step at", at.node(), verb("takes", "took"), "effect after its compensation"],
         M::ExtraCompensation => sentence!["the compensation at", at.node(), verb("undoes", "undid"), "more than its step", HAS, "done"],
+        _ => return load_state(mechanism, at),
+    })
+}
+
+/// The states of load, limits and call policies.
+#[rustfmt::skip]
+fn load_state(mechanism: Mechanism, at: Site<'_>) -> Option<Sentence> {
+    use Mechanism as M;
+    Some(match mechanism {
         M::CpuSaturated => sentence![at.node(), verb("runs", "ran"), "out of CPU"],
         M::BusyThreads => sentence!["all threads of", at.node(), ARE, "busy"],
         M::HeldThreads => sentence!["calls to", at.node(), verb("hold", "held"), "the threads of", at.caller()],

@@ -1,4 +1,7 @@
 //! Explains one result of one run: its main cause, and the links that most of that cause's occurrences share.
+//!
+//! Blame needs evidence. A part is slow only if a fault slows it down; otherwise its work merely takes most of the time. A limit is named only if work waited
+//! there and more could be served. One replica is named, with the load balancing that feeds it, only if it differs from its peers. Equal parts are one cause.
 
 mod barriers;
 mod story;
@@ -287,7 +290,9 @@ impl Profile {
             .find_map(|(cause, _)| run.balancing_behind(cause, &witnesses));
         let origin =
             harm.and_then(|harm| self.origin_of((harm, split_metric_id(id).1), part.cause));
-        let subscription = origin.and_then(|origin| run.subscription(origin, &witnesses));
+        let origin = origin.filter(|_| harm.is_some_and(Harm::is_per_topic));
+        let subscription =
+            origin.and_then(|origin| run.subscription(origin, split_metric_id(id).1, &witnesses));
         let limit = subscription
             .filter(|_| harm == Some(Harm::Backlog))
             .and_then(|subscription| run.delivery_limit(subscription, part.cause, &witnesses));

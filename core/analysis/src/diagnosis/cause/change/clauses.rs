@@ -4,7 +4,7 @@ use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::Metric;
 use netsplit_scenario::internal::bound_prefix;
 use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::sentence::{Piece, Quantity, Sentence, sentence};
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
 
 use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};
@@ -91,12 +91,7 @@ fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) ->
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
         return Some(if pair.wording == Wording::Full {
-            let joint = if clause.text.sentence_count() == 0 {
-                sentence![Piece::Stop]
-            } else {
-                ", and".into()
-            };
-            Clause { text: sentence![clause.text, joint, statement], ..clause }
+            Clause { text: sentence![clause.text.stop(), statement], ..clause }
         } else {
             clause
         });

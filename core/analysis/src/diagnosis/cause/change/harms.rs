@@ -134,7 +134,7 @@ pub(super) fn with_cause(
     if !pair.is_worse {
         return describe_improvement(pair, growth, effect);
     }
-    Some(leading_to(words::state(growth.cause.mechanism, growth.site_in(pair.bad))?, effect))
+    Some(leading_to(growth.state_in(pair.bad, growth.site_in(pair.bad))?, effect))
 }
 
 /// A state and its effect. A state with a detail is a sentence of its own.
@@ -219,7 +219,7 @@ fn describe(
     };
     let explained = match mechanism {
         _ if remedy.is_some() => {
-            sentence![effect, "when", words::state(mechanism, growth.site(pair.bad))?]
+            sentence![effect, "when", growth.state_in(pair.bad, growth.site(pair.bad))?]
         }
         Mechanism::TimedOut(delay) if harm == Harm::Failures && is_gradual(delay) => {
             sentence![effect, located_activity(pair, growth, delay)]

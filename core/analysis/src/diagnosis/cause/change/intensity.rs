@@ -29,8 +29,6 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
     // A fault that only one run has is stated as such.
     let positive = |amount: f64| (amount > 0.0).then_some(amount);
     let outage = |run: &Profile, kind| positive(outage_seconds(run, pair.bad, growth, kind)?);
-    let failures =
-        |run: &Profile, outcome| positive(failed_attempts(run, &growth.place_name, outcome) as f64);
     let links =
         |run: &Profile| LinkTotals::of(&run.plan, *run.routes_to(&growth.place_name).first()?);
     let count = |run: &Profile, harm| run.totals_by_cause(harm, None).amount_of(growth);
@@ -56,6 +54,10 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
             &|run| Some(links(run)?.mean_loss()),
             sentence!["the network loses", more, "packets", at.between()],
         ),
+        (_, Some(Delay::Work)) => compare(
+            &|run| positive(own_work_seconds(run, growth)?),
+            sentence![at.process(), IS, pair.pick_by_direction("slower", "faster")],
+        ),
         (_, Some(Delay::Network)) => compare(
             &|run| Some(links(run)?.mean_latency()),
             sentence![
@@ -77,20 +79,40 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
                 pair.pick_by_direction("more often", "less often")
             ],
         ),
-        (M::Failed(outcome @ (Outcome::Error | Outcome::ServiceUnavailable)), _) => {
-            // Callers that avoid a failing replica see fewer errors, although that replica is as before.
-            let is_own_change =
-                !is_one_replica(pair.bad, growth) || pair.good.plan.faults != pair.bad.plan.faults;
-            let rate =
-                |run: &Profile| Some(failures(run, outcome)? / attempts(run, &growth.place_name));
-            compare(&rate, sentence![at.process(), verb("returns", "returned"), more, "errors"])
-                .filter(|_| is_own_change)
-        }
-        (M::Failed(outcome), _) => {
-            compare(&|run| failures(run, outcome), failure_phrase(pair, outcome, at)?)
-        }
+        (M::Failed(outcome), _) => changed_failures(pair, growth, outcome),
         _ => None,
     }
+}
+
+/// The clause for a change in the attempts that fail with an outcome.
+fn changed_failures(pair: RunPair<'_>, growth: &CauseGrowth, outcome: Outcome) -> Option<Sentence> {
+    let at = growth.site_in(pair.bad);
+    let [good, bad] =
+        [pair.good, pair.bad].map(|run| failed_attempts(run, &growth.place_name, outcome) as f64);
+    // A failure that only one run has is stated as such.
+    let has_grown = |good: f64, bad: f64| good > 0.0 && bad > MIN_FACTOR * good;
+    if !matches!(outcome, Outcome::Error | Outcome::ServiceUnavailable) {
+        return failure_phrase(pair, outcome, at).filter(|_| has_grown(good, bad));
+    }
+    // Callers that avoid a failing replica see fewer errors, although that replica is as before.
+    let is_own_change =
+        !is_one_replica(pair.bad, growth) || pair.good.plan.faults != pair.bad.plan.faults;
+    let [good_attempts, bad_attempts] =
+        [pair.good, pair.bad].map(|run| attempts(run, &growth.place_name));
+    (is_own_change && has_grown(good / good_attempts, bad / bad_attempts)).then(|| {
+        sentence![
+            at.process(),
+            verb("returns", "returned"),
+            pair.pick_by_direction("more", "fewer"),
+            "errors"
+        ]
+    })
+}
+
+/// The mean time for which a task works at the node of a cause.
+fn own_work_seconds(run: &Profile, growth: &CauseGrowth) -> Option<f64> {
+    let node = usize::from(run.plan.shape.node(&growth.place_name)?);
+    Some(run.thread_times[node].amount_at(Mechanism::Spent(Delay::Work), &growth.place_name))
 }
 
 /// True if the cause is at one of several replicas.

@@ -147,7 +147,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     };
     let explained = if is_spread { everywhere } else { growth.amount() };
     let (reason, activity) = match delay {
-        Delay::Network if is_spread => (several_hops(pair), "on the network".into()),
+        Delay::Network if is_spread => (None, "on the network, over several hops".into()),
         Delay::Retransmission if is_spread => (None, "waiting for lost packets".into()),
         Delay::Network => {
             (call_count_phrase(pair, &growth, calls), located_activity(pair, &growth, delay))
@@ -159,19 +159,17 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     };
     let reason = reason.map(|reason| sentence![reason, ", so"]);
     let longer = pair.pick_by_direction("longer", "less time");
-    let effect = sentence![reason, band.requests_phrase(&[good, bad]), "spend", longer, activity];
+    let effect = if delay == Delay::Network && is_spread && is_degraded(&good.plan, &bad.plan) {
+        let sum = pair.pick_by_direction("the added latency adds up", "the savings add up");
+        sentence!["each request crosses the network several times, so", sum]
+    } else {
+        sentence![reason, band.requests_phrase(&[good, bad]), "spend", longer, activity]
+    };
     Some(Clause {
         text: describe_time(pair, &growth, &effect),
         remarks: qualifier(pair, explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
-}
-
-/// The clause for network time that has changed on several routes, if the change is in their latency.
-fn several_hops(pair: RunPair<'_>) -> Option<Sentence> {
-    let slower = pair.pick_by_direction("longer", "less time");
-    is_degraded(&pair.good.plan, &pair.bad.plan)
-        .then(|| sentence!["each of several hops takes", slower])
 }
 
 /// The clause for the number of calls that a request makes on a route, if there are several.

@@ -13,6 +13,10 @@
 //! | `clauses` | words one effect, with or without its cause |
 //! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit, for the terminal |
 //! | `statement` | states one of those effects, for the page |
+//!
+//! A verdict gets the cause of a harm that violates it, such as a stale read for linearizability. A metric without measured parts, such as cost, is
+//! stated with both values and no cause. So is a change that no known mechanism accounts for. Wrong data and failures rank above latency.
+//! Causes that need a trace come from a sample of about 400 requests per harm, summed over up to four seeds.
 
 mod chain;
 mod clauses;
@@ -134,7 +138,17 @@ struct RunPair<'a> {
     is_single: bool,
 }
 
-impl RunPair<'_> {
+impl<'a> RunPair<'a> {
+    /// The good run if places mean the same in both runs, or else the bad one.
+    fn good_if_alike(self) -> &'a Profile {
+        let [good, bad] = [self.good, self.bad].map(|run| &run.plan.shape.topology);
+        if good.links == bad.links && good.processes == bad.processes {
+            self.good
+        } else {
+            self.bad
+        }
+    }
+
     /// Sums a measurement over all traced seeds, separately for the better and the worse design.
     fn pooled(self, measure: &dyn Fn(&Profile) -> CauseTotals) -> [CauseTotals; 2] {
         let mut totals = [CauseTotals::default(), CauseTotals::default()];

@@ -1,4 +1,4 @@
-//! Whether the cause of a reduced harm is still there. Only a cause that is known to be gone is put in the past.
+//! Whether the cause of a reduced harm is still there. Only a cause that is known to be gone is said to be.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::QuorumStore;
@@ -24,7 +24,7 @@ pub(super) fn describe_improvement(
 ) -> Option<Sentence> {
     let mechanism = growth.cause.mechanism;
     let at = growth.site(pair.bad);
-    let state = words::state(mechanism, at)?;
+    let state = growth.state_in(pair.bad, at)?;
     let still_harms =
         pair.good.harms.values().flatten().any(|(part, _)| part.cause == growth.cause);
     if growth.low_amount > 0.0 {
@@ -32,7 +32,7 @@ pub(super) fn describe_improvement(
         return Some(sentence![
             effect.clone().stop(),
             "some still do, because",
-            words::state(mechanism, at)?
+            growth.state_in(pair.good_if_alike(), at)?
         ]);
     }
     let quorums = sentence!["the read and write quorums", at.of()];
@@ -45,7 +45,7 @@ pub(super) fn describe_improvement(
             sentence![quorums, "now overlap, so", effect]
         }
         Some(false) if !still_harms => sentence![effect.clone().stop(), "before,", state.in_past()],
-        _ => sentence![effect.clone().stop(), "the risk arises when", state],
+        _ => sentence![effect.clone().stop(), "that happened when", state.in_past()],
     })
 }
 

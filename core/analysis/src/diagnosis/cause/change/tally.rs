@@ -4,10 +4,11 @@ use netsplit_base::internal::SortedMap;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Part};
+use netsplit_scenario::internal::sentence::Sentence;
 
 use super::super::Place;
 use super::super::critical_path::Segment;
-use super::super::words::Site;
+use super::super::words::{Site, state};
 use super::profile::Profile;
 
 /// A process is named if it accounts for at least this fraction of its node's amount.
@@ -48,6 +49,16 @@ impl CauseGrowth {
         let parts = run.harms.values().flatten().filter(|(part, _)| part.cause == self.cause);
         let witnesses: Vec<_> = parts.map(|(part, _)| part.witness).collect();
         run.site((self.cause, self.is_exact), &witnesses).implying_only_store()
+    }
+
+    /// The clause for the state of the cause in `run`. It calls ordinary work slow only if a fault makes it so.
+    pub(super) fn state_in(&self, run: &Profile, at: Site<'_>) -> Option<Sentence> {
+        match self.cause.mechanism.delay() {
+            Some(Delay::Work | Delay::Network) => {
+                run.state_clause((self.cause, self.is_exact), &[])
+            }
+            _ => state(self.cause.mechanism, at),
+        }
     }
 
     /// The place of the cause.
@@ -104,7 +115,12 @@ impl CauseTotals {
 
     /// The amount of a cause at its node or route.
     pub(super) fn amount_of(&self, growth: &CauseGrowth) -> f64 {
-        let places = self.0.get(&(growth.cause.mechanism, growth.place_name.clone()));
+        self.amount_at(growth.cause.mechanism, &growth.place_name)
+    }
+
+    /// The amount of a mechanism at the node or route with this name.
+    pub(super) fn amount_at(&self, mechanism: Mechanism, name: &str) -> f64 {
+        let places = self.0.get(&(mechanism, name.to_owned()));
         places.map_or(0.0, |places| places.values().sum())
     }
 

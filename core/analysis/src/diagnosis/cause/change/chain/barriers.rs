@@ -7,7 +7,9 @@ use netsplit_engine::plan::RouteSettings;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::words::{self, Extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy, Witness};
-use netsplit_scenario::internal::sentence::{HAS, IS, Names, Quantity, Sentence, sentence, verb};
+use netsplit_scenario::internal::sentence::{
+    DOES, HAS, IS, Names, Quantity, Sentence, sentence, verb,
+};
 
 use super::super::profile::Profile;
 use super::Link;
@@ -26,7 +28,7 @@ pub(super) fn is_outage(mechanism: Mechanism) -> bool {
 
 impl Profile {
     /// The clause for one cause, with the number of replicas that most witnesses find down.
-    pub(super) fn state_clause(
+    pub(in crate::diagnosis::cause) fn state_clause(
         &self,
         link @ (cause, _): Link,
         witnesses: &[Witness],
@@ -50,9 +52,25 @@ impl Profile {
             (_, Some(delay @ (Delay::Work | Delay::Network))) => {
                 // A part is slow only if its own time has grown. Its replicas differ only if a fault makes them.
                 let at = at.with_extent(Extent::SomeReplicas);
-                self.slowdown_clause(cause, witnesses).unwrap_or_else(|| match delay {
-                    Delay::Work => sentence!["work at", at.node(), "takes most of the time"],
-                    _ => sentence!["round trips", at.between(), "take most of the time"],
+                let is_timeout = matches!(cause.mechanism, Mechanism::TimedOut(_));
+                self.slowdown_clause(cause, witnesses).unwrap_or_else(|| {
+                    match (delay, is_timeout) {
+                        (Delay::Work, true) => {
+                            sentence![at.node(), DOES, "not finish its work in time"]
+                        }
+                        (Delay::Work, false) => {
+                            sentence!["work at", at.node(), "takes most of the time"]
+                        }
+                        (_, true) => sentence![
+                            "round trips",
+                            at.between(),
+                            verb("take", "took"),
+                            "longer than the time left"
+                        ],
+                        (_, false) => {
+                            sentence!["round trips", at.between(), "take most of the time"]
+                        }
+                    }
                 })
             }
             (Mechanism::BusyThreads, _) => {

@@ -81,10 +81,13 @@ impl Profile {
                 sentence![self.harm_clause(id, main, links, (ending, reference)), timeout]
             })
         };
+        let is_bystander = split_metric_id(id).1.is_some()
+            && chain.iter().any(|(cause, _)| cause.mechanism == Mechanism::HeldThreads);
         Story {
             causes,
             effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),
-            queued_effect: (mechanism.delay() == Some(Delay::Queue))
+            queued_effect: (mechanism.delay() == Some(Delay::Queue)
+                && (main.harm.is_some() || is_bystander))
                 .then(|| effect(Reference::Threads)),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
         }
@@ -183,7 +186,7 @@ impl Profile {
                 _ => late_response.or_else(|| self.state_clause(link, witnesses)).map(|state| {
                     let is_direct = index == 0 && !holds_threads && links.exposure.is_none();
                     let barrier = self.barrier((cause, main.harm), links.entry, witnesses);
-                    (Role::Result, sentence![state, barrier.filter(|_| is_direct)])
+                    (role(cause.mechanism), sentence![state, barrier.filter(|_| is_direct)])
                 }),
             };
             // A call that waits for a pool is held up by another that waits for the same pool.
@@ -242,8 +245,9 @@ impl Profile {
             }
             _ if harm.is_per_topic() => sentence![noun, topic, fate],
             Harm::Failures | Harm::Fallbacks => {
-                let queue =
-                    (reference == Reference::Threads).then_some("queue for those threads and");
+                let at = self.site((main.part.cause, main.part.is_exact), &main.witnesses);
+                let queue = (reference == Reference::Threads)
+                    .then(|| sentence!["wait in", at.queue(), "and"]);
                 sentence![self.victim_types(scope, main), queue, fate]
             }
             _ => sentence![Sentence::of_request_type(noun, scope), fate],
@@ -343,7 +347,6 @@ impl Profile {
                     "there".into()
                 }
                 _ if reference == Reference::Cause => "waiting for it".into(),
-                (_, 1) if reference == Reference::Threads => "waiting for those threads".into(),
                 (delay, 1) => words::activity(delay, at),
                 (Delay::Network, count) => {
                     sentence![format!("on {count} similar network hops, such as"), at.between()]
@@ -355,7 +358,8 @@ impl Profile {
                     equal_places(main)?
                 ],
             };
-            return Some(sentence![requests, "spend", total, activity]);
+            let shares = (reference == Reference::Threads).then_some("need those threads too, and");
+            return Some(sentence![requests, shares, "spend", total, activity]);
         };
         match harm {
             // The words for this harm name no part of it, so their time must be the metric's.
@@ -371,6 +375,14 @@ impl Profile {
             _ => words::duration((harm, mechanism), at, &time(amount), None),
         }
     }
+}
+
+/// A missing safeguard does not result from the failure that exposes it.
+fn role(mechanism: Mechanism) -> Role {
+    use Mechanism as M;
+    let is_condition =
+        matches!(mechanism, M::RepeatedStep | M::UncompensatedStep | M::LateStep | M::AtMostOnce);
+    if is_condition { Role::Condition } else { Role::Result }
 }
 
 /// The number of other places that have the main cause too.
