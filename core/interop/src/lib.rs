@@ -42,6 +42,7 @@ pub mod config_import;
 #[doc(hidden)]
 pub mod internal;
 pub mod latency_import;
+mod policy_names;
 pub mod products;
 pub mod system_import;
 

@@ -7,6 +7,7 @@ mod settings;
 mod spring;
 #[cfg(test)]
 mod tests;
+mod unread;
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -120,6 +121,7 @@ pub(super) fn read(
             call.set("breaker.counts", Some("calls"));
         }
     }
+    unread::report(&documents, notes);
     // Notes on housekeeping keys come last, so that the limit on notes drops them before any note about a policy.
     for name in housekeeping_names {
         notes.add(name, "not needed for the simulation");

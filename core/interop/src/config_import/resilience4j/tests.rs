@@ -145,3 +145,30 @@ resilience4j.retry.instances.api.maxAttempts: 3
         assert!(!has_note(&import, "not understood"));
     }
 }
+
+#[test]
+fn policies_outside_resilience4j_are_named() {
+    let yaml = "
+server: { port: 8080, servlet.session.timeout: 30m }
+app.timeout: 2s
+feign.client.config.default.readTimeout: 500
+spring.cloud.gateway:
+  routes: [{ id: a, uri: 'http://retry:80', filters: [{ name: Retry, args: { retries: 4 } }, RequestRateLimiter=5] }]
+resilience4j.timelimiter.instances.a.timeoutDuration: ${app.timeout}
+";
+    let properties = "
+feign.client.config.default.read-timeout=500
+spring.cloud.gateway.routes[0].filters[0]=Retry=4
+resilience4j.timelimiter.instances.a.timeoutDuration=2s
+";
+    for (text, filters) in [
+        (yaml, "routes: RequestRateLimiter, Retry, retries: not read"),
+        (properties, "filters: Retry: not read"),
+    ] {
+        let import = import_with_profile(text, None).unwrap();
+        assert!(
+            has_note(&import, "feign.client.config.default.read") && has_note(&import, filters)
+        );
+        assert_eq!(import.notes.iter().filter(|note| note.contains("not read")).count(), 2);
+    }
+}

@@ -1,6 +1,7 @@
 //! Finds host names in environment variables and arguments, and resolves them to Services.
 
 use super::system::{DeclaredSystem, Workload};
+use super::unread::Purpose;
 
 /// Words in the names of variables and options that hold an address.
 #[rustfmt::skip]
@@ -33,12 +34,14 @@ pub(super) struct Address {
     namespace: Option<String>,
     /// True if the text is certainly an in-cluster address. Only such text may appear in notes, because other values may be secrets.
     is_certain: bool,
+    purpose: Purpose,
 }
 
 impl Workload {
     /// Searches the value of the environment variable `key` for addresses. An empty `key` means that `value` holds command-line arguments.
     pub(super) fn collect_addresses(&mut self, key: &str, value: &str) {
         self.record_launch_words(key, value);
+        self.record_policy_variable(key);
         if SERVICE_NAME_VARIABLES.contains(&key) {
             return self.traced_as.push(value.to_owned());
         }
@@ -60,6 +63,7 @@ impl Workload {
                 // A token before an `@` may be a piece of a password.
                 let is_outside_password = token.contains('@') || !value.contains('@');
                 address.is_certain &= is_outside_password && !ends_with_any(key, NON_ADDRESS_KEYS);
+                address.purpose = Purpose::of_variable(key);
                 self.addresses.push(address);
             }
             previous_token = token;
@@ -103,6 +107,7 @@ fn parse_address(token: &str, has_address_key: bool, allows_bare_name: bool) -> 
         name: name.to_owned(),
         namespace,
         is_certain: is_qualified || is_local,
+        purpose: Purpose::Unknown,
     })
 }
 
@@ -129,7 +134,10 @@ impl DeclaredSystem {
                 });
                 match target {
                     Some(service) if self.services[service].workloads.contains(&id) => {}
-                    Some(service) => _ = self.service_references.insert((id, service)),
+                    Some(service) => {
+                        self.service_references.insert((id, service));
+                        self.address_purposes.push((id, service, address.purpose));
+                    }
                     None if address.is_certain => {
                         self.unresolved_hosts.insert((id, address.name.clone()));
                     }

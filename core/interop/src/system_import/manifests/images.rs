@@ -137,6 +137,8 @@ impl Workload {
         self.is_sentinel = contains_keyword(base_name(image), &["sentinel"])
             || self.id.name.ends_with("sentinel")
             || command.iter().any(|words| words.to_string().contains("-sentinel"));
+        self.is_memcached = base_name(image).contains("memcached");
+        self.detect_worker([base_name(image), &command[0].to_string(), &command[1].to_string()]);
     }
 }
 

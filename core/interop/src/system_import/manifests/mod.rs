@@ -5,6 +5,7 @@
 //! | [`read`] | recognises and parses the files |
 //! | [`kubernetes`], [`pod`], [`autoscaler`], [`compose`] | turn them into a [`DeclaredSystem`] of workloads |
 //! | [`addresses`], [`images`] | find the addresses that a workload has, and its kind |
+//! | [`unread`] | reports possible job queues, and call policies in variables |
 //! | [`ensembles`] | groups the members of clustered products |
 //! | [`cluster_nodes`], [`cluster_options`] | the node that stands for each product's cluster, and its declared settings |
 //! | [`sketch`] | a scenario from manifests alone |
@@ -37,6 +38,7 @@ mod system;
 mod tests;
 pub(crate) mod top;
 mod traced_splits;
+mod unread;
 
 pub(super) use read::{Manifests, is_manifest, read_prefix};
 use system::DeclaredSystem;

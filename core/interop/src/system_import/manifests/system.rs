@@ -14,6 +14,7 @@ use super::images::{Product, Role};
 use super::lag::NO_SUBSCRIPTION_NOTE;
 use super::resources::CpuRequests;
 use super::subsets::TrafficSplit;
+use super::unread::Purpose;
 use crate::system_import::draft::ScenarioDraft;
 use crate::system_import::report::{FitReport, WorkloadRead};
 
@@ -58,6 +59,12 @@ pub(super) struct Workload {
     pub(super) product: Option<Product>,
     /// True if the workload runs Redis Sentinel, and stores no data.
     pub(super) is_sentinel: bool,
+    /// True for a cache that cannot hold a queue.
+    pub(super) is_memcached: bool,
+    /// True if its name or command is that of a job queue's worker.
+    pub(super) is_worker: bool,
+    /// The names of its environment variables that set a retry, a limit or a timeout.
+    pub(super) policy_variables: BTreeSet<String>,
     /// The declared replica count; `None` if the manifest does not set one.
     pub(super) replicas: Option<u32>,
     /// The number in the name of the first pod of a `StatefulSet`.
@@ -135,6 +142,8 @@ pub(crate) struct DeclaredSystem {
     pub(super) services: Vec<Service>,
     /// Pairs of a workload and the index of a Service whose address appears in the workload's configuration.
     pub(super) service_references: BTreeSet<(WorkloadId, usize)>,
+    /// The same pairs, with the purpose of each variable that holds the address.
+    pub(super) address_purposes: Vec<(WorkloadId, usize, Purpose)>,
     /// Pairs of a workload and an in-cluster host name that it refers to, but that matches no Service.
     pub(super) unresolved_hosts: BTreeSet<(WorkloadId, String)>,
     pub(super) ensembles: Vec<Ensemble>,
