@@ -64,6 +64,12 @@ fn value_example(scenario: &Value, path: &str) -> Option<&'static str> {
     }
 }
 
+/// True for a key such as `maxRetries` or `retry_count`, whose value is one less than `attempts`.
+fn counts_retries(key: &str, value: &Value) -> bool {
+    let key = key.to_ascii_lowercase().replace(['_', '-'], "");
+    !value.is_object() && (key.ends_with("retries") || key.ends_with("retrycount"))
+}
+
 fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Option<String> {
     let (parent, key) = path.rsplit_once('.').unwrap_or(("", path));
     let parts: Vec<_> = parent.split_terminator('.').collect();
@@ -72,6 +78,15 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
         return Some(format!(
             "expected a percentage that adds up to 100% with `reads`, found {}",
             shorten(&super::typed::input_text(value))
+        ));
+    }
+    if let (["calls", _] | ["calls", _, "retry"], true) = (&parts[..], counts_retries(key, value)) {
+        let attempts =
+            super::typed::input_text(value).parse::<u32>().map_or(3, |n| u64::from(n) + 1);
+        return Some(format!(
+            "found the unknown key \"{}\"; `attempts` includes the first attempt, so for {} retries write only `retry: {{ attempts: {attempts} }}`",
+            shorten(key),
+            attempts - 1
         ));
     }
     let aliases = aliases::aliases_at(scenario, &parts);

@@ -114,7 +114,16 @@ fn count_attempts(call: &mut Object) {
         && !call.contains_key("retry")
     {
         call.remove("retries");
-        call.insert("retry".to_owned(), json!({ "attempts": retries.saturating_add(1) }));
+        call.insert("retry".to_owned(), json!({ "retries": retries }));
+    }
+    let Some(retry) = call.get_mut("retry").and_then(Value::as_object_mut) else { return };
+    for key in ["retries", "max_retries", "num_retries", "maxRetries"] {
+        if let Some(retries) = retry.get(key).and_then(Value::as_u64)
+            && !retry.contains_key("attempts")
+        {
+            retry.remove(key);
+            retry.insert("attempts".to_owned(), retries.saturating_add(1).into());
+        }
     }
 }
 
