@@ -1,7 +1,7 @@
 // Netsplit for other pages and for workers: import { run, diagnose, parse, References } from ".../netsplit.js". netsplit.d.ts has the types.
 // publish.mjs writes the name of the program, which changes with each build.
 // Every file is loaded by a call of `fetch` in this module: the npm package replaces that name in Node.
-import load, { References, isYaml, parse as read, resolveRun, run as start } from "./PROGRAM.js";
+import load, { References, blockAddress, needsReader, parse as read, resolveRun, run as start } from "./PROGRAM.js";
 
 /** Every lab and lab revision. With these loaded at import, `run` and `parse` need no I/O. */
 async function loadLabs() {
@@ -55,24 +55,30 @@ async function loadTools() {
   return tools;
 }
 
-/** @param {string} yaml */
-async function yamlToJson(yaml) {
-  const tools = await loadTools();
-  try {
-    return tools.convertScenario(new TextEncoder().encode(yaml));
-  } catch (problem) {
-    if (typeof problem !== "string") throw problem;
-    throw Object.assign(new Error(problem), { name: "ScenarioError", issues: [{ path: "", problem }] });
-  }
+/**
+ * The JSON or the link that a text holds, and notes on the parts that were left out.
+ * @param {string} text
+ * @returns {Promise<[string, string[]]>}
+ */
+async function readText(text) {
+  const { json, link, block, problem, leftOut } = JSON.parse((await loadTools()).readInput(new TextEncoder().encode(text)));
+  if (problem) throw Object.assign(new Error(problem), { name: "ScenarioError", issues: [{ path: "", problem }] });
+  return [json ?? link ?? blockAddress(block, labs, revisions), leftOut];
 }
 
-export const run = (scenario, options) =>
-  typeof scenario === "string" && isYaml(scenario)
-    ? yamlToJson(scenario).then((json) => run(json, options))
-    : promiseWithFields(() => withDeprecatedFields(start(scenario, options, labs, revisions)));
+export const run = (scenario, options) => {
+  const summary = (source) => withDeprecatedFields(start(source, options, labs, revisions));
+  if (typeof scenario !== "string" || !needsReader(scenario)) return promiseWithFields(() => summary(scenario));
+  return readText(scenario).then(([source, leftOut]) => {
+    const result = summary(source);
+    result.notices.unshift(...leftOut);
+    return result;
+  });
+};
 /** @type {typeof import("./netsplit").diagnose} */
 export const diagnose = async (scenario, options) => {
-  const source = typeof scenario === "string" && isYaml(scenario) ? await yamlToJson(scenario) : scenario;
+  const [source, leftOut] = typeof scenario === "string" && needsReader(scenario) ? await readText(scenario) : [scenario, []];
+  for (const note of leftOut) console.warn(note);
   const resolved = resolveRun(source, options, labs, revisions);
   return JSON.parse((await loadTools()).diagnose(...resolved));
 };

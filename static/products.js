@@ -1,7 +1,7 @@
 // The policies of a call as configuration of products. The page loads this when a call is selected, for a node's product defaults,
 // when latencies are imported, and for a scenario in YAML.
 // publish.mjs writes the name of the tools binary, which changes with each build.
-import load, { convertScenario, decodeFile, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
+import load, { convertScenario, defaults, exported, formats, importFormats, nodeDefaults, readConfiguration, readLatencies } from "./TOOLS.js";
 import * as tools from "./TOOLS.js";
 import { ImportForm, element } from "./import-form.js?TOOLS";
 
@@ -147,21 +147,10 @@ export async function scenarioJson(source) {
 }
 
 /**
- * The text of a scenario, from a file in any encoding or from the clipboard, without the prose of an answer around it.
+ * What a file or the clipboard holds: a `Reading` of web/workspace/source.js, as JSON.
  * @param {Blob | string} source
  */
-export async function scenarioText(source) {
+export async function readInput(source) {
   await loadTools();
-  if (typeof source === "string") return tools.pastedScenario(source);
-  const text = decodeFile(new Uint8Array(await source.arrayBuffer()));
-  return tools.fencedScenario(text) ?? text;
-}
-
-/**
- * The link in an SVG or PNG. A picture without one rejects with a sentence.
- * @param {Blob | string} source
- */
-export async function pictureLink(source) {
-  await loadTools();
-  return tools.linkInPicture(new Uint8Array(await new Blob([source]).arrayBuffer()));
+  return tools.readInput(new Uint8Array(await new Blob([source]).arrayBuffer()));
 }

@@ -4,18 +4,19 @@ use std::cell::RefCell;
 use std::fs::File;
 use std::io::{self, ErrorKind, Read};
 
+use netsplit_core::block::Source;
 use netsplit_core::input::{decode, scenario_json};
 use netsplit_core::internal::formats::{
-    MAX_PICTURE_BYTES, fenced_scenario, is_only_mermaid, is_picture, link_in_picture,
+    Content, MAX_PICTURE_BYTES, block_link, parse_block, read_input,
 };
-use netsplit_core::internal::session::retimed_link;
+use netsplit_core::internal::session::{block_address, retimed_link};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, located};
 use netsplit_core::{experiment, history};
 
-use crate::{embedded, output};
+use crate::{embedded, markdown, output};
 
 /// The input size limit, which rejects a huge file given by mistake before it exhausts memory.
 const MAX_INPUT_BYTES: usize = 2_000_000;
@@ -60,28 +61,42 @@ fn follow(address: &str) -> Result<Link, Issues> {
     Ok(retimed_link(Link::follow(address)?, Link::parts(address).0))
 }
 
-/// Opens a file or standard input, which holds a scenario, a picture with its link, or an assistant's answer. A picture has no text.
+/// Opens a file or standard input, and prints what the reader has left out. A link, a block and a picture have no text.
 fn open_contents(source: &str) -> Result<(Link, Option<String>), Issues> {
     let name = display_name(source);
     let refusal = |problem: String| source_error(name, &problem);
     let bytes = read_scenario_bytes(source).map_err(scenario_error).map_err(refusal)?;
-    if is_picture(&bytes) {
-        return Ok((follow(&link_in_picture(&bytes).map_err(refusal)?)?, None));
+    let reading = read_input(&bytes).map_err(|error| refusal(error.problem))?;
+    for note in &reading.left_out {
+        output::print_note(&format!("{name}: {note}"));
     }
-    let contents = read_and_decode(&bytes[..]).map_err(refusal)?;
-    if is_only_mermaid(&contents.text) {
-        return Err(source_error(
-            name,
-            "expected a scenario, found a Mermaid diagram; paste it on the playground to get a prompt for an AI assistant",
-        ));
-    }
-    Ok(match fenced_scenario(&contents.text) {
-        // Errors name the lines of the whole file.
-        Some((text, lines_before)) => {
-            (parse_scenario(name, &("\n".repeat(lines_before) + &text))?, Some(text))
+    let link = match reading.content {
+        Content::Scenario(code) => {
+            let link = parse_scenario(name, &code.in_place())?;
+            return Ok((link, Some(with_line_breaks_of(&bytes, &code.text))));
         }
-        None => (parse_scenario(name, &contents.text)?, Some(contents.original_text())),
-    })
+        Content::Link(address) => follow(&address),
+        Content::Block(code) => open_block(source, &code.in_place()),
+    };
+    Ok((link.map_err(|issues| with_source_name(name, issues))?, None))
+}
+
+/// Opens a block of the file `source`, to which its `src` is relative.
+fn open_block(source: &str, text: &str) -> Result<Link, Issues> {
+    let block = parse_block(text)?;
+    let scenario = match block.source() {
+        Source::Lab(id) => Some(presets::named(id)?.text.to_owned()),
+        Source::File(path) => Some(markdown::read_relative(source, path)?.1),
+        _ => None,
+    };
+    follow(&block_address(&block, &block_link(&block, scenario.as_deref(), &[])?))
+}
+
+/// Restores the line breaks and the UTF-8 byte order mark of the file that `text` was decoded from.
+fn with_line_breaks_of(file: &[u8], text: &str) -> String {
+    let mark = if file.starts_with(BYTE_ORDER_MARK.as_bytes()) { BYTE_ORDER_MARK } else { "" };
+    let newline = if file.windows(2).any(|pair| pair == b"\r\n") { "\r\n" } else { "\n" };
+    mark.to_owned() + &text.replace('\n', newline)
 }
 
 /// Reads one byte more than the largest valid input has.
@@ -143,7 +158,8 @@ pub(crate) fn read_history(source: &str) -> Result<Vec<u8>, Issues> {
 /// # Errors
 /// If the source cannot be read.
 pub(crate) fn read_text(source: &str) -> Result<String, Issues> {
-    read_source(source).map(|contents| contents.text)
+    let result = if source == "-" { read_and_decode(standard_input()) } else { read_file(source) };
+    result.map_err(|problem| source_error(display_name(source), &problem))
 }
 
 /// Reads text from a file. Here `-` does not mean standard input.
@@ -153,31 +169,7 @@ pub(crate) fn read_text(source: &str) -> Result<String, Issues> {
 pub(crate) fn read_file_text(path: &str) -> Result<String, Issues> {
     let file =
         open_file(path).map_err(|problem| error_message(problem, "file not found".to_owned()));
-    let text = file.and_then(read_and_decode).map(|contents| contents.text);
-    text.map_err(|problem| source_error(path, &problem))
-}
-
-/// Decoded text, with the details needed to restore its original form.
-#[derive(Debug)]
-struct DecodedText {
-    /// The text, with LF line breaks and without a byte order mark.
-    text: String,
-    has_crlf: bool,
-    /// True if the input started with a UTF-8 byte order mark.
-    has_mark: bool,
-}
-
-impl DecodedText {
-    fn original_text(&self) -> String {
-        let mark = if self.has_mark { BYTE_ORDER_MARK } else { "" };
-        let newline = if self.has_crlf { "\r\n" } else { "\n" };
-        mark.to_owned() + &self.text.replace('\n', newline)
-    }
-}
-
-fn read_source(source: &str) -> Result<DecodedText, Issues> {
-    let result = if source == "-" { read_and_decode(standard_input()) } else { read_file(source) };
-    result.map_err(|problem| source_error(display_name(source), &problem))
+    file.and_then(read_and_decode).map_err(|problem| source_error(path, &problem))
 }
 
 /// Standard input, or the next input of an embedded command.
@@ -252,7 +244,7 @@ impl From<io::Error> for ReadError {
     }
 }
 
-fn read_file(name: &str) -> Result<DecodedText, String> {
+fn read_file(name: &str) -> Result<String, String> {
     let file = open_file(name).map_err(scenario_error)?;
     read_and_decode(file)
 }
@@ -291,13 +283,9 @@ fn error_message(problem: ReadError, not_found_message: String) -> String {
     }
 }
 
-fn read_and_decode(input: impl Read) -> Result<DecodedText, String> {
+fn read_and_decode(input: impl Read) -> Result<String, String> {
     let bytes = read_bytes(input, MAX_INPUT_BYTES).map_err(scenario_error)?;
-    Ok(DecodedText {
-        text: decode(&bytes).map_err(|refusal| refusal.problem)?,
-        has_crlf: bytes.windows(2).any(|pair| pair == b"\r\n"),
-        has_mark: bytes.starts_with(BYTE_ORDER_MARK.as_bytes()),
-    })
+    decode(&bytes).map_err(|refusal| refusal.problem)
 }
 
 /// Reads the whole input, or fails if it exceeds `max_bytes`.

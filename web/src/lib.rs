@@ -23,6 +23,9 @@ mod evidence;
 mod explore;
 mod lesson;
 mod playback;
+#[cfg(test)]
+#[path = "../../tests/sample.rs"]
+mod sample;
 mod share;
 mod simple;
 pub mod store;

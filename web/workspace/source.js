@@ -3,10 +3,22 @@
 /** @import { Content } from "./versions.js" */
 
 /**
+ * What the reader has found in an input. It has `json`, `link`, `block` or `problem`.
+ * @typedef {object} Reading
+ * @property {string} [text] The scenario, without the prose around it.
+ * @property {string} [json] That scenario as JSON.
+ * @property {string} [link]
+ * @property {string} [block] The text of a Markdown block.
+ * @property {string} [problem]
+ * @property {string} [diagram] The language, if the input is another tool's diagram.
+ * @property {string[]} leftOut Sentences about the parts that were not read.
+ */
+
+/**
  * @typedef {object} Tools
  * @property {(bytes: Uint8Array) => string} convertScenario
  * @property {(text: string, scenario: string) => string} updateSource
- * @property {(text: string) => string | undefined} fencedScenario
+ * @property {(bytes: Uint8Array) => string} readInput
  * @property {(scenario: string) => string} printSource
  * @property {(text: string, paths: string) => string} locateIssues
  * @property {(document: string, path: string) => string} describePath
@@ -22,6 +34,9 @@ export async function loadTools() {
 
 /** @type {(content: Content, tools: Tools) => string} */
 export const textOf = ({ scenario, text, draft }, tools) => draft ?? (text === null ? tools.printSource(scenario) : tools.updateSource(text, scenario));
+
+/** @type {(text: string, tools: Tools) => Reading} */
+export const readInput = (text, tools) => JSON.parse(tools.readInput(new TextEncoder().encode(text)));
 
 /** @param {string} text */
 export const isJson = (text) => /^\s*(\/[/*]|\{\s*["/}])/.test(text);

@@ -10,7 +10,7 @@ import { EditorView, keymap, lineNumbers } from "@codemirror/view";
 import { classHighlighter } from "@lezer/highlight";
 import { element } from "../../static/import-form.js";
 import { assistance } from "./completion.js";
-import { loadTools, textOf } from "./source.js";
+import { loadTools, readInput, textOf } from "./source.js";
 
 /** @import { Tools } from "./source.js" */
 /** @import { Content } from "./versions.js" */
@@ -40,7 +40,8 @@ function difference(before, after) {
   return { from, to: before.length - tail, insert: after.slice(from, after.length - tail) };
 }
 
-/** Shows its attribute `design`. With a `change` event, `typed` holds the new text, its JSON and its syntax error. */
+/** Shows its attribute `design`. With a `change` event, `typed` holds the new text, its JSON and its syntax error.
+ * With `submit` it holds a paste for the page to open, and with `toggle` the notes on a pasted answer. */
 class TextEditor extends HTMLElement {
   static observedAttributes = ["design"];
 
@@ -65,7 +66,7 @@ class TextEditor extends HTMLElement {
       EditorView.scrollMargins.of(() => ({ bottom: 80 })),
       // The page opens dropped files.
       EditorView.domEventHandlers({ drop: (event) => Boolean(event.dataTransfer?.files.length) }),
-      EditorView.clipboardInputFilter.of((text) => tools.fencedScenario(text) ?? text),
+      EditorView.clipboardInputFilter.of((text, state) => this.#paste(tools, text, state)),
       EditorView.updateListener.of(({ transactions, state }) => {
         if (transactions.some((one) => one.docChanged && !one.annotation(FROM_PAGE))) this.#report(tools, state.doc.toString());
       }),
@@ -108,10 +109,30 @@ class TextEditor extends HTMLElement {
     return { text: text.replace(/\r\n?/g, "\n"), issues: design.issues };
   }
 
+  /**
+   * The text to insert for a paste. A whole answer gives its scenario. The page shows what that leaves out, and opens a link or a block that replaces the text.
+   * @type {(tools: Tools, text: string, state: import("@codemirror/state").EditorState) => string}
+   */
+  #paste(tools, text, { doc, selection: { main } }) {
+    const reading = readInput(text, tools);
+    const replacesAll = main.to - main.from === doc.length;
+    if (replacesAll && (reading.link ?? reading.block)) {
+      this.typed = [text];
+      this.dispatchEvent(new Event("submit", { bubbles: true }));
+      return doc.toString();
+    }
+    if (reading.text === undefined || !(replacesAll || text.includes("```"))) return text;
+    this.typed = reading.leftOut;
+    this.dispatchEvent(new Event("toggle", { bubbles: true }));
+    return reading.text;
+  }
+
   /** @type {(tools: Tools, shown: string) => void} */
   #report(tools, shown) {
     const text = shown.replaceAll("\n", this.#lineBreak);
     try {
+      const { text: scenario, problem } = readInput(shown, tools);
+      if (scenario === undefined && problem) throw problem;
       this.typed = [text, tools.convertScenario(new TextEncoder().encode(text)), ""];
     } catch (error) {
       this.typed = [text, "", String(error)];

@@ -84,7 +84,7 @@ fn resolve_block(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>>
 }
 
 /// Reads the file at `path`, which is relative to `file`, and returns its name and text.
-fn read_relative(file: &str, path: &str) -> Result<(String, String), Issues> {
+pub(crate) fn read_relative(file: &str, path: &str) -> Result<(String, String), Issues> {
     if path.contains("://") || path.starts_with('/') {
         return Err(
             Issue::whole(format!("expected a path relative to this file, found {path}")).into()

@@ -10,6 +10,8 @@ mod unchecked;
 use std::ops::Range;
 use std::path::Path;
 
+pub(crate) use load::read_relative;
+
 use commonmark::{Fences, parse_opening_fence, without_options};
 pub(crate) use load::{LoadedBlock, LoadedDocuments, load_blocks};
 

@@ -15,6 +15,7 @@ mod diagnosis;
 mod doc_pages;
 mod documents;
 mod editing;
+mod entrances;
 mod evidence;
 mod explanations;
 mod export;

@@ -209,10 +209,10 @@ fn a_run_beyond_its_limits_is_truncated() {
 fn an_oversized_scenario_is_refused_early() {
     let oversized_input = vec![b' '; 3_000_000];
     let path = write_temp_file("large.json", &oversized_input);
-    assert_refused(&netsplit(&["run", &path]), "too large: at most 2000000 bytes");
+    assert_refused(&netsplit(&["run", &path]), "expected a file of at most 2000000 bytes");
     assert_refused(
         &run_with_stdin(&["run", "-"], &oversized_input),
-        "too large: at most 2000000 bytes",
+        "expected a file of at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {
         assert_refused(&netsplit(&["run", "/dev/zero"]), "too large: at most 2000000 bytes");

@@ -10,10 +10,10 @@ mod deprecated;
 #[path = "../../../tests/sample.rs"]
 mod sample;
 
-mod answer;
 pub mod block;
 pub mod input;
 #[doc(hidden)]
 pub mod internal;
 mod picture_link;
+mod reader;
 pub mod run_export;

@@ -16,7 +16,7 @@ use quick_xml::events::Event;
 pub const MAX_PICTURE_BYTES: usize = 32_000_000;
 
 /// The number of leading bytes that [`is_picture`] needs.
-pub const PICTURE_HEAD_BYTES: usize = 4096;
+const PICTURE_HEAD_BYTES: usize = 4096;
 
 const ATTRIBUTE: &str = "data-netsplit-link";
 const PNG_SIGNATURE: &[u8] = b"\x89PNG\r\n\x1a\n";
@@ -57,7 +57,7 @@ fn format_of(file: &[u8]) -> Option<Format> {
 }
 
 /// True if a file with this start is a picture.
-pub fn is_picture(head: &[u8]) -> bool {
+pub(crate) fn is_picture(head: &[u8]) -> bool {
     format_of(head).is_some()
 }
 
@@ -87,7 +87,7 @@ fn checksum(kind: [u8; 4], data: &[u8]) -> [u8; 4] {
 ///
 /// # Errors
 /// If it exceeds [`MAX_PICTURE_BYTES`].
-pub fn check_picture_size(bytes: usize) -> Result<(), String> {
+pub(crate) fn check_picture_size(bytes: usize) -> Result<(), String> {
     if bytes <= MAX_PICTURE_BYTES {
         return Ok(());
     }

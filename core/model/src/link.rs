@@ -57,6 +57,9 @@ pub const DEFAULT_SEED: u32 = 1;
 /// The id of the introductory lab (built-in example scenario), which opens by default.
 pub const DEFAULT_LAB: &str = "start";
 
+/// The maximum number of parameters and listed controls. It leaves room for every slider that a scenario may have.
+const MAX_PARAMETERS: usize = 5000;
+
 impl Link {
     /// Parses the query and fragment of a URL. The leading `?` and `#` are optional.
     pub fn open(query: &str, fragment: &str) -> Self {
@@ -84,7 +87,8 @@ impl Link {
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
     ) -> Self {
-        let mut problems = Vec::new();
+        let mut problems = Vec::from_iter(size_issue(query));
+        let query = if problems.is_empty() { query } else { "" };
         let (lab, original) = load_base_scenario(
             query_parameter(query, "lab").as_deref(),
             without_tracking(fragment, &[]).trim_start_matches('#'),
@@ -286,6 +290,18 @@ impl Link {
     pub fn address(&self) -> String {
         self.stem().address(self.seed, self.at, &[])
     }
+}
+
+/// The error for a query that is too long to apply. Each parameter and each listed control costs a check of the scenario.
+fn size_issue(query: &str) -> Option<Issue> {
+    let listed = query.split('&').filter_map(|pair| pair.strip_prefix("controls="));
+    let commas = |names: &str| [",", "%2C", "%2c"].map(|comma| names.matches(comma).count());
+    let count = query.split('&').count() + listed.flat_map(commas).sum::<usize>();
+    (count > MAX_PARAMETERS).then(|| {
+        Issue::whole(format!(
+            "expected a link with at most {MAX_PARAMETERS} parameters, found {count}; save the scenario as a file instead"
+        ))
+    })
 }
 
 /// The parameters of a query, without the tracking parameters that are not among `controls`.
@@ -501,6 +517,27 @@ mod tests {
                 "{query}#{fragment}: {messages:?}"
             );
             assert!(link.document.scenario().is_ok());
+        }
+    }
+
+    #[test]
+    fn a_link_with_too_many_parameters_gets_one_error() {
+        for item in ["&a=1", "&controls=rate", ",rate"] {
+            let text = format!("?lab=quorum&controls=rate{}", item.repeat(100_000));
+            let issues = Link::follow(&text).unwrap_err();
+            assert_eq!(issues.0.len(), 1);
+            assert!(issues.to_string().contains("at most 5000 parameters, found 100002"));
+        }
+    }
+
+    #[test]
+    fn a_link_opens_without_the_slider_of_a_removed_part() {
+        let packed = Link::to(presets::first().document()).address();
+        for link in [
+            "?lab=start&controls=rate,latency@lb->db".to_owned(),
+            packed.replacen('?', "?controls=rate,loss@users->db,errors@gone&", 1),
+        ] {
+            assert_eq!(Link::follow(&link).unwrap().shown("controls"), Some("rate"));
         }
     }
 

@@ -1,8 +1,10 @@
 //! Builds the control for a parameter that a link or an embedded block names by its path.
 
+use std::cell::LazyCell;
+
 use netsplit_base::params::Kind;
 use netsplit_scenario::editing::apply;
-use netsplit_scenario::internal::{PartSlider, part_controls};
+use netsplit_scenario::internal::{PartSlider, SliderParts, part_controls};
 use netsplit_scenario::runner;
 use netsplit_scenario::scenario::{ControlState, Document, Widget, canonical_path, parameters};
 
@@ -39,9 +41,12 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
 }
 
 /// Joins the names of controls with commas. The path of a slider's value becomes that slider's name, so that the page shows it once.
+/// The slider of a call that an edit has removed is left out.
 pub fn with_slider_names<'a>(document: &Document, names: impl Iterator<Item = &'a str>) -> String {
     let mut listed: Vec<String> = Vec::new();
-    for name in names {
+    let parts = LazyCell::new(|| SliderParts::of(document));
+    let is_dead = |slider| parts.as_ref().is_ok_and(|parts| parts.lacks_link(&slider));
+    for name in names.filter(|name| !PartSlider::parse(name).is_some_and(is_dead)) {
         let slider = PartSlider::of_path(document, name);
         let name = slider.map_or_else(|| name.to_owned(), |slider| slider.name());
         if !listed.contains(&name) {
@@ -51,10 +56,13 @@ pub fn with_slider_names<'a>(document: &Document, names: impl Iterator<Item = &'
     listed.join(",")
 }
 
-/// The error for the name of a part's slider whose part does not exist or does not have that slider.
+/// The error for the name of a part's slider whose part does not exist or does not have that slider. One that [`with_slider_names`] leaves out has none.
 pub fn part_slider_problem(document: &Document, name: &str) -> Option<String> {
-    PartSlider::parse(name)?;
-    Some(apply(&mut document.clone(), name, "0").err()?.problem)
+    let slider = PartSlider::parse(name)?;
+    match SliderParts::of(document) {
+        Ok(parts) => parts.check(&slider).err().filter(|_| !parts.lacks_link(&slider)),
+        Err(issue) => Some(issue.problem),
+    }
 }
 
 /// Bisects for the largest count that the scenario allows, such as the number of replicas for a quorum.

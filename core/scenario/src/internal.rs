@@ -5,7 +5,7 @@ pub use crate::censoring::{
     bound_prefix, has_lower_bound, is_lower_bound, measurement_note, value_text,
 };
 pub use crate::challenge::Locks;
-pub use crate::editing::parts::{part_controls, slider_settings};
+pub use crate::editing::parts::{SliderParts, part_controls, slider_settings};
 pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::confidence::binomial_test_rejects;
 pub use crate::evaluation::defaults::{default_notices, symptom_ids};

@@ -17,9 +17,10 @@ pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
 pub use crate::message_fault::{MessageTiming, is_message_fault, seen_with_faults};
 pub use crate::race::differences::{Difference, Differences};
+pub use crate::race::fix::PendingFix;
 pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition, design_of};
 pub use crate::race::numbers::{DOES_NOT_APPLY, is_noticeable, race_metrics};
-pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
+pub use crate::race::split::{Choice, Pair, Split, SplitRequest, Trial};
 pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
 pub use crate::screen::check_line::Topics;
 pub use crate::screen::cue::story_cue;
@@ -37,7 +38,9 @@ pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, INTRODUCTION_SUFFIX, Point, coarse_scale, home_edit,
     is_clear_change,
 };
-pub use crate::session::design::{control_name, is_lab_design, source_link};
+pub use crate::session::design::{
+    control_name, has_part_slider, is_lab_design, side_effects, source_link,
+};
 pub use crate::session::edit_command::{Command, EditRequest, step_document};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::fault_title::fault_title;

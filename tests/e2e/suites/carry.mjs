@@ -4,9 +4,9 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { FULL, firefoxCannot } from "../harness.mjs";
-import { afterRun, alert, button, dialog, share, shows, slider, stageMetrics, violations } from "../page.mjs";
-import { SHOP } from "../workspace.mjs";
+import { FULL, PREFIX, firefoxCannot } from "../harness.mjs";
+import { afterRun, alert, button, dialog, share, shows, slider, stageMetrics, startEditing, violations } from "../page.mjs";
+import { SHOP, replaceText } from "../workspace.mjs";
 
 /** @type {(page: Page, format: string) => Promise<Buffer>} */
 async function saved(page, format) {
@@ -29,7 +29,42 @@ const paste = (page, text) => page.evaluate((text) => {
   document.body.dispatchEvent(Object.assign(new Event("paste", { bubbles: true }), { clipboardData }));
 }, text);
 
+const ENTRANCES = readFileSync(new URL("../../entrances.jsonl", import.meta.url), "utf8").trim().split("\n").map((line) => JSON.parse(line));
+
+/** @type {(send: (page: Page, text: string) => Promise<void>) => (world: import("../harness.mjs").World) => Promise<void>} */
+const readsEveryText = (send) => async (world) => {
+  for (const { name, text, title, note, problem } of ENTRANCES) {
+    const page = await world.open("?lab=start&rate=5/s");
+    await send(page, text);
+    if (title) await page.getByRole("heading", { name: title, exact: true }).waitFor({ state: "attached" });
+    if (note ?? problem) await page.getByText(note ?? problem).first().waitFor();
+    else assert.equal(await alert(page).count(), 0, name);
+    await world.reset();
+  }
+};
+
 export const tests = {
+  "every text gives its result as a paste": readsEveryText(paste),
+  "every text gives its result as a dropped file": readsEveryText((page, text) => drop(page, Buffer.from(text))),
+  "every text gives its result in the text editor": readsEveryText(async (page, text) => {
+    await startEditing(page);
+    await button(page, /^text$/i).click();
+    await replaceText(page, text);
+  }),
+
+  "every text gives its result in the JavaScript API": async (world) => {
+    const page = await world.fresh();
+    await page.goto(`${world.origin}/post`);
+    for (const { name, text, note, problem } of ENTRANCES) {
+      const result = await page.evaluate(async ([path, text]) => {
+        const { run } = await import(`${path}netsplit.js`);
+        return run(text).then(({ notices }) => ({ notes: notices.filter((notice) => notice.includes("left out")) }), ({ message }) => ({ message }));
+      }, [PREFIX, text]);
+      if (problem) assert.ok(result.message?.includes(problem), name);
+      else assert.deepEqual(result.notes?.map((said) => said.includes(note)), note ? [true] : [], `${name}: ${result.message}`);
+    }
+  },
+
   "a saved picture reopens its screen, unless its link is switched off": async (world) => {
     const page = await world.open("?lab=start&rate=20/s&seed=7");
     await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
@@ -40,6 +75,7 @@ export const tests = {
     assert.equal(await dialog(page).getByRole("combobox", { name: "Animation" }).inputValue(), "attempts");
     if (FULL) assert.equal((await saved(page, "GIF")).subarray(0, 6).toString(), "GIF89a");
     await dialog(page).getByRole("switch", { name: "Include the link", checked: true }).click();
+    assert.match(await dialog(page).getByRole("textbox", { name: "Markdown" }).inputValue(), /^!\[.+\]\([\w-]+\.\w+\)$/);
     const plain = await saved(page, "SVG");
 
     const reader = await world.open("?lab=start&rate=10/s");

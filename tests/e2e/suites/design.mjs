@@ -107,7 +107,7 @@ export const tests = {
     assert.equal(await node(page, "orders2").count(), 1);
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
     await afterRun(page, () => add(page, "Remove").click());
-    assert.match(await told(page).textContent(), /Also removed: .*fault cut/);
+    assert.match(await told(page).textContent(), /Also removed: .*network partition fault of the leader of Purchases/);
     await afterRun(page, () => page.keyboard.press("Control+z"));
     assert.equal(await node(page, "orders").count(), 1);
   },

@@ -5,7 +5,7 @@ use std::cell::Cell;
 use js_sys::futures::spawn_local;
 use netsplit_base::params::shorten;
 use netsplit_model::link::{DEFAULT_LAB, Link};
-use netsplit_model::presets::{self, GalleryEntry};
+use netsplit_model::presets::{self, GalleryEntry, Revision};
 use netsplit_session::session::{
     self, EditCommand, EditResult, OpenedLink, Request, ScenarioRequest, Source,
 };
@@ -92,16 +92,23 @@ pub(crate) fn fetch_and_open(
     mode: HistoryMode,
     dispatch: Dispatch,
 ) {
+    spawn_local(async move { open_link(query, fragment, mode, &dispatch).await });
+}
+
+/// Like [`fetch_and_open`], and returns once the link is queued.
+pub(crate) async fn open_link(
+    query: String,
+    fragment: String,
+    mode: HistoryMode,
+    dispatch: &Dispatch,
+) {
     let navigation_id = NAVIGATION_COUNT.get() + 1;
     NAVIGATION_COUNT.set(navigation_id);
-    spawn_local(async move {
-        let source = fetch_source(query, fragment).await;
-        if NAVIGATION_COUNT.get() == navigation_id {
-            dispatch.dispatch(
-                source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)),
-            );
-        }
-    });
+    let source = fetch_source(query, fragment).await;
+    if NAVIGATION_COUNT.get() == navigation_id {
+        dispatch
+            .dispatch(source.map_or_else(Action::LoadFailed, |source| Action::Open(source, mode)));
+    }
 }
 
 /// Fetches the lab and the revisions that a link needs.
@@ -145,18 +152,21 @@ pub(crate) async fn fetch_revisions(
 ) -> Result<Vec<(u32, String)>, String> {
     let mut texts = Vec::new();
     for revision in Link::revisions_of(query, fragment) {
-        let file = revision.file_name();
-        let text = fetch_text(&format!("{base_url}labs/{file}")).await;
-        let text =
-            text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
-        let text = text.map_err(|cause| load_failure_message(revision.lab, &cause))?;
-        texts.push((revision.engine, text));
+        texts.push((revision.engine, fetch_revision(revision, base_url).await?));
     }
     Ok(texts)
 }
 
+pub(crate) async fn fetch_revision(revision: Revision, base_url: &str) -> Result<String, String> {
+    let file = revision.file_name();
+    let text = fetch_text(&format!("{base_url}labs/{file}")).await;
+    let text =
+        text.and_then(|text| text.ok_or_else(|| format!("{file} was not found on the server")));
+    text.map_err(|cause| load_failure_message(revision.lab, &cause))
+}
+
 /// Fetches a lab's JSON; `None` if the lab does not exist.
-async fn fetch_lab(id: &str, base_url: &str) -> Result<Option<String>, String> {
+pub(crate) async fn fetch_lab(id: &str, base_url: &str) -> Result<Option<String>, String> {
     if !is_valid_lab_id(id) {
         return Ok(None);
     }

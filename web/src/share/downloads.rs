@@ -5,7 +5,7 @@ use std::rc::Rc;
 use js_sys::futures::spawn_local;
 use netsplit_formats::internal::{impact_paragraph, report_with_codes};
 use netsplit_formats::run_export::Format;
-use netsplit_model::scenario::read_json;
+use netsplit_model::scenario::{is_yaml, read_json};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
@@ -37,6 +37,7 @@ pub(super) fn draw(props: &ShareProps) -> Html {
                 if props.state.editor_text().is_some() {
                     <button type="button" onclick={save_text_on_click(props)}>{ "Save your text" }</button>
                 }
+                <button type="button" onclick={save_yaml_on_click(props)}>{ "Save as .yaml" }</button>
                 <button type="button" onclick={save_json_on_click(props)}>{ "Save as .json" }</button>
                 { open_file_button(props) }
             </div>
@@ -57,6 +58,24 @@ fn save_json_on_click(props: &ShareProps) -> Callback<MouseEvent> {
         let name = format!("{}.json", state.settings.lab().unwrap_or("scenario"));
         let value = read_json(state.design().text().as_bytes()).unwrap_or_default();
         browser::save(&name, "application/json", &format!("{value:#}"));
+    })
+}
+
+/// Saves the last valid design as YAML. If the user wrote YAML, it keeps their comments.
+fn save_yaml_on_click(props: &ShareProps) -> Callback<MouseEvent> {
+    let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
+    Callback::from(move |_| {
+        let mut content = state.content_json();
+        content["draft"].take();
+        if !content["text"].as_str().is_some_and(is_yaml) {
+            content["text"].take();
+        }
+        let (content, dispatch) = (content.to_string().into(), dispatch.clone());
+        spawn_local(async move {
+            if let Err(problem) = scripts::call("designs", "downloadContent", &content).await {
+                dispatch.dispatch(Action::Problem(problem));
+            }
+        });
     })
 }
 
@@ -113,7 +132,7 @@ fn open_file_button(props: &ShareProps) -> Html {
     html! {
         <label class="file">
             { "Open a JSON or YAML file" }
-            <input type="file" accept=".json,.jsonc,.yaml,.yml,.svg,.png,application/json" onchange={on_file_selected} />
+            <input type="file" accept=".json,.jsonc,.yaml,.yml,.md,.txt,.html,.svg,.png,application/json" onchange={on_file_selected} />
         </label>
     }
 }

@@ -2,36 +2,21 @@
 
 use js_sys::futures::spawn_local;
 use js_sys::{Array, Function, Reflect};
-use netsplit_formats::internal::{is_only_mermaid, mentions_nodes};
+use netsplit_formats::internal::is_system_file;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DataTransfer, File};
 use yew::prelude::*;
 
-use super::files::Opener;
-use super::prompt::mermaid_dialog;
+use super::files::{Opener, head_of};
+use super::prompt::{Diagram, diagram_dialog};
 use crate::browser::{self, scripts};
 use crate::store::{Action, Dialog, StateHandle};
 use crate::ui::listener::use_listener;
 
-/// The number of leading bytes read to detect a file's type.
-const SNIFF_BYTES: i32 = 65_536;
-
-/// Keys of trace formats, Kubernetes manifests and Compose files that no scenario has.
-const IMPORT_FILE_MARKERS: [&str; 8] = [
-    "\"traceId\"",
-    "\"traceID\"",
-    "\"resourceSpans\"",
-    "\"resource_spans\"",
-    "\"batches\"",
-    "\"apiVersion\"",
-    "\napiVersion:",
-    "\nservices:",
-];
-
-/// Opens files that are dropped anywhere on the page, or a scenario that is pasted outside a text field. Returns the dialog for a Mermaid diagram.
+/// Opens files that are dropped anywhere on the page, or text that is pasted outside a text field. Returns the dialog for another tool's diagram.
 #[hook]
 pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
-    let diagram = use_state(|| None::<String>);
+    let diagram = use_state(|| None::<Diagram>);
     let setter = diagram.setter();
     let show_diagram = Callback::from(move |text| setter.set(text));
     let opener = Opener {
@@ -63,17 +48,18 @@ pub(crate) fn use_drop(state: &StateHandle, can_import: bool) -> Html {
             .query_selector("input:read-write:focus, textarea:focus, [contenteditable]:focus");
         if let (Ok(None), Ok(data)) = (focused_field, data.dyn_into::<web_sys::DataTransfer>()) {
             let text = data.get_data("text").unwrap_or_default();
-            // A word processor copies a picture of the text along with it.
-            let has_text = mentions_nodes(&text) || is_only_mermaid(&text);
+            // A word processor copies a picture of the text along with it, and a file manager copies the file's name.
+            let has_text = text.trim().contains('\n');
             match data.files().and_then(|files| files.get(0)).filter(|_| !has_text) {
                 Some(file) => opener.clone().open_file(file),
+                None if text.trim().is_empty() => {}
                 None => opener.clone().open_pasted_text(text),
             }
         }
     });
     diagram
-        .as_deref()
-        .map(|text| mermaid_dialog(text, show_diagram.reform(|()| None)))
+        .as_ref()
+        .map(|diagram| diagram_dialog(diagram, show_diagram.reform(|()| None)))
         .unwrap_or_default()
 }
 
@@ -95,7 +81,14 @@ fn open_dropped_files(data: &DataTransfer, can_import: bool, opener: Opener) {
                 },
             );
         } else if let Some(first_file) = files.get(0).dyn_ref::<File>() {
-            opener.open_file(first_file.clone());
+            let note = format!(
+                "Netsplit opened only {}, and left out the other dropped files.",
+                first_file.name()
+            );
+            opener.open_named(first_file).await;
+            opener
+                .dispatch
+                .dispatch(Action::LeftOut(Vec::from_iter((files.length() > 1).then_some(note))));
         }
     });
 }
@@ -112,39 +105,9 @@ fn file_system_entries(data: &DataTransfer) -> Result<Array, JsValue> {
 
 async fn has_importable_file(files: &Array) -> bool {
     for file in files.to_vec() {
-        let Ok(head) = file.unchecked_ref::<File>().slice_with_i32_and_i32(0, SNIFF_BYTES) else {
-            continue;
-        };
-        let head = head.text().await.ok().and_then(|text| text.as_string());
-        if is_importable_file(&head.unwrap_or_default()) {
+        if is_system_file(&head_of(file.unchecked_ref::<File>()).await) {
             return true;
         }
     }
     false
-}
-
-/// Whether `head` is the start of a trace, a manifest or a gzip file. It was decoded as UTF-8, so gzip's second byte appears as a replacement
-/// character, and UTF-16 text contains NULs.
-fn is_importable_file(head: &str) -> bool {
-    let is_text = |c: &char| !matches!(*c, '\0' | char::REPLACEMENT_CHARACTER);
-    let text: String = std::iter::once('\n').chain(head.chars().filter(is_text)).collect();
-    head.starts_with("\u{1f}\u{fffd}")
-        || IMPORT_FILE_MARKERS.iter().any(|marker| text.contains(marker))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn traces_and_manifests_are_distinguished_from_scenarios() {
-        for head in
-            ["\u{1f}\u{fffd}\u{8}", r#"[{"traceId":"a""#, "apiVersion: v1", "# x\nservices:\n"]
-        {
-            assert!(is_importable_file(head), "{head}");
-        }
-        for head in ["", r#"{"v":1,"title":"A \"traceId\" lab"}"#, "v: 1\nnodes:\n  services:\n"] {
-            assert!(!is_importable_file(head), "{head}");
-        }
-    }
 }

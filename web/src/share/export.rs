@@ -1,5 +1,6 @@
 //! The Picture tab of Share: the screen as SVG or PNG, and a drag or a time range as a GIF.
 
+use std::cell::Cell;
 use std::rc::Rc;
 
 use netsplit_model::figures::DIAGRAM;
@@ -10,11 +11,32 @@ use yew::prelude::*;
 
 use super::images::{self, Format, Picture};
 use super::job::{Job, JobProps};
-use crate::browser::address;
+use crate::browser::{self, address};
 use crate::store::State;
 use crate::ui::copy::Snippet;
 use crate::ui::lock::is_locked;
 use crate::ui::{input_value, labelled_dropdown};
+
+/// The local storage key of the switch Include the link.
+const LINK_STORAGE_KEY: &str = "netsplit.include-link";
+
+thread_local! {
+    /// The position of that switch, for a browser that refuses to store it.
+    static INCLUDES_LINK: Cell<bool> = const { Cell::new(true) };
+}
+
+fn includes_link() -> bool {
+    let stored = browser::storage().and_then(|storage| storage.get_item(LINK_STORAGE_KEY).ok()?);
+    INCLUDES_LINK.get() && stored.as_deref() != Some("false")
+}
+
+/// The choice outlasts the dialog and a reload, so that neither can publish a design.
+fn include_link(is_included: bool) {
+    INCLUDES_LINK.set(is_included);
+    if let Some(storage) = browser::storage() {
+        let _ = storage.set_item(LINK_STORAGE_KEY, &is_included.to_string());
+    }
+}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
@@ -77,7 +99,7 @@ impl Choices {
         Self {
             subject: 0,
             is_figure_alone: false,
-            holds_link: true,
+            holds_link: includes_link(),
             slider: state.sliders.last_moved().map(str::to_owned),
             time_range: if is_in_loop {
                 clip.range.into()
@@ -162,7 +184,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         subjects.iter().enumerate().map(|(index, (title, _))| (index.to_string(), title.clone()));
     let choose =
         on_change(&choices, |choices, index: String| choices.subject = index.parse().unwrap_or(0));
-    let JobProps { link, file_name, .. } =
+    let JobProps { link, holds_link, file_name, .. } =
         choices.job(state, subject, choices.format, Motion::Still);
     html! {
         <>
@@ -176,9 +198,9 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
                 { switch("Figure alone", "Without the title, the numbers and the sliders' values.", choices.is_figure_alone,
                     on_change(&choices, |choices, _| choices.is_figure_alone ^= true)) }
             }
-            { switch("Include the link", "An SVG or PNG then holds the whole design. Dropped on this page, it reopens this screen.", choices.holds_link,
-                on_change(&choices, |choices, _| choices.holds_link ^= true)) }
-            if state.is_link_current() { <Snippet name="Markdown" text={markdown(&state.heading(), &file_name, &link)} /> }
+            { switch("Include the link", "An SVG or PNG and its Markdown then hold the whole design. Dropped on this page, they reopen this screen.", holds_link,
+                on_change(&choices, |choices, _| { choices.holds_link ^= true; include_link(choices.holds_link); })) }
+            if state.is_link_current() { <Snippet name="Markdown" text={markdown(&state.heading(), &file_name, holds_link.then_some(&link))} /> }
             if let Some((number, props)) = &*job { <Job key={*number} ..props.clone() /> }
         </>
     }
@@ -224,14 +246,18 @@ fn gif_row(state: &State, choices: &UseStateHandle<Choices>, button: Html) -> Ht
     }
 }
 
-/// An image that links to the live run. The title stays text.
-fn markdown(title: &str, file_name: &str, link: &str) -> String {
+/// An image that may link to the live run. The title stays text.
+fn markdown(title: &str, file_name: &str, link: Option<&str>) -> String {
     let mut text = String::new();
     for letter in title.chars() {
         text.extend("\\[]<>`*_&|{}$~".contains(letter).then_some('\\'));
         text.push(if letter.is_control() { ' ' } else { letter });
     }
-    format!("[![{text}]({file_name})]({})", link.replace('(', "%28").replace(')', "%29"))
+    let image = format!("![{text}]({file_name})");
+    match link {
+        Some(link) => format!("[{image}]({})", link.replace('(', "%28").replace(')', "%29")),
+        None => image,
+    }
 }
 
 #[cfg(test)]
@@ -241,8 +267,9 @@ mod tests {
     #[test]
     fn a_title_cannot_end_the_markdown_image() {
         assert_eq!(
-            markdown("a](b)\n<i>", "a.svg", "/x(1)/?lab=start"),
+            markdown("a](b)\n<i>", "a.svg", Some("/x(1)/?lab=start")),
             r"[![a\](b) \<i\>](a.svg)](/x%281%29/?lab=start)"
         );
+        assert_eq!(markdown("a", "a.svg", None), "![a](a.svg)");
     }
 }

@@ -1,113 +1,127 @@
-//! Opens the scenarios and pictures that the user selects, drops or pastes.
+//! Opens what the user selects, drops or pastes. The reader of `netsplit-formats` classifies it, in the tools binary.
 
 use js_sys::futures::spawn_local;
+use netsplit_formats::block;
 use netsplit_formats::internal::{
-    PICTURE_HEAD_BYTES, check_picture_size, is_only_mermaid, is_picture, mentions_nodes,
+    HEAD_BYTES, block_link, block_revisions, check_size, is_plain_json, parse_block,
 };
 use netsplit_formats::run_export::Format;
 use netsplit_model::link::Link;
-use netsplit_model::scenario::{LONGEST, is_yaml};
+use netsplit_model::scenario::is_yaml;
+use netsplit_session::internal::block_address;
 use netsplit_session::session::Source;
+use serde_json::Value;
 use wasm_bindgen::JsValue;
 use web_sys::{Blob, File};
 use yew::Callback;
 
 use super::images::bytes_of;
-use crate::browser::{self, scripts};
-use crate::lesson::loading::fetch_and_open;
+use super::prompt::Diagram;
+use crate::browser::{self, address, scripts};
+use crate::lesson::loading::{fetch_lab, fetch_revision, open_link};
 use crate::store::{Action, Dispatch, HistoryMode, Ownership};
 
 /// Opens files and pasted text. On failure, it reports the error and keeps the current scenario.
 #[derive(Clone)]
-pub(super) struct Opener {
+pub(crate) struct Opener {
     pub dispatch: Dispatch,
     /// True if a scenario opens in the workspace.
     pub opens_workspace: bool,
-    /// Shows a Mermaid diagram, or with `None` closes it. Without this, a diagram is an invalid scenario.
-    pub on_diagram: Option<Callback<Option<String>>>,
+    /// Shows another tool's diagram, or with `None` closes it. Without this, a diagram is an error.
+    pub on_diagram: Option<Callback<Option<Diagram>>>,
 }
 
 impl Opener {
     pub(super) fn open_file(self, file: File) {
-        spawn_local(async move {
-            if let Err(problem) = self.read_file(&file).await {
-                report_error(&file.name(), &problem, &self.dispatch);
-            }
-        });
+        spawn_local(async move { self.open_named(&file).await });
     }
 
-    /// Ignores text that has no scenario, picture or diagram.
-    pub(super) fn open_pasted_text(self, text: String) {
+    pub(super) async fn open_named(&self, file: &File) {
+        if let Err(problem) = self.read_file(file).await {
+            report_error(&file.name(), &problem, &self.dispatch);
+        }
+    }
+
+    pub(crate) fn open_pasted_text(self, text: String) {
         const NAME: &str = "Clipboard";
         spawn_local(async move {
-            let source = JsValue::from(&text);
-            let result = if is_picture(text.as_bytes()) {
-                self.open_picture(&source).await
-            } else if mentions_nodes(&text) || is_only_mermaid(&text) {
-                self.open_text(NAME, text, &source).await
-            } else {
-                Ok(())
-            };
-            if let Err(problem) = result {
+            if let Err(problem) = self.open(NAME, &JsValue::from(&text), text).await {
                 report_error(NAME, &problem, &self.dispatch);
             }
         });
     }
 
-    fn close_diagram(&self) {
-        self.on_diagram.as_ref().inspect(|on_diagram| on_diagram.emit(None));
-    }
-
     async fn read_file(&self, file: &File) -> Result<(), String> {
         // Check the size first, because a large file might exhaust memory.
-        let bytes = file.size();
-        if is_picture_file(file).await {
-            check_picture_size(bytes as usize)?;
-            return self.open_picture(file).await;
-        }
-        if bytes > LONGEST as f64 {
-            return Err(format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes"));
-        }
+        check_size(&head_of(file).await, file.size() as usize).map_err(|error| error.problem)?;
         let text = file.text().await.ok().and_then(|text| text.as_string());
-        self.open_text(&file.name(), text.unwrap_or_default(), file).await
+        self.open(&file.name(), file, text.unwrap_or_default()).await
     }
 
-    /// Opens the picture's screen on this site, whatever site its link names.
-    async fn open_picture(&self, source: &JsValue) -> Result<(), String> {
-        self.close_diagram();
-        let link = scripts::call_tools("pictureLink", source).await?;
-        let (query, fragment) = Link::parts(&link);
-        fetch_and_open(
-            query.to_owned(),
-            fragment.to_owned(),
-            HistoryMode::Push,
-            self.dispatch.clone(),
-        );
-        Ok(())
-    }
-
-    /// Opens `source`, a file or a string, whose `text` was read as UTF-8. All but plain JSON needs the tools binary.
-    async fn open_text(&self, name: &str, text: String, source: &JsValue) -> Result<(), String> {
-        if let Some(on_diagram) = self.on_diagram.as_ref().filter(|_| is_only_mermaid(&text)) {
-            self.dispatch.dispatch(Action::ShowDialog(None));
-            on_diagram.emit(Some(text));
+    /// Opens `source`, a file or a string, whose `text` was read as UTF-8.
+    async fn open(&self, name: &str, source: &JsValue, text: String) -> Result<(), String> {
+        self.on_diagram.as_ref().inspect(|on_diagram| on_diagram.emit(None));
+        if !text.contains(char::REPLACEMENT_CHARACTER) && is_plain_json(&text) {
+            self.open_scenario(name, &text, &text);
             return Ok(());
         }
-        self.close_diagram();
-        let needs_tools = is_yaml(&text) || text.contains(['\0', char::REPLACEMENT_CHARACTER]);
-        let text =
-            if needs_tools { scripts::call_tools("scenarioText", source).await? } else { text };
-        let json = to_json(&text).await?;
-        let ownership =
-            Ownership { text: Some(text), opens_workspace: self.opens_workspace, version: None };
-        open_own_design(name, &json, ownership, &self.dispatch);
+        let reading = scripts::call_tools("readInput", source).await?;
+        let reading: Value = serde_json::from_str(&reading).unwrap_or_default();
+        let field = |key: &str| reading[key].as_str();
+        if let Some((language, on_diagram)) = field("diagram").zip(self.on_diagram.as_ref()) {
+            self.dispatch.dispatch(Action::ShowDialog(None));
+            on_diagram.emit(Some(Diagram { language: language.to_owned(), text }));
+            return Ok(());
+        }
+        let result = match (field("text").zip(field("json")), field("link"), field("block")) {
+            (Some((text, json)), ..) => {
+                self.open_scenario(name, text, json);
+                Ok(())
+            }
+            (_, Some(link), _) => self.open_address(Ok(link.to_owned())).await,
+            (.., Some(block)) => self.open_address(address_of_block(block).await).await,
+            _ => Err(field("problem").unwrap_or_default().to_owned()),
+        };
+        let notes = reading["leftOut"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        self.dispatch.dispatch(Action::LeftOut(notes.map(str::to_owned).collect()));
+        result
+    }
+
+    fn open_scenario(&self, name: &str, text: &str, json: &str) {
+        let text = Some(text.to_owned());
+        let ownership = Ownership { text, opens_workspace: self.opens_workspace, version: None };
+        open_own_design(name, json, ownership, &self.dispatch);
+    }
+
+    /// Opens a link's screen on this site, whatever site it names.
+    async fn open_address(&self, link: Result<String, String>) -> Result<(), String> {
+        let link = link?;
+        let (query, fragment) = Link::parts(&link);
+        open_link(query.to_owned(), fragment.to_owned(), HistoryMode::Push, &self.dispatch).await;
         Ok(())
     }
 }
 
-async fn is_picture_file(file: &Blob) -> bool {
-    let Ok(head) = file.slice_with_i32_and_f64(0, PICTURE_HEAD_BYTES as f64) else { return false };
-    bytes_of(&head).await.is_some_and(|head| is_picture(&head))
+async fn address_of_block(text: &str) -> Result<String, String> {
+    let block = parse_block(text).map_err(|issues| issues.to_string())?;
+    let base = address::base();
+    let lab = match block.source() {
+        block::Source::Lab(id) => fetch_lab(id, &base).await?,
+        _ => None,
+    };
+    let mut revisions = Vec::new();
+    for revision in block_revisions(&block) {
+        revisions.push(fetch_revision(revision, &base).await?);
+    }
+    let link =
+        block_link(&block, lab.as_deref(), &revisions).map_err(|issues| issues.to_string())?;
+    Ok(block_address(&block, &link))
+}
+
+/// The bytes by which a file is classified before it is read.
+pub(super) async fn head_of(file: &Blob) -> Vec<u8> {
+    let Ok(head) = file.slice_with_i32_and_f64(0, HEAD_BYTES as f64) else { return Vec::new() };
+    bytes_of(&head).await.unwrap_or_default()
 }
 
 /// Converts scenario text to JSON. Loads the tools binary only if the text is YAML.

@@ -1,5 +1,6 @@
 //! The prompt with which an AI assistant writes a scenario. The user carries it there; the page calls no model.
 
+use netsplit_formats::internal::{PROMPT_LAST_HEADING, PROMPT_OPENING};
 use yew::prelude::*;
 
 use crate::browser::{self, address};
@@ -10,8 +11,8 @@ const FORMAT: &str = include_str!("../../../docs/one-page.md");
 /// The system comes last, where the user goes on typing.
 fn prompt(system: &str) -> String {
     format!(
-        "Write a Netsplit scenario for the system at the end of this message, in the format below. Answer with one complete YAML file in one code block, \
-         and then list the numbers that you assumed.\n\n{FORMAT}\n# My system\n\n{system}"
+        "{PROMPT_OPENING} Answer with one complete YAML file in one code block, \
+         and then list the numbers that you assumed.\n\n{FORMAT}\n# {PROMPT_LAST_HEADING}\n\n{system}"
     )
 }
 
@@ -51,12 +52,19 @@ pub(crate) fn CopyPrompt(props: &PromptProps) -> Html {
     }
 }
 
-/// The dialog that answers a Mermaid diagram.
-pub(super) fn mermaid_dialog(diagram: &str, on_close: Callback<()>) -> Html {
+/// Another tool's diagram.
+#[derive(Clone, PartialEq)]
+pub(crate) struct Diagram {
+    pub language: String,
+    pub text: String,
+}
+
+/// The dialog that answers a diagram.
+pub(super) fn diagram_dialog(diagram: &Diagram, on_close: Callback<()>) -> Html {
     html! {
-        <Modal title="A Mermaid diagram is not a scenario" {on_close}>
+        <Modal title={format!("This {} diagram is not a scenario", diagram.language)} {on_close}>
             <p>{ "A scenario also needs traffic, service times and SLOs. Nothing on the page has changed." }</p>
-            <CopyPrompt diagram={diagram.to_owned()} />
+            <CopyPrompt diagram={diagram.text.clone()} />
         </Modal>
     }
 }

@@ -7,7 +7,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{DefaultCurves, Update, WorkspaceEdit};
+use netsplit_session::internal::{DefaultCurves, Split, Update, WorkspaceEdit};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
@@ -166,14 +166,14 @@ pub enum Action {
     ShowDialog(Option<Dialog>),
     /// Starts, changes or ends a race.
     Race(RaceCommand),
-    /// Opens a race of two scenarios, given as JSON. The second becomes the design.
-    Compare(String, String),
     /// Delivers a worker's contribution to the race.
     Raced(RaceReport),
     /// Starts a study; `None` closes it.
     Study(Option<Topic>),
     /// Shows an error message.
     Problem(String),
+    /// Shows what the reader has left out of an input, once the preceding [`Self::Open`] has finished.
+    LeftOut(Vec<String>),
     /// Dismisses all error messages.
     Dismiss,
     /// Sets the theme.
@@ -181,6 +181,11 @@ pub enum Action {
 }
 
 impl Action {
+    /// Opens a race of two scenarios, given as JSON. The second becomes the design.
+    pub(crate) fn compare(left: String, right: String) -> Self {
+        Self::Race(RaceCommand::Open(Split::Scenarios([left, right])))
+    }
+
     /// True if the action replaces the design, discarding the user's edits. In a series of undos, only the first undo counts.
     pub(super) fn discards_edits(&self, can_redo: bool) -> bool {
         matches!(
@@ -189,8 +194,7 @@ impl Action {
                 | Self::ResetStep
                 | Self::Step(_)
                 | Self::Approach(_)
-                | Self::Race(RaceCommand::Keep(_))
-                | Self::Compare(..)
+                | Self::Race(RaceCommand::Keep(_) | RaceCommand::Open(Split::Scenarios(_)))
         ) || matches!(self, Self::Undo) && !can_redo
     }
 

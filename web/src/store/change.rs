@@ -17,6 +17,8 @@ pub(super) enum PendingChange {
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     SetOwnership(Ownership),
+    /// Notes about an input. They wait for its scenario, because opening that clears the banner.
+    LeftOut(Vec<String>),
     /// The end of a gesture.
     EndGesture,
     Seed(u32),

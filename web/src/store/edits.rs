@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Command, EditRequest, WorkspaceEdit};
+use netsplit_session::internal::{Command, EditRequest, WorkspaceEdit, side_effects};
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::change::{NodeRename, PendingChange};
@@ -120,6 +120,7 @@ impl PendingEdits {
             PendingChange::SetOwnership(ownership) => {
                 SettingsMessage::SetOwnership(ownership.clone()).into()
             }
+            PendingChange::LeftOut(notes) => ErrorsMessage::ReportAll(notes.clone()).into(),
             PendingChange::EndGesture => SettingsMessage::EndGesture.into(),
             PendingChange::Seed(seed) => {
                 SettingsMessage::Replace(settings.design().clone(), *seed).into()
@@ -212,10 +213,11 @@ impl PendingEdits {
                 EditResult::Edited { design, new, .. },
                 PendingChange::Workspace(WorkspaceEdit::DeriveKey { node, .. }),
             ) => self.apply_rename(node, design.into(), new),
-            (EditResult::Edited { design, new, dropped }, _) => {
+            (EditResult::Edited { design, new, .. }, _) => {
+                let notes = side_effects(&design).to_vec();
                 let mut effects = effects![
                     SettingsMessage::Edit(design.into(), input),
-                    WorkspaceMessage::Edited(dropped)
+                    WorkspaceMessage::Edited(notes)
                 ];
                 if new.is_some()
                     || matches!(change, PendingChange::Amend(EditCommand::Edit(Edit::Remove(_)), _))

@@ -39,6 +39,7 @@ pub(crate) struct Errors {
 pub(super) enum ErrorsMessage {
     /// Shows an error, unless it is shown already.
     Report(String),
+    ReportAll(Vec<String>),
     Retract(String),
     /// Offers to retry a download. The current lab stays open.
     LoadFailed(LoadError),
@@ -54,6 +55,12 @@ impl Errors {
         match message {
             ErrorsMessage::Report(problem) if self.problems.contains(&problem) => {}
             ErrorsMessage::Report(problem) => self.problems.change().push(problem),
+            ErrorsMessage::ReportAll(problems) => {
+                return problems
+                    .into_iter()
+                    .map(|text| ErrorsMessage::Report(text).into())
+                    .collect();
+            }
             ErrorsMessage::Retract(problem) => {
                 self.problems.change().retain(|existing| *existing != problem);
             }

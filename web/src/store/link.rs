@@ -2,7 +2,10 @@
 
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View, ViewStep};
-use netsplit_session::internal::{LinkedDesigns, Reading, has_introduction, raised_part_sliders};
+use netsplit_scenario::internal::{PartSetting, PartSlider};
+use netsplit_session::internal::{
+    LinkedDesigns, Reading, has_introduction, has_part_slider, raised_part_sliders,
+};
 use netsplit_session::session::Design;
 
 use super::options::changed_controls;
@@ -74,7 +77,7 @@ impl State {
                 _ => None,
             },
             proof: proof.map(|check| check.id().to_owned()),
-            select: self.inspector.selection().map(|part| part.name().to_owned()),
+            select: self.linked_selection(),
             is_embed,
             title: self.title().filter(|title| *title != self.heading()).map(str::to_owned),
             ..self.view_of_runs()
@@ -100,6 +103,17 @@ impl State {
             view = View { from: opened.from, to: opened.to, pictures: opened.pictures, ..view };
         }
         view
+    }
+
+    /// The selected part, unless an edit, an undo or the linked side of a race lacks it.
+    fn linked_selection(&self) -> Option<String> {
+        let name = self.inspector.selection()?.name();
+        let (design, _) = self.linked_runs().main;
+        let exists = |end: &str| {
+            design.nodes.iter().any(|(node, _)| node == end)
+                || has_part_slider(&design, &PartSlider::new(PartSetting::Latency, end))
+        };
+        name.split("->").all(exists).then(|| name.to_owned())
     }
 
     /// The design, the seed and the run to compare with.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::Example;
 use netsplit_replay::internal::drawing::{self, Drawing};
-use netsplit_session::internal::{Curve, Update};
+use netsplit_session::internal::{Curve, Update, WorkspaceEdit};
 use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;
@@ -139,7 +139,7 @@ impl State {
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
-            Action::WorkspaceEdit(edit) => enqueue(PendingChange::Workspace(edit)),
+            Action::WorkspaceEdit(edit) => self.edit_in_workspace(edit),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => self.perform_step(step),
@@ -185,10 +185,10 @@ impl State {
             Action::Deselect => effects![PanelMessage::Deselect],
             Action::ShowDialog(dialog) => effects![LayoutMessage::ShowDialog(dialog)],
             Action::Race(command) => self.race_command(command),
-            Action::Compare(a, b) => effects![RaceMessage::Command(RaceCommand::between(a, b))],
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
+            Action::LeftOut(notes) => enqueue(PendingChange::LeftOut(notes)),
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
         }
@@ -196,6 +196,14 @@ impl State {
 
     fn set(&self, name: String, text: String, is_dragging: bool) -> Effects {
         self.keeping_example(!self.gesture().is_active, self.set_control(name, text, is_dragging))
+    }
+
+    /// A node keeps its key while a pending fix may name it.
+    fn edit_in_workspace(&self, edit: WorkspaceEdit) -> Effects {
+        match edit {
+            WorkspaceEdit::DeriveKey { .. } if self.race.fix_side().is_some() => Effects::new(),
+            edit => enqueue(PendingChange::Workspace(edit)),
+        }
     }
 
     fn inject(&self, fault: String) -> Effects {

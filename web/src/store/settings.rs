@@ -246,7 +246,11 @@ impl Settings {
                 ViewMessage::Figure(None)
             ]);
         }
-        effects.extend(effects![PlaybackMessage::RecallFault, LessonMessage::Refresh]);
+        effects.extend(effects![
+            PlaybackMessage::RecallFault,
+            LessonMessage::Refresh,
+            WorkspaceMessage::Edited(Vec::new())
+        ]);
         let step = self.lesson_position().step;
         if step != before.lesson_position.step
             && step.page_index().or(before.lesson_position.step.page_index()).is_some()

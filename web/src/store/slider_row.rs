@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{all_controls, control_name, slider_paths};
+use netsplit_session::internal::{all_controls, control_name, has_part_slider, slider_paths};
 
 use super::change::PendingChange;
 use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};
@@ -59,10 +59,11 @@ impl State {
         let unknown = Topology::default();
         let summaries = self.shown_summaries();
         let topology = summaries.last().map_or(&unknown, |summary| &summary.topology);
-        let exists = |end: &str| summaries.is_empty() || topology.has(end.trim_end_matches("/1"));
         let names = self.view.controls.iter().flatten().chain(self.pins.added_sliders());
         names
-            .filter_map(|name| PartSlider::parse(name).filter(|slider| slider.ends().all(exists)))
+            .filter_map(|name| {
+                PartSlider::parse(name).filter(|slider| has_part_slider(design, slider))
+            })
             .map(|slider| part_control(&slider, design, topology))
             .collect()
     }
@@ -75,6 +76,8 @@ impl State {
         let mut effects = Effects::new();
         if self.race.is_active() {
             let is_in_row = self.own_controls().iter().any(|control| control.name == name);
+            let is_trial = !self.workspace.is_open() && (is_in_row || joining.is_some());
+            effects.push(RaceMessage::Trial(control_name(&name), is_trial).into());
             effects.push(RaceMessage::Scope(name.clone(), is_in_row).into());
         }
         effects.push(EditsMessage::Enqueue(PendingChange::set(name, text, is_dragging)).into());

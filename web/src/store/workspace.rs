@@ -30,7 +30,7 @@ pub(super) enum WorkspaceMessage {
     Leave,
     ShowText(bool),
     Checkpoint,
-    /// A diagram edit was applied, and removed these dependent items.
+    /// A diagram edit was applied, and did what these sentences say beyond what was asked.
     Edited(Vec<String>),
     EditRefused(Vec<String>),
     Typed {
@@ -65,11 +65,9 @@ impl Workspace {
             }
             WorkspaceMessage::ShowText(is_shown) => self.shows_text = is_shown,
             WorkspaceMessage::Checkpoint => self.checkpoint_count += 1,
-            WorkspaceMessage::Edited(dropped) => {
-                let list = dropped.join(", ");
-                let note = (!dropped.is_empty())
-                    .then(|| format!("Also removed: {list}. Undo restores everything."));
-                self.notes = self.is_open().then(|| Shared::new(note.into_iter().collect()));
+            WorkspaceMessage::Edited(mut notes) => {
+                notes.last_mut().into_iter().for_each(|note| *note += " Undo restores everything.");
+                self.notes = self.is_open().then(|| Shared::new(notes));
             }
             WorkspaceMessage::EditRefused(problems) => self.notes = Some(Shared::new(problems)),
             WorkspaceMessage::Typed { is_valid } => {

@@ -40,10 +40,10 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     };
     let dispatch = props.dispatch.clone();
     let show_fix = move |event: Event| {
-        if let Ok([scenario, name, statement, trigger]) =
-            <[_; 4]>::try_from(scripts::texts_of(&event, "scenarios"))
+        let mut texts = scripts::texts_of(&event, "scenarios").into_iter();
+        if let [Some(name), Some(statement), Some(trigger)] = std::array::from_fn(|_| texts.next())
         {
-            let fix = FoundFix { scenario, name, statement, trigger };
+            let fix = FoundFix { changes: texts.collect(), name, statement, trigger };
             dispatch.dispatch(Action::Race(RaceCommand::Fix(fix)));
         }
     };
@@ -76,7 +76,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
         [design] => {
             files::open_own_design("New design", design, Ownership::in_workspace(), dispatch);
         }
-        [before, after] => dispatch.dispatch(Action::Compare(before.clone(), after.clone())),
+        [before, after] => dispatch.dispatch(Action::compare(before.clone(), after.clone())),
         _ => {}
     }
 }

@@ -49,7 +49,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
         }
         [before, after] => {
             dispatch.dispatch(Action::Seed(DEFAULT_SEED));
-            dispatch.dispatch(Action::Compare(before.clone(), after.clone()));
+            dispatch.dispatch(Action::compare(before.clone(), after.clone()));
         }
         _ => {}
     }

@@ -5,6 +5,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
+use crate::share::files::Opener;
 use crate::store::{Action, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
@@ -39,12 +40,19 @@ fn TextPane(props: &TextPaneProps) -> Html {
             ));
         }
     };
+    let opener =
+        Opener { dispatch: props.dispatch.clone(), opens_workspace: true, on_diagram: None };
+    let onsubmit = move |event: SubmitEvent| {
+        opener.clone().open_pasted_text(scripts::texts_of(&event, "typed").concat());
+    };
+    let ontoggle =
+        props.dispatch.callback(|event: Event| Action::LeftOut(scripts::texts_of(&event, "typed")));
     let onfocusout = props.dispatch.callback(|_| Action::EndGesture);
     html! {
         if has_failed || *lacks_tools {
             <LoadFailure feature="The text editor" />
         } else {
-            <netsplit-text design={props.design.clone()} {onchange} {onfocusout} {oninvalid} />
+            <netsplit-text design={props.design.clone()} {onchange} {onsubmit} {ontoggle} {onfocusout} {oninvalid} />
         }
     }
 }

@@ -10,7 +10,6 @@ use netsplit_core::guidance::{
 };
 use netsplit_core::internal::analysis::{Answer, Diagnosis};
 use netsplit_core::internal::scenario::ScenarioText;
-use netsplit_core::internal::session::apply_fix;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -68,7 +67,7 @@ pub fn diagnose(
 }
 
 /// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
-/// `fix` lists the fixed scenario, its name, a statement and the path of the trigger's setting.
+/// `fix` lists its name, a statement, the path of the trigger's setting, and then its changes.
 ///
 /// # Errors
 /// If the scenario is invalid.
@@ -78,9 +77,9 @@ pub fn find_fixes(scenario: &str, seed: u32, on_run: &Function) -> Result<String
     to_json_result(Document::parse(scenario).and_then(|document| {
 let mut remaining = answers(&document, seed, None, &on_run)?;
 if let Some(fix) = remaining.iter().find_map(|answer| answer.fix.as_ref()) {
-let fixed = apply_fix(&document, &fix.set)?.text();
 let slider = fix.trigger_setting.as_deref().unwrap_or_default();
-return Ok(json!({ "fix": [fixed, fix.name, fix.statement, slider], "unfixed": [] }));
+let texts = [&fix.name, &fix.statement, slider].into_iter().chain(fix.set.iter().map(String::as_str));
+return Ok(json!({ "fix": texts.collect::<Value>(), "unfixed": [] }));
 }
 let mut groups = Vec::new();
 while let Some(answer) = remaining.first().cloned() {

@@ -6,7 +6,7 @@ use std::io::BufReader;
 
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, InputError};
-use netsplit_core::internal::formats;
+use netsplit_core::internal::formats::{self, Content, Foreign};
 use netsplit_core::internal::interop::merge;
 use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::latency_import::{self, LatencyOptions};
@@ -24,16 +24,33 @@ pub fn convert_scenario(bytes: &[u8]) -> Result<String, String> {
     json.map_err(|refusal| refusal.problem)
 }
 
-/// The scenario in the code blocks of a Markdown text, if it has one.
-#[wasm_bindgen(js_name = fencedScenario, skip_typescript)]
-pub fn fenced_scenario(text: &str) -> Option<String> {
-    formats::fenced_scenario(text).map(|(scenario, _)| scenario)
-}
-
-/// Pasted text without the prose around its scenario.
-#[wasm_bindgen(js_name = pastedScenario, skip_typescript)]
-pub fn pasted_scenario(text: &str) -> String {
-    formats::pasted_scenario(text)
+/// Reads a paste or a file. Returns a `Reading` (see `web/workspace/source.js`) as JSON.
+#[wasm_bindgen(js_name = readInput, skip_typescript)]
+pub fn read_input(bytes: &[u8]) -> String {
+    let mut result = json!({ "leftOut": [] });
+    match formats::read_input(bytes) {
+        Ok(reading) => {
+            result["leftOut"] = reading.left_out.into();
+            match reading.content {
+                Content::Link(link) => result["link"] = link.into(),
+                Content::Block(code) => result["block"] = code.in_place().into(),
+                Content::Scenario(code) => {
+                    match input::scenario_json(&code.in_place()) {
+                        Ok(json) => result["json"] = json.into(),
+                        Err(error) => result["problem"] = error.problem.into(),
+                    }
+                    result["text"] = code.text.into();
+                }
+            }
+        }
+        Err(error) => {
+            if let Some(Foreign::Diagram(language)) = error.found {
+                result["diagram"] = language.into();
+            }
+            result["problem"] = error.problem.into();
+        }
+    }
+    result.to_string()
 }
 
 /// The text of a file in any encoding.

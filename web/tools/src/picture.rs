@@ -1,7 +1,6 @@
-//! Draws the pictures of Share, and reads the links in dropped ones.
+//! Draws the pictures of Share.
 
 use js_sys::Function;
-use netsplit_core::internal::formats::link_in_picture;
 use netsplit_core::internal::session::{Venue, source_link};
 use netsplit_core::params::Issues;
 use netsplit_picture::internal::{Drag, Framing, Runner, Stage, run_link};
@@ -16,15 +15,6 @@ const PLAYBACK_FRAMES: usize = 80;
 const FRAME_DELAY: u16 = 10;
 const SWEEP_DELAY: u16 = 400;
 const REST_DELAY: u16 = 150;
-
-/// The link in an SVG or PNG file.
-///
-/// # Errors
-/// If it has none.
-#[wasm_bindgen(js_name = linkInPicture, skip_typescript)]
-pub fn read_link(file: &[u8]) -> Result<String, String> {
-    link_in_picture(file)
-}
 
 /// Answers a [`PictureRequest`] with a [`Film`], and calls `on_run` after each run.
 ///

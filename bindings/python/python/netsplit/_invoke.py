@@ -10,7 +10,7 @@ from typing import Any, TypeAlias
 from . import _native
 
 Source: TypeAlias = str | os.PathLike[str] | Mapping[str, Any]
-"""A lab id, a path, a link, or the contents of a JSON file."""
+"""A lab id, a path, a link, a text of several lines, or the contents of a JSON file."""
 
 Records: TypeAlias = Sequence[Mapping[str, Any]]
 Settings: TypeAlias = Mapping[str, object]
@@ -32,7 +32,10 @@ def invoke(command: str, sources: Iterable[Source | Records | bytes], **flags: o
             words.append(flag if value is True else f"{flag}={value}")
     words.append("--")
     for source in sources:
-        if isinstance(source, str):
+        if isinstance(source, str) and "\n" in source:
+            words.append("-")
+            inputs.append(source.encode())
+        elif isinstance(source, str):
             words.append(source)
         elif isinstance(source, os.PathLike):
             # A path without a suffix could be mistaken for a lab id.

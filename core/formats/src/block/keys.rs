@@ -156,7 +156,7 @@ fn block_key_names() -> Vec<&'static str> {
 
 /// Returns true if `key` belongs to the block rather than to its inline scenario. Both have `controls`: the scenario defines controls, and the block
 /// lists their names.
-fn is_block_key(key: &str, value: &Value) -> bool {
+pub(super) fn is_block_key(key: &str, value: &Value) -> bool {
     match (key, value) {
         ("title" | "faults", _) => false,
         ("controls", Value::Array(items)) => !items.iter().any(Value::is_object),

@@ -77,6 +77,15 @@ pub struct Resolved {
     pub cases: Vec<Case>,
 }
 
+/// The top-level entries of a text that belong to a block, and not to its scenario.
+pub(crate) fn block_keys(text: &str) -> serde_json::Map<String, Value> {
+    let Ok((_, Value::Object(mut entries))) = SourceMap::parse(text) else {
+        return serde_json::Map::new();
+    };
+    entries.retain(|key, value| keys::is_block_key(key, value));
+    entries
+}
+
 impl Block {
     /// Parses a block. It may be indented as a whole, and may have a byte order mark and CRLF line breaks.
     ///

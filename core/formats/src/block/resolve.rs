@@ -251,6 +251,7 @@ fn check_options(
     let (key, names) = keys.listed_controls().unwrap_or_default();
     for name in names {
         if !control_names.contains(&name.as_str())
+            && !with_slider_names(document, std::iter::once(name.as_str())).is_empty()
             && path_control(document, document, name).is_none()
         {
             let problem = netsplit_model::internal::part_slider_problem(document, name)

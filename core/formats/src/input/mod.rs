@@ -1,8 +1,9 @@
-//! Decoding, YAML parsing and the error type that all readers share. [`scenario()`] reads a scenario in any format, and [`update_source`] writes a
+//! Decoding, YAML parsing and the error type that all readers share. [`open`] reads all that the page opens, [`scenario()`] only a scenario, and [`update_source`] writes a
 //! change back into the scenario's text.
 
 mod decode;
 pub(crate) mod error;
+mod open;
 mod scenario;
 mod source;
 mod tree;
@@ -10,6 +11,7 @@ pub(crate) mod yaml;
 
 pub use decode::{Decoder, decode};
 pub use error::{Choice, InputError};
+pub use open::{Opened, open};
 pub use scenario::{scenario, scenario_json};
 pub use source::{locate_paths, print_source, update_source};
 pub(crate) use source::{print_line, print_map};

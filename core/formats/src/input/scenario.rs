@@ -8,8 +8,9 @@ use serde_json::Value;
 
 use super::tree::{self, Content, Node, Position};
 use super::{InputError, yaml};
+use crate::reader::{self, read_input};
 
-/// Reads a scenario in YAML, or in JSON with optional comments and trailing commas, and checks its keys and values.
+/// Reads a scenario in YAML, or in JSON with optional comments and trailing commas, and checks its keys and values. Prose and code fences may surround it.
 ///
 /// ```
 /// let yaml = "v: 1\nnodes:\n  users: { kind: client }\n  db: { kind: shop }\nworkload: {}\n";
@@ -18,8 +19,20 @@ use super::{InputError, yaml};
 /// ```
 ///
 /// # Errors
-/// Every issue, with its line and column in `text`.
+/// Every issue, with its line and column in `text`. It is also an error if `text` has more than a document holds, such as a second scenario or a
+/// link's seed; [`open`](super::open) reads such a text.
 pub fn scenario(text: &str) -> Result<Document, Issues> {
+    let reading = read_input(text.as_bytes()).map_err(|error| Issue::whole(error.problem))?;
+    let found = match (reading.content, reading.left_out.is_empty()) {
+        (reader::Content::Scenario(code), true) => return validated(&code.in_place()),
+        (reader::Content::Scenario(_), false) => "several blocks",
+        (reader::Content::Block(_), _) => "the keys of a Markdown block",
+        (reader::Content::Link(_), _) => "a link",
+    };
+    Err(Issue::whole(format!("expected one scenario, found {found}; use `input::open`")).into())
+}
+
+pub(super) fn validated(text: &str) -> Result<Document, Issues> {
     let json = scenario_json(text).map_err(|refusal| Issue::whole(refusal.problem))?;
     let validate = |document: Document| document.scenario().map(|_| document.clone());
     let document = Document::parse(&json).and_then(validate);
@@ -58,7 +71,7 @@ pub fn scenario_json(text: &str) -> Result<String, InputError> {
         ),
         _ => format!(
             "expected a scenario in JSON or YAML, found \"{}\" at line {}",
-            shorten(text.trim()),
+            shorten(text.trim().lines().next().unwrap_or_default()),
             documents.first().map_or(1, |root| root.position.line)
         ),
     };

@@ -51,6 +51,13 @@ impl Link {
     /// Checks the view settings of the link, once the scenario that it shows is known.
     pub(super) fn check_view(&mut self) {
         let mut view = self.view.clone();
+        for (_, names) in view.iter_mut().filter(|(name, _)| name == "controls") {
+            // Only the page writes a whole scenario into a link, so there an unknown part is a removed one, and no typo.
+            let is_kept = |name: &&str| {
+                self.lab.is_some() || part_slider_problem(&self.document, name).is_none()
+            };
+            *names = with_slider_names(&self.document, names.split(',').filter(is_kept));
+        }
         view.retain(|(name, value)| {
             let allowed = self.expected_if_invalid(name, value);
             let is_valid = allowed.is_none();
@@ -60,9 +67,6 @@ impl Link {
             }));
             is_valid
         });
-        for (_, names) in view.iter_mut().filter(|(name, _)| name == "controls") {
-            *names = with_slider_names(&self.document, names.split(','));
-        }
         self.view = view;
         self.check_playback_range();
     }

@@ -19,13 +19,13 @@ pub(super) struct SliderEdit<'a> {
     /// The edited list, with null in place of each removed entry.
     faults: Vec<Value>,
     index: SliderIndex,
-    shape: OnceCell<Result<Shape, Issue>>,
+    parts: OnceCell<Result<SliderParts, Issue>>,
 }
 
 impl<'a> SliderEdit<'a> {
     pub(super) fn new(document: &'a mut Document) -> Self {
         let faults = fault_values(document).to_vec();
-        Self { document, index: SliderIndex::of(&faults), faults, shape: OnceCell::new() }
+        Self { document, index: SliderIndex::of(&faults), faults, parts: OnceCell::new() }
     }
 
     /// Adds, edits or removes a slider's entry. `name` is the slider's name as the user has written it.
@@ -47,8 +47,8 @@ impl<'a> SliderEdit<'a> {
                 self.index.0.remove(&slider);
             }
             None => {
-                let shape = self.shape.get_or_init(|| shape_of(self.document));
-                check_part(&slider, shape.as_ref().map_err(Issue::clone)?).map_err(to_issue)?;
+                let parts = self.parts.get_or_init(|| SliderParts::of(self.document));
+                parts.as_ref().map_err(Issue::clone)?.check(&slider).map_err(to_issue)?;
                 if value > 0.0 {
                     self.faults.push(slider.fault(value));
                     self.index.0.insert(slider, self.faults.len() - 1);
@@ -99,40 +99,75 @@ pub(super) fn check_one_value(settings: &[(String, String)]) -> Result<(), Issue
 
 /// For each of `faults`, the name and value of the setting that adds exactly this entry to `document`, if there is one.
 pub fn slider_settings(faults: &[Value], document: &Document) -> Vec<Option<(String, String)>> {
-    let shape = OnceCell::new();
+    let parts = OnceCell::new();
     let setting = |fault: &Value| {
         let (slider, value) = PartSlider::raised(from_ref(fault)).pop()?;
-        check_part(&slider, shape.get_or_init(|| shape_of(document)).as_ref().ok()?).ok()?;
+        parts.get_or_init(|| SliderParts::of(document)).as_ref().ok()?.check(&slider).ok()?;
         (slider.fault(value) == *fault).then(|| (slider.name(), slider.text(from_ref(fault))))
     };
     faults.iter().map(setting).collect()
 }
 
-/// The controls of those `sliders` that have an entry in either document, or whose parts exist.
+/// The controls of those `sliders` that `document` has.
 pub fn part_controls(
     sliders: &[PartSlider],
     document: &Document,
     original: &Document,
 ) -> Vec<ControlState> {
-    let Some(shape) = sliders.first().and_then(|_| shape_of(document).ok()) else {
+    let Some(parts) = sliders.first().and_then(|_| SliderParts::of(document).ok()) else {
         return Vec::new();
     };
     let lists = [document, original].map(fault_values);
     let indexes = lists.map(SliderIndex::of);
     let control = |slider: &PartSlider| {
         let [current, original] = [0, 1].map(|side| indexes[side].entry(slider, lists[side]));
-        let exists =
-            !(current.is_empty() && original.is_empty()) || check_part(slider, &shape).is_ok();
-        exists.then(|| slider.control(current, original, &shape.topology))
+        parts
+            .check(slider)
+            .is_ok()
+            .then(|| slider.control(current, original, &parts.shape.topology))
     };
     sliders.iter().filter_map(control).collect()
 }
 
-fn shape_of(document: &Document) -> Result<Shape, Issue> {
-    let shape = document.scenario().and_then(|scenario| crate::planner::checked_shape(&scenario));
-    shape.map_err(|issues| {
-        issues.0.into_iter().next().unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
-    })
+/// Decides which sliders of parts a scenario has, for its settings, its links and the page's row.
+#[derive(Debug)]
+pub struct SliderParts {
+    shape: Shape,
+    index: SliderIndex,
+}
+
+impl SliderParts {
+    /// Reads the parts of a scenario.
+    ///
+    /// # Errors
+    /// The first issue of an invalid scenario.
+    pub fn of(document: &Document) -> Result<Self, Issue> {
+        let shape =
+            document.scenario().and_then(|scenario| crate::planner::checked_shape(&scenario));
+        let shape = shape.map_err(|issues| {
+            issues
+                .0
+                .into_iter()
+                .next()
+                .unwrap_or_else(|| Issue::whole("this scenario cannot be read"))
+        })?;
+        Ok(Self { shape, index: SliderIndex::of(fault_values(document)) })
+    }
+
+    /// Checks that the slider has an entry in `faults`, or could get one.
+    ///
+    /// # Errors
+    /// If its part does not exist, or does not have this slider.
+    pub fn check(&self, slider: &PartSlider) -> Result<(), String> {
+        if self.index.0.get(slider).is_some() { Ok(()) } else { check_part(slider, &self.shape) }
+    }
+
+    /// True if the slider lacks only a link between its ends, as after an edit has removed a call.
+    pub fn lacks_link(&self, slider: &PartSlider) -> bool {
+        slider.setting != PartSetting::Errors
+            && slider.ends().all(|end| process_mask(end, &self.shape).is_ok())
+            && self.check(slider).is_err()
+    }
 }
 
 /// Checks that the part exists, and that the slider's fault would reach it.

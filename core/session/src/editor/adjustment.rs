@@ -90,11 +90,15 @@ impl DraftDesign {
         let mut design = self.clone();
         let text = count.to_string();
         if key == STORE_REPLICAS {
+            let label = self.node_label(part);
             if self.count(part, key).is_none() {
                 design = design.with_setting(part, "replication.mode", "leader-follower")?;
+                design.report(format!("{label} now uses leader-follower replication."));
             }
             for quorum in QUORUM_KEYS.iter().filter(|key| self.count(part, key) > Some(count)) {
                 design = design.with_setting(part, quorum, &text)?;
+                let operation = quorum.trim_start_matches("replication.");
+                design.report(format!("The {operation} quorum of {label} is now {count}."));
             }
         }
         design = design.with_setting(part, key, &text)?;

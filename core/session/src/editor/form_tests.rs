@@ -11,7 +11,8 @@ fn drawn(kinds: &[&str]) -> Document {
     let (mut document, mut previous) = (Document::from_value(palette().blank).unwrap(), None);
     for kind in kinds {
         let edit = WorkspaceEdit::AddNear { kind: (*kind).to_owned(), previous };
-        Edited { document, new: previous, .. } = edit_in_workspace(&document, &edit).unwrap().0;
+        Edited { document, new: previous, .. } =
+            edit_in_workspace(&document, &edit).unwrap().edited;
     }
     document
 }
@@ -29,7 +30,7 @@ fn buttons(document: &Document, part: &str) -> Vec<FormButton> {
 
 fn click(document: &Document, button: FormButton) -> Result<Document, Issues> {
     let edit = WorkspaceEdit::Adjust { part: button.part, adjustment: button.adjustment.unwrap() };
-    Ok(edit_in_workspace(document, &edit)?.0.document)
+    Ok(edit_in_workspace(document, &edit)?.edited.document)
 }
 
 fn press(mut document: Document, part: &str, labels: &[&str]) -> Document {
@@ -110,7 +111,7 @@ fn a_service_gets_a_handler_for_each_endpoint_of_its_step() {
     let adjustment =
         adjustment::Adjustment::NameEndpoint(0, steps::StepCall::Action, " book seat".to_owned());
     let edit = WorkspaceEdit::Adjust { part: "orchestrator".to_owned(), adjustment };
-    let named = edit_in_workspace(&drawn(&["orchestrator"]), &edit).unwrap().0.document;
+    let named = edit_in_workspace(&drawn(&["orchestrator"]), &edit).unwrap().edited.document;
     let saga = press(named, "orchestrator-a", &["Undo if a later step fails"; 2]);
     let handlers = saga.get("nodes.orchestrator-a.handlers").unwrap();
     assert_eq!([&handlers["book-seat"], &handlers["cancel-book-seat"]], [&handlers["any"]; 2]);

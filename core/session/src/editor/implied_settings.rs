@@ -80,6 +80,10 @@ impl DraftDesign {
         let original_callers = Self::of(&self.original)?.transaction_callers()?;
         for client in callers.iter().filter(|name| !original_callers.contains(name)) {
             self.value["workload"][client]["mix"]["reads"] = "0%".into();
+            let label = self.node_label(client);
+            self.report(format!(
+                "All requests of {label} are now writes, because only a write starts a saga."
+            ));
         }
         self.validate_and_prune()
     }

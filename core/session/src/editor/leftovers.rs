@@ -4,7 +4,7 @@ use std::cell::OnceCell;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
-use netsplit_scenario::internal::dangling_controls;
+use netsplit_scenario::internal::{PartSlider, dangling_controls, standard_path};
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
@@ -16,8 +16,8 @@ const DROPPABLE_SECTIONS: &[(&str, usize, &str)] = &[
     ("controls", 2, "control"),
     ("objectives", 2, "SLO"),
     ("claims", 2, "claim"),
-    ("calls", 2, "call policies of"),
-    ("network", 3, "link"),
+    ("calls", 2, "call policies"),
+    ("network", 3, "network settings"),
     ("story", 3, "text"),
 ];
 
@@ -65,7 +65,9 @@ impl DraftDesign {
         let (call, rest) = path.strip_prefix("calls.")?.split_once('.')?;
         let policies = self.value.get_mut("calls")?.get_mut(call)?.as_object_mut()?;
         let (policy, _) = policies.remove_entry(section_name(rest))?;
-        Some(format!("call policy {policy} of {call}"))
+        let path = standard_path(&format!("calls.{call}.{policy}"));
+        let policy = path.rsplit('.').next()?.replace('_', " ");
+        Some(format!("the {policy} setting of {}", self.node_label(call)))
     }
 
     /// Drops the item that contains `path` if its section is in [`DROPPABLE_SECTIONS`], and returns its description.
@@ -85,9 +87,42 @@ impl DraftDesign {
             Value::Object(map) => (Some(item), map.remove(item)?),
             _ => return None,
         };
-        let name_keys = ["label", "name", "says", "want", "fault"].iter();
-        let mut descriptions = name_keys.filter_map(|key| item.get(key)?.as_str());
-        Some(format!("{noun} {}", name.or_else(|| descriptions.next()).unwrap_or_default()))
+        let mut texts = ["label", "name", "says", "want"].iter().map(|key| item[key].as_str());
+        Some(match (name, texts.find_map(|text| text)) {
+            _ if item["fault"].is_string() => self.describe_fault(&item),
+            (Some(call), _) if call.contains("->") => {
+                format!("the {noun} of {}", self.node_label(call))
+            }
+            (Some(text), _) | (None, Some(text)) => format!("the {noun} \"{text}\""),
+            (None, None) => format!("a {noun}"),
+        })
+    }
+
+    /// Such as "the crash fault of Orders 2 at 3s".
+    fn describe_fault(&self, fault: &Value) -> String {
+        let label = |target: &str| match target.split_once(':') {
+            Some(("leader", node)) => format!("the leader of {}", self.node_label(node)),
+            Some((scope, name)) => format!("{scope} {name}"),
+            None => {
+                let (node, number) = target.split_once('/').unwrap_or((target, ""));
+                format!("{} {number}", self.node_label(node)).trim_end().to_owned()
+            }
+        };
+        let fields = ["target", "targets", "from", "to"].iter().map(|key| &fault[key]);
+        let targets = fields.flat_map(|field| {
+            field.as_array().map_or(std::slice::from_ref(field), Vec::as_slice).iter()
+        });
+        let labels: Vec<_> = targets.filter_map(Value::as_str).map(label).collect();
+        if let Some(slider) = PartSlider::of_fault(fault) {
+            return format!("the {} of {}", slider.setting.noun(), labels.join(" \u{2194} "));
+        }
+        let kind = match fault["fault"].as_str().unwrap_or_default() {
+            "cut" => "network partition",
+            kind => kind,
+        };
+        let place = (!labels.is_empty()).then(|| format!(" of {}", labels.join(" and ")));
+        let time = fault["at"].as_str().map(|at| format!(" at {at}"));
+        format!("the {kind} fault{}{}", place.unwrap_or_default(), time.unwrap_or_default())
     }
 }
 

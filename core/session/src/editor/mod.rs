@@ -1,7 +1,7 @@
 //! Diagram editing: adds, connects, duplicates and removes nodes, and keeps the scenario runnable.
 //!
-//! An edit is a patch to the document that the planner validates. The editor has no rules of its own, and reports the planner's errors.
-//! Removing a node also removes the faults, controls and objectives that refer to it, and the result lists them.
+//! An edit is a patch to the document that the planner validates. The editor has no rules of its own; `refusal` words the planner's errors for the diagram.
+//! Removing a node also removes the faults, controls and objectives that refer to it. `side_effects` reports all that an edit does unasked.
 
 pub(crate) mod adjustment;
 pub(crate) mod controls;
@@ -16,7 +16,9 @@ mod palette;
 pub(crate) mod placement;
 mod provenance;
 mod references;
+mod refusal;
 mod regions;
+mod side_effects;
 pub(crate) mod steps;
 #[cfg(test)]
 mod tests;
@@ -96,32 +98,31 @@ pub struct Edited {
 /// # Errors
 /// If the edit names an unknown node or kind, or the resulting scenario is invalid.
 pub fn edit(document: &Document, edit: &Edit) -> Result<Edited, Issues> {
-    edit_and_plan(document, edit).map(|(edited, _)| edited)
+    edit_and_plan(document, edit).map(|outcome| outcome.edited)
 }
 
-/// Like [`edit`], and also returns the edited document's plan if validation produced it.
-pub(crate) fn edit_and_plan(
-    document: &Document,
-    edit: &Edit,
-) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
-    let design = DraftDesign::of(document)?;
-    let (design, new) = match edit {
-        Edit::Add { kind, at } => design.add_node(kind, at.as_deref())?,
-        Edit::Connect { from, to } => (design.connect(from, to)?.add_implied_settings()?, None),
-        Edit::Control(path) => (design.toggle_control(path)?, None),
-        Edit::Duplicate(name) => design.duplicate_node(name)?,
-        Edit::Remove(part) => (design.remove_node_or_call(part)?, None),
-        Edit::Tidy => (design.reset_layout(), None),
-        Edit::Zone { node, zone } => (design.toggle_zone(node, zone)?, None),
-    };
-    finish(document, design, new)
+/// An [`Edited`] with what only the page needs.
+#[derive(Debug)]
+pub(crate) struct EditOutcome {
+    pub edited: Edited,
+    /// The edited document's plan, if validation produced it.
+    pub plan: Option<Arc<Plan>>,
+    /// A sentence for each change beyond what was asked.
+    pub side_effects: Vec<String>,
+}
+
+/// Like [`edit`], for the page.
+pub(crate) fn edit_and_plan(document: &Document, edit: &Edit) -> Result<EditOutcome, Issues> {
+    let before = DraftDesign::of(document)?;
+    let (design, new) = before.apply(edit).map_err(|issues| before.refusal(edit, issues))?;
+    finish(design, Some(edit), new)
 }
 
 /// Like [`edit_and_plan`], for an edit of the workspace.
 pub(crate) fn edit_in_workspace(
     document: &Document,
     edit: &WorkspaceEdit,
-) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
+) -> Result<EditOutcome, Issues> {
     let (design, new) = match edit {
         WorkspaceEdit::Adjust { part, adjustment } => {
             (DraftDesign::of(document)?.adjust(part, adjustment)?, None)
@@ -133,18 +134,21 @@ pub(crate) fn edit_in_workspace(
             let (renamed, new) =
                 naming::rename_to_match_label(document, node, previous_label).unzip();
             let document = renamed.unwrap_or_else(|| document.clone());
-            return Ok((Edited { document, new, dropped: Vec::new() }, None));
+            let edited = Edited { document, new, dropped: Vec::new() };
+            return Ok(EditOutcome { edited, plan: None, side_effects: Vec::new() });
         }
     };
-    finish(document, design, new)
+    finish(design, None, new)
 }
 
-/// Validates a draft of `document`, and drops the sections that the edit has emptied.
+/// Validates a draft, and drops the sections that the edit has emptied.
 fn finish(
-    document: &Document,
     design: DraftDesign,
+    asked: Option<&Edit>,
     new: Option<String>,
-) -> Result<(Edited, Option<Arc<Plan>>), Issues> {
+) -> Result<EditOutcome, Issues> {
+    let side_effects = design.side_effects(asked, new.as_deref())?;
+    let document = &design.original;
     let validated = design.document()?;
     let mut edited = Document::clone(&validated);
     for key in ["calls", "controls", POSITIONS] {
@@ -156,7 +160,7 @@ fn finish(
     update_provenance(document.value(), &mut edited);
     let plan = design.plan.filter(|_| edited == *validated);
     let edited = Edited { document: edited, new, dropped: design.dropped_items };
-    Ok((edited, plan))
+    Ok(EditOutcome { edited, plan, side_effects })
 }
 
 /// A document that is being changed.
@@ -172,6 +176,8 @@ struct DraftDesign {
     palette: Rc<Palette>,
     /// Descriptions of the items that the edit invalidated and removed.
     dropped_items: Vec<String>,
+    /// The sentences of [`Self::report`].
+    reports: Vec<String>,
 }
 
 impl DraftDesign {
@@ -185,6 +191,20 @@ impl DraftDesign {
             plan: None,
             palette: Rc::new(palette()),
             dropped_items: Vec::new(),
+            reports: Vec::new(),
+        })
+    }
+
+    /// The edited draft, and the name of the node that the edit has added.
+    fn apply(&self, edit: &Edit) -> Result<(Self, Option<String>), Issues> {
+        Ok(match edit {
+            Edit::Add { kind, at } => self.add_node(kind, at.as_deref())?,
+            Edit::Connect { from, to } => (self.connect(from, to)?.add_implied_settings()?, None),
+            Edit::Control(path) => (self.toggle_control(path)?, None),
+            Edit::Duplicate(name) => self.duplicate_node(name)?,
+            Edit::Remove(part) => (self.remove_node_or_call(part)?, None),
+            Edit::Tidy => (self.clone().reset_layout(), None),
+            Edit::Zone { node, zone } => (self.toggle_zone(node, zone)?, None),
         })
     }
 
@@ -238,13 +258,14 @@ impl DraftDesign {
         Ok(distinct(callees.map(|(_, callee)| callee)))
     }
 
-    /// A node's label, or its name if it has no label. For a call, the labels of both ends.
+    /// A node's label, even after its removal, or its name if it has no label. For a call, the labels of both ends.
     fn node_label(&self, name: &str) -> String {
         if let Some((from, to)) = name.split_once("->") {
             return format!("{} \u{2192} {}", self.node_label(from), self.node_label(to));
         }
-        let label = self.value["nodes"][name]["label"].as_str();
-        label.unwrap_or(name).to_owned()
+        let nodes = [&self.value, self.original.value()].map(|design| &design["nodes"][name]);
+        let node = nodes.into_iter().find(|node| node.is_object());
+        node.and_then(|node| node["label"].as_str()).unwrap_or(name).to_owned()
     }
 
     fn add_node(&self, kind: &str, at: Option<&str>) -> Result<(Self, Option<String>), Issues> {
@@ -330,7 +351,8 @@ impl DraftDesign {
             rewired_design.remove_call(from, to);
             let call = format!("{from}->{to}");
             if self.value["calls"].get(&call).is_some_and(|policies| *policies != json!({})) {
-                rewired_design.dropped_items.push(format!("call policies of {call}"));
+                let call = self.node_label(&call);
+                rewired_design.dropped_items.push(format!("the call policies of {call}"));
             }
             rewired_design.connect(from, new).map_err(|_| edit_error)
         })

@@ -63,6 +63,11 @@ impl DraftDesign {
             zones.push(used.unwrap_or_else(|| format!("{region}/a")));
             if let Some((key, _)) = replicas.filter(|(_, count)| (*count as usize) < zones.len()) {
                 design = design.with_count(name, key, zones.len() as u32)?;
+                design.report(format!(
+                    "{} now has {} replicas.",
+                    self.node_label(name),
+                    zones.len()
+                ));
             }
         }
         write_zones(&mut design.value["nodes"][name], &node.write(), zones);

@@ -162,7 +162,10 @@ fn removing_a_node_drops_the_items_that_refer_to_it() {
     let document = presets::find("own-architecture").unwrap().document();
     let edited = edit(&document, &Edit::Remove("orders".into())).unwrap();
     assert!(
-        edited.dropped.iter().any(|description| description == "fault cut"),
+        edited
+            .dropped
+            .iter()
+            .any(|description| description.starts_with("the network partition fault of ")),
         "{:?}",
         edited.dropped
     );
@@ -446,4 +449,54 @@ fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
     );
     assert!(experiment::plan(&saga).is_ok());
     assert!(apply(&mut saga, &format!("{STEPS}.order"), "service2").is_err());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn every_refusal_between_two_kinds_has_a_true_reason_in_the_words_of_the_diagram() {
+    for (a, b) in Kind::WORDS.iter().flat_map(|a| Kind::WORDS.iter().map(move |b| (a, b))) {
+        let Edited { document: one, new, .. } = add_node(&blank_document(), a, Some("service"));
+        let from = new.unwrap();
+        let add = |at: &str| Edit::Add { kind: (*b).to_owned(), at: Some(at.to_owned()) };
+        let mut edits = vec![add(&from), Edit::Duplicate(from.clone())];
+        for part in
+            call_names(&one).into_iter().chain(one.scenario().unwrap().nodes.keys().cloned())
+        {
+            edits.push(if a == b { Edit::Remove(part) } else { add(&part) });
+        }
+        let mut results: Vec<_> = edits.iter().map(|change| edit(&one, change)).collect();
+        if let Ok(Edited { document, new: Some(to), .. }) = edit(&one, &add("service")) {
+            let connected = edit(&document, &Edit::Connect { from, to });
+            let rule = DraftDesign::of(&document).unwrap().broken_rule(a, b);
+            assert!(connected.is_err() || rule.is_none(), "{a} calls {b}, although {rule:?}");
+            results.push(connected);
+        }
+        for text in results.into_iter().filter_map(Result::err).map(|issues| issues.to_string()) {
+            let is_plain = !text.contains(['`', '{', '"']) && !text.contains("expected");
+            assert!(is_plain && text.starts_with(char::is_uppercase), "{a}, {b}: {text}");
+        }
+    }
+}
+
+#[test]
+fn an_edit_says_what_else_it_did() {
+    let chain = add_node(&blank_document(), "store", Some("service")).document;
+    let add = |kind: &str, at: &str| Edit::Add { kind: kind.to_owned(), at: Some(at.to_owned()) };
+    for (change, expected) in [
+        (
+            Edit::Remove("service".to_owned()),
+            "The call Users \u{2192} Service now goes to Database.",
+        ),
+        (Edit::Remove("service->store".to_owned()), "No node calls Database now."),
+        (Edit::Duplicate("store".to_owned()), "Also added: the call Service \u{2192} Database 2."),
+        (add("broker", "service"), "Also added: Subscriber."),
+        (add("balancer", "users->service"), ""),
+        (add("store", "service"), ""),
+        (
+            add("orchestrator", "service"),
+            "Also added: Service A, Service B. All requests of Users are now writes, because only a write starts a saga.",
+        ),
+    ] {
+        assert_eq!(edit_and_plan(&chain, &change).unwrap().side_effects.join(" "), expected);
+    }
 }

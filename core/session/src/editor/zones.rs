@@ -63,6 +63,7 @@ impl DraftDesign {
         let node = &scenario.nodes[name];
         let count = initial_hosting(&scenario, name, node).processes() as usize;
         if zones_of(node).len() > count {
+            self.report_left_zones(name, &zones_of(node)[count..]);
             write_zones(
                 &mut self.value["nodes"][name],
                 &node.write(),
@@ -72,16 +73,25 @@ impl DraftDesign {
         self.drop_unused_latencies()
     }
 
+    fn report_left_zones(&mut self, name: &str, zones: &[String]) {
+        if !zones.is_empty() {
+            let label = self.node_label(name);
+            self.report(format!("{label} no longer runs in {}.", zones.join(", ")));
+        }
+    }
+
     /// Toggles whether a node is in a zone. If the node has too few processes for another zone, the new zone replaces its last zone.
     pub(super) fn toggle_zone(&self, name: &str, zone: &str) -> Result<Self, Issues> {
         self.node_kind(name)?;
         let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
         let mut node_zones = zones_of(node).to_vec();
+        let mut design = self.clone();
         if node_zones.iter().any(|existing| existing == zone) {
             node_zones.retain(|existing| existing != zone);
         } else {
-            node_zones.truncate(initial_hosting(&scenario, name, node).processes() as usize - 1);
+            let room = initial_hosting(&scenario, name, node).processes() as usize - 1;
+            design.report_left_zones(name, &node_zones.split_off(room.min(node_zones.len())));
             node_zones.push(zone.to_owned());
         }
         if node_zones.is_empty() {
@@ -91,7 +101,6 @@ impl DraftDesign {
             );
             return Err(edit_error(message));
         }
-        let mut design = self.clone();
         write_zones(&mut design.value["nodes"][name], &node.write(), node_zones);
         design.validate_and_prune()
     }

@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::conditions::{is_condition, is_set_by, is_within};
 use super::differences::Differences;
+use super::fix::PendingFix;
 use crate::message_fault;
 use crate::session::{Design, Documents, EditCommand};
 
@@ -19,6 +20,8 @@ use crate::session::{Design, Documents, EditCommand};
 pub struct SideDefinition {
     /// The side's whole scenario, if it has one.
     pub fork: Option<Fork>,
+    /// The fix that the side adds to the edited design.
+    pub fix: Option<PendingFix>,
     /// The overrides that apply last.
     pub settings: Vec<(String, String)>,
     /// The side's seed, if it does not share the edited design's.
@@ -111,6 +114,9 @@ impl LineupRequest {
                     || self.shared.as_ref().is_none_or(|names| is_set_by(names, &current, path))
             };
             merged = merge(&base, &*documents.parse(&fork.own)?, &current, &is_shared);
+        }
+        if let Some(fix) = &side.fix {
+            merged.document = fix.apply(&merged.document, documents)?;
         }
         if !side.settings.is_empty() {
             merged.document =

@@ -1,10 +1,11 @@
 //! A race: designs that run side by side under the same conditions.
 //!
-//! `split` chooses two designs. `lineup` derives each side from the design that the reader edits, and `differences` names the sides. `numbers`
+//! `split` chooses two designs. `lineup` derives each side from the design that the reader edits, and `differences` names the sides. `fix` applies a pending fix. `numbers`
 //! chooses the metrics to show, and `trade_off` says what each side wins.
 
 mod conditions;
 pub(crate) mod differences;
+pub(crate) mod fix;
 pub(crate) mod lineup;
 pub(crate) mod numbers;
 pub(crate) mod split;

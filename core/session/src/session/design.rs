@@ -9,8 +9,8 @@ use netsplit_model::internal::View;
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{Blueprint, opening_figure};
 use netsplit_scenario::internal::{
-    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, ScenarioText, fault_starts, fault_values,
-    opening_text, part_controls, question, slider_names,
+    IMMUNE_TO, Locks, PartSlider, ResolvedPage, SLIDERS, ScenarioText, SliderParts, fault_starts,
+    fault_values, opening_text, part_controls, question, slider_names,
 };
 use netsplit_scenario::scenario::{
     ControlState, Document, Scenario, controls, global_controls, located, standard_among,
@@ -72,6 +72,10 @@ pub struct Design {
     pub(crate) first_moment: f64,
     /// True if the story sets the initial playback time.
     pub(crate) has_opening_time: bool,
+    #[serde(default)]
+    pub(super) side_effects: Vec<String>,
+    #[serde(skip)]
+    slider_parts: OnceLock<Option<Arc<SliderParts>>>,
 }
 
 impl PartialEq for Design {
@@ -143,6 +147,8 @@ impl Design {
             fault_starts: fault_starts(&scenario).collect(),
             first_moment: scenario.first_moment(),
             has_opening_time: scenario.story.opens_at.is_some(),
+            side_effects: Vec::new(),
+            slider_parts: OnceLock::new(),
         }))
     }
 
@@ -219,6 +225,19 @@ fn part_sliders(scenario: &Scenario, document: &Document, original: &Document) -
     let faults = fault_values(original).iter().chain(fault_values(document));
     let named = names.filter_map(|name| PartSlider::parse(name));
     distinct(faults.filter_map(PartSlider::of_fault).chain(named))
+}
+
+/// True if the design has this slider. For one that the scenario neither sets nor names, the first call parses the scenario.
+pub fn has_part_slider(design: &Design, slider: &PartSlider) -> bool {
+    let read = || SliderParts::of(&ScenarioText::from(design).parse().ok()?).ok().map(Arc::new);
+    let parts = || design.slider_parts.get_or_init(read).as_ref();
+    design.control(&slider.name()).is_some()
+        || parts().is_some_and(|parts| parts.check(slider).is_ok())
+}
+
+/// What the diagram edit that made this design did beyond what was asked, as sentences.
+pub fn side_effects(design: &Design) -> &[String] {
+    &design.side_effects
 }
 
 /// True if the design is a built-in lab, with no changes but those that the lab offers.

@@ -105,10 +105,11 @@ impl EditRequest {
     ) -> Result<EditResult, Issues> {
         let current = || documents.parse(&self.scenario);
         let design_of = |document, plan| self.design_of(document, plan, documents);
-        let edited = |(mut edited, plan): (editor::Edited, Option<_>)| {
+        let edited = |editor::EditOutcome { mut edited, plan, side_effects }| {
             let is_retimed =
                 message_fault::update(&*current()?, &mut edited.document, self.seed, store)?;
-            let design = design_of(edited.document, plan.filter(|_| !is_retimed))?;
+            let mut design = design_of(edited.document, plan.filter(|_| !is_retimed))?;
+            Arc::make_mut(&mut design).side_effects = side_effects;
             Ok(EditResult::Edited { design, new: edited.new, dropped: edited.dropped })
         };
         let command = match &self.command {

@@ -5,6 +5,7 @@ mod introduction;
 mod links;
 mod playground;
 mod race;
+mod sequences;
 mod sliders;
 mod source;
 mod statements;
@@ -64,7 +65,8 @@ impl SyncWorker for Rc<State> {
 fn race_report(state: &State) -> Option<RaceReport> {
     let documents = Documents::default();
     if let Some(opening) = state.race.opening() {
-        return Some(RaceReport::Paired(Ok(opening.request.pair(&documents).unwrap())));
+        let pair = opening.request.pair(&documents).map_err(|issues| issues.to_string());
+        return Some(RaceReport::Paired(pair));
     }
     let key = state.race.wanted_lineup(&state.settings)?;
     Some(RaceReport::LinedUp(key, state.race.lineup_request(&state.settings).lineup(&documents)))
@@ -370,6 +372,7 @@ fn diagram_edits_can_be_undone() {
     assert!(after_refusal.workspace.notes().unwrap()[0].contains("expected a node kind (client"));
     let after_undo = after_refusal.after(Action::Undo);
     assert_eq!(after_undo.design().text(), before.design().text());
+    assert!(after_undo.workspace.notes().unwrap().is_empty());
     assert!(after_undo.after(Action::Editor(false)).workspace.notes().is_none());
 }
 

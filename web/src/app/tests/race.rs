@@ -79,7 +79,7 @@ fn a_released_comparison_opens_with_both_of_its_runs() {
 #[test]
 fn a_fix_changes_the_design_only_when_it_is_applied() {
     let state = visit("?lab=start").after(Action::Race(RaceCommand::Fix(FoundFix {
-        scenario: Link::open("lab=start&attempts=2", "").document.text(),
+        changes: vec!["calls.lb->app.retry.attempts=2".to_owned()],
         name: "Retry".to_owned(),
         statement: "It holds.".to_owned(),
         trigger: "rate".to_owned(),
@@ -116,7 +116,7 @@ fn the_previous_run_may_differ_in_a_condition_or_the_seed() {
 #[test]
 fn two_scenarios_keep_their_own_conditions() {
     let scenario = |rate| Link::open(&format!("lab=start&rate={rate}/s"), "").document.text();
-    let state = visit("?lab=start").after(Action::Compare(scenario(200), scenario(300)));
+    let state = visit("?lab=start").after(Action::compare(scenario(200), scenario(300)));
     assert_eq!(values(&state, "rate"), ["200/s", "300/s"]);
     assert_eq!(control_text(&state, "rate"), "300/s");
 }

@@ -6,11 +6,13 @@ use netsplit_analysis::internal::default_caveats;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
+use netsplit_formats::block::Source;
+use netsplit_formats::internal::{block_link, block_revisions, is_plain_json, parse_block};
 use netsplit_model::link::Link;
 use netsplit_model::presets;
 use netsplit_model::scenario::{self, Document};
 use netsplit_scenario::internal::{inherit_lab, is_lab, with_units};
-use netsplit_session::internal::retimed_link;
+use netsplit_session::internal::{block_address, retimed_link};
 use netsplit_web::workers::protocol::{plain, set};
 use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
@@ -60,11 +62,29 @@ pub fn resolve_run(
     ))
 }
 
-/// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
-#[wasm_bindgen(js_name = isYaml, skip_typescript)]
-pub fn is_yaml(text: &str) -> bool {
+/// True if `netsplit.js` must give a string for [`run`] to the reader first: it is no lab id, bare link or plain JSON.
+#[wasm_bindgen(js_name = needsReader, skip_typescript)]
+pub fn needs_reader(text: &str) -> bool {
     // Lab ids and links are one line, but may end with a line break.
-    (text.trim().contains('\n') || text.starts_with('{')) && scenario::is_yaml(text)
+    let has_markup =
+        text.trim_start().starts_with(['{', '[', '<', '`']) || text.trim().starts_with("lab: ");
+    (text.trim().contains('\n') || has_markup) && !is_plain_json(text)
+}
+
+/// The link of a Markdown block. `labs` and `revisions` are as for [`run`].
+///
+/// # Errors
+/// An `Error` with every issue, if the block is invalid.
+#[wasm_bindgen(js_name = blockAddress, skip_typescript)]
+pub fn address_of_block(text: &str, labs: &Map, revisions: &Map) -> Result<String, JsValue> {
+    let address = parse_block(text).and_then(|block| {
+        let lookup = |map: &Map, key: &str| map.get(&key.into()).as_string();
+        let lab = if let Source::Lab(id) = block.source() { lookup(labs, id) } else { None };
+        let files = block_revisions(&block).into_iter().map(|revision| revision.file_name());
+        let revisions: Vec<_> = files.filter_map(|file| lookup(revisions, &file)).collect();
+        Ok(block_address(&block, &block_link(&block, lab.as_deref(), &revisions)?))
+    });
+    address.map_err(|issues| scenario_error(&issues))
 }
 
 /// Reads a link: its scenario, seed, lab, time and view. `labs` and `revisions` are as for [`run`].

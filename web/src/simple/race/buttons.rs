@@ -116,7 +116,11 @@ pub(crate) fn side_switch(state: &StateHandle) -> Html {
         <div class="side-switch">
             <div class="seg" role="group" aria-label="Side">{ for variants.iter().enumerate().map(button) }</div>
             if state.layout.section() == Some(Section::Settings) {
-                <p>{ "Design settings change this side only. Latency, load, faults and the stage's sliders act on both." }</p>
+                <p>{ if state.race.fix_follows_edits() {
+                    "The fix is applied on top of your changes."
+                } else {
+                    "Design settings change this side only. Latency, load, faults and the stage's sliders act on both."
+                } }</p>
                 { own_settings(state, edited) }
                 <div class="side-name">
                     <NameField name={variants[edited].name.clone()} {side} dispatch={state.dispatcher()} />

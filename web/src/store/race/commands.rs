@@ -1,7 +1,9 @@
 //! The reader's commands to a race. They wait until the designs of all sides are up to date.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_session::internal::{Choice, Pair, Split, SplitRequest};
+use netsplit_session::internal::{
+    Choice, Pair, PendingFix, SideDefinition, Split, SplitRequest, Trial,
+};
 use netsplit_session::session::Design;
 
 use super::Race;
@@ -18,17 +20,26 @@ use crate::ui::shared::Shared;
 /// The slider beside a fix for a failure that has no trigger.
 const LOAD_SLIDER: &str = "global.load";
 
+const OUTDATED_FIX: &str =
+    "The fix no longer applies, because it does not fit the edited design. Find a fix again.";
+
 /// A fix that the search has found.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FoundFix {
-    /// The fixed scenario, as JSON.
-    pub scenario: String,
+    /// Its changes, as `PATH=VALUE`.
+    pub changes: Vec<String>,
     /// The name of its side.
     pub name: String,
     /// What the fix achieves.
     pub statement: String,
     /// The path of the trigger's length or strength; empty if there is no trigger.
     pub trigger: String,
+}
+
+impl FoundFix {
+    fn for_design(&self, tested: &Shared<Design>) -> PendingFix {
+        PendingFix { tested: tested.scenario(), changes: self.changes.clone() }
+    }
 }
 
 /// A command to start, change or end a race.
@@ -52,12 +63,6 @@ pub enum RaceCommand {
     Swap,
     /// Ends the race with this side's design.
     Keep(SideId),
-}
-
-impl RaceCommand {
-    pub(in crate::store) fn between(left: String, right: String) -> Self {
-        Self::Open(Split::Scenarios([left, right]))
-    }
 }
 
 /// A race whose designs the worker is building.
@@ -91,12 +96,10 @@ impl Race {
             || settings.earlier_versions(comparison.reference_run().map(|run| &run.design));
         match (command, remaining_side) {
             (RaceCommand::Toggle, Some(side)) | (RaceCommand::Keep(side), _) => {
-                run = self.run_of(side).unwrap_or(run);
-                if let Some((_, tested)) = setup.fix.filter(|_| self.fix_side().is_some()) {
-                    let tested = tested[usize::from(side.0)].0.scenario();
-                    let split = Split::WithoutTrials(tested, setup.shared);
-                    return self.open_from(&run.0, split, Purpose::EndFix(side), settings);
+                if self.fix_side().is_some() {
+                    return self.leave_fix(side, settings);
                 }
+                run = self.run_of(side).unwrap_or(run);
                 setup = RaceSetup::default();
                 mode = HistoryMode::Push;
             }
@@ -113,7 +116,7 @@ impl Race {
             }
             (RaceCommand::Open(split), _) => return self.open(split, settings),
             (RaceCommand::Fix(fix), _) => {
-                let split = Split::Scenarios([run.0.json(), fix.scenario.clone()]);
+                let split = Split::Fix(fix.for_design(&run.0));
                 return self.open_from(&run.0, split, Purpose::ShowFix(fix), settings);
             }
             (RaceCommand::Choose(choice), _) => {
@@ -135,6 +138,43 @@ impl Race {
             (RaceCommand::Swap, _) => setup.sides.reverse(),
         }
         effects![SettingsMessage::Race(Shared::new(setup), run, mode)]
+    }
+
+    /// Asks for the design of the side that remains, without the trials.
+    fn leave_fix(&mut self, side: SideId, settings: &Settings) -> Effects {
+        let home = self.home_design().unwrap_or_else(|| settings.design().clone());
+        let definition = self.setup.sides.iter().find(|other| other.id == side);
+        let fix = definition.and_then(|side| side.definition.fix.clone());
+        let design = match self.run_of(side) {
+            Some((design, _)) if fix.is_none() => design,
+            _ => settings.design().clone(),
+        };
+        let skips_edits = self.variant(side).is_some_and(|variant| variant.skipped_count > 0);
+        if skips_edits && self.fix_follows_edits() {
+            return effects![ErrorsMessage::Report(OUTDATED_FIX.to_owned())];
+        }
+        let trials = self.setup.trials.clone();
+        let split = Split::WithoutTrials { home: home.scenario(), trials, fix };
+        self.open_from(&design, split, Purpose::EndFix(side), settings)
+    }
+
+    /// Records whether the control that is about to change only tests the fix.
+    pub(super) fn note_trial(
+        &self,
+        control: String,
+        is_trial: bool,
+        settings: &Settings,
+    ) -> Effects {
+        let is_listed = self.setup.trials.iter().any(|trial| trial.control == control);
+        if self.fix_side().is_none() || is_listed == is_trial {
+            return Effects::new();
+        }
+        let mut setup = (*self.setup).clone();
+        setup.trials.retain(|trial| trial.control != control);
+        setup
+            .trials
+            .extend(is_trial.then(|| Trial { control, before: settings.design().scenario() }));
+        effects![SettingsMessage::AdjustRace(Shared::new(setup))]
     }
 
     fn open(&mut self, split: Split, settings: &Settings) -> Effects {
@@ -177,21 +217,19 @@ impl Race {
         effects.extend(match &opening.purpose {
             Purpose::Compare(offered) => start_comparison(&runs, [&choices[..], offered].concat()),
             Purpose::ShowFix(fix) => start_fix(&runs, fix, is_editing),
-            Purpose::EndFix(side) => self.end_fix(*side, runs[1].clone()),
+            Purpose::EndFix(side) => self.end_fix(*side, runs),
         });
         effects
     }
 
     /// An applied fix is compared with the reader's design, and not with a trial of the trigger.
-    fn end_fix(&self, side: SideId, run: Seeded) -> Effects {
-        let seed = run.1;
+    fn end_fix(&self, side: SideId, [(design, seed), run]: [Seeded; 2]) -> Effects {
         let mut effects =
             effects![SettingsMessage::Race(Shared::default(), run, HistoryMode::Push)];
-        effects.push(match &self.setup.fix {
-            Some((_, [(design, _), _])) if self.fix_side() == Some(side) => {
-                ComparisonMessage::Fetch(PendingReference { design: design.clone(), seed }).into()
-            }
-            _ => ComparisonMessage::ForgetEarlier.into(),
+        effects.push(if self.fix_side() == Some(side) {
+            ComparisonMessage::Fetch(PendingReference { design, seed }).into()
+        } else {
+            ComparisonMessage::ForgetEarlier.into()
         });
         effects.extend(self.setup.returns_to_editor.then(|| WorkspaceMessage::Toggle(true).into()));
         effects
@@ -206,7 +244,7 @@ impl Race {
             return effects![SettingsMessage::AdjustRace(Shared::new(setup))];
         }
         let is_known = self.setup.shared.contains(&name) == is_shared;
-        if is_known || !self.setup.is_readers() {
+        if is_known || !self.setup.is_readers() || !is_shared && self.fix_follows_edits() {
             return Effects::new();
         }
         let mut setup = (*self.setup).clone();
@@ -236,12 +274,14 @@ fn start_comparison(runs: &[Seeded; 2], choices: Vec<Choice>) -> Effects {
 fn start_fix(runs: &[Seeded; 2], fix: &FoundFix, is_editing: bool) -> Effects {
     let name = if fix.trigger.is_empty() { LOAD_SLIDER } else { &fix.trigger }.to_owned();
     let value = runs[0].0.control(&name).map(|control| control.label_of(&control.text).to_owned());
-    let setup = RaceSetup {
+    let mut setup = RaceSetup {
         fix: Some((fix.statement.clone(), runs.clone())),
         trigger: Some(Trigger { name: name.clone(), value }),
         returns_to_editor: is_editing,
         ..RaceSetup::of_pair(runs, ["Your design", &fix.name], SideId(0))
     };
+    setup.sides[1].definition =
+        SideDefinition { fix: Some(fix.for_design(&runs[0].0)), ..SideDefinition::default() };
     effects![
         PinsMessage::Slider(name, true),
         WorkspaceMessage::Leave,

@@ -109,6 +109,8 @@ pub(super) enum RaceMessage {
     Proceed,
     /// This control is about to change, in the slider row (true) or elsewhere.
     Scope(String, bool),
+    /// This control is about to change, as a test of a fix (true) or as an edit.
+    Trial(String, bool),
     /// The settings hold another setup.
     Sync,
     /// The settings have changed. The field names the control, if only one has moved.
@@ -153,6 +155,7 @@ impl Race {
                 return self.execute(command, settings, comparison);
             }
             RaceMessage::Scope(name, is_shared) => return self.scope(name, is_shared),
+            RaceMessage::Trial(name, is_trial) => return self.note_trial(name, is_trial, settings),
             RaceMessage::Sync if settings.race().is_active() => {
                 self.setup = settings.race().clone();
             }
@@ -240,7 +243,8 @@ impl Race {
             original: settings.defaults().scenario(),
             seed: settings.seed(),
             sides: self.setup.sides.iter().map(|side| side.definition.clone()).collect(),
-            shared: self.setup.is_readers().then(|| self.setup.shared.clone()),
+            shared: (self.is_readers() && !self.fix_follows_edits())
+                .then(|| self.setup.shared.clone()),
         }
     }
 
@@ -322,6 +326,11 @@ impl Race {
     /// The side of the fix, if the reader's own design faces one.
     pub(crate) fn fix_side(&self) -> Option<SideId> {
         self.setup.fix.as_ref().filter(|_| self.setup.home == Some(SideId(0))).map(|_| SideId(1))
+    }
+
+    /// True while the reader edits their own design beside a fix.
+    pub(crate) fn fix_follows_edits(&self) -> bool {
+        self.fix_side().is_some() && self.setup.edited == self.setup.home
     }
 
     /// The sides and their results, without the trade-off.

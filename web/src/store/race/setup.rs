@@ -2,7 +2,7 @@
 
 use netsplit_model::internal::View;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene};
+use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene, Trial};
 use netsplit_session::session::{Design, OpenedLink};
 use serde_json::Value;
 
@@ -49,6 +49,8 @@ pub(crate) struct RaceSetup {
     pub(super) choices: Vec<Choice>,
     /// The statement of a fix, and the runs of which it is true.
     pub(super) fix: Option<(String, [Seeded; 2])>,
+    /// The sliders that the reader has moved to test the fix. Neither Apply nor Discard keeps their values.
+    pub(super) trials: Vec<Trial>,
     pub(super) trigger: Option<Trigger>,
     /// True if the search for the fix began in the workspace.
     pub(super) returns_to_editor: bool,
@@ -101,6 +103,7 @@ impl RaceSetup {
                     .iter()
                     .map(|set| (text(&set[0]), text(&set[1])))
                     .collect(),
+                fix: None,
                 seed: seed.as_u64().map(|seed| seed as u32),
                 fork: fork.is_array().then(|| {
                     let [base, side] = [0, 1].map(|index| ScenarioText {
@@ -141,8 +144,8 @@ impl RaceSetup {
             let fork = Fork { base: base.0.scenario(), own: design.scenario() };
             side.definition = SideDefinition {
                 fork: (side.id != edited).then_some(fork),
-                settings: Vec::new(),
                 seed: (*seed != base.1).then_some(*seed),
+                ..SideDefinition::default()
             };
         }
         self.edited = Some(edited);

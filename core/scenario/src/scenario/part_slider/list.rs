@@ -9,6 +9,7 @@ use super::{PartSlider, fault_values};
 use crate::scenario::Document;
 
 /// The index of each slider's first entry in a list of faults.
+#[derive(Debug)]
 pub(crate) struct SliderIndex(pub(crate) SortedMap<PartSlider, usize>);
 
 impl SliderIndex {
