@@ -227,6 +227,7 @@ impl Runtime for InnerRuntime<'_> {
         work(key: DrawKey, sampler: &Sampler) -> Span;
         errs(key: DrawKey) -> bool;
         fails_peer_request(packet: &Packet) -> bool;
+        fails_candidacy(timeout: TimerKey) -> bool;
         draw(purpose: Purpose, key: DrawKey) -> Draw;
         lasting_draw(purpose: Purpose, key: DrawKey) -> Draw;
         shared_draw(purpose: Purpose, key: DrawKey) -> Draw;

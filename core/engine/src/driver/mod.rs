@@ -467,6 +467,12 @@ pub trait Runtime {
         false
     }
 
+    /// Decides at random whether this replica fails to start the election for which `timeout` has expired.
+    #[doc(hidden)]
+    fn fails_candidacy(&self, _timeout: TimerKey) -> bool {
+        false
+    }
+
     /// A deterministic random number, derived from the seed, this process, `purpose` and `key`.
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 

@@ -100,6 +100,12 @@ pub trait Protocol: Sized {
     /// The input for an expired timer; `None` if the timer has since been reset.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input>;
 
+    /// If this input starts an election, the output that waits for the next election timeout instead.
+    #[doc(hidden)]
+    fn postpone_election(&self, _: &Self::Input) -> Option<Effect<Self>> {
+        None
+    }
+
     /// Returns a new key for `timer` and invalidates its earlier keys. Called whenever the state machine sets or cancels the timer.
     fn setting(&mut self, timer: Self::Timer) -> TimerKey;
 
@@ -469,8 +475,12 @@ impl<P: Protocol> Driver for Replica<P> {
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
-        if let Some(input) = self.protocol.expired(key) {
-            self.step(input, run);
+        let Some(input) = self.protocol.expired(key) else {
+            return;
+        };
+        match self.protocol.postpone_election(&input) {
+            Some(timer) if run.fails_candidacy(key) => self.execute_outputs(&mut vec![timer], run),
+            _ => self.step(input, run),
         }
     }
 

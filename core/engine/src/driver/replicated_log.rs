@@ -9,6 +9,7 @@
 
 use std::collections::VecDeque;
 
+use netsplit_base::machine::Output;
 use netsplit_base::time::{Instant, Span};
 use netsplit_machines::consensus::raft::{
     Content, Durable, Index, Input, Members, Parameters, Raft, RaftMessage, Record, Role, Timer,
@@ -269,6 +270,15 @@ impl<C: Clone + 'static> Protocol for Member<C> {
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let timer = self.timers.expired(key)?;
         Some(Input::Timer(raft::TIMERS[timer]))
+    }
+
+    fn postpone_election(&self, input: &Self::Input) -> Option<Effect<Self>> {
+        let (timer, min, max) = (Timer::Election, ELECTION_TIMEOUT.start, ELECTION_TIMEOUT.end);
+        matches!(input, Input::Timer(Timer::Election)).then_some(Output::SetTimer {
+            timer,
+            min,
+            max,
+        })
     }
 
     fn kind(message: &Self::Message) -> MessageKind {

@@ -3,6 +3,7 @@
 use std::any::Any;
 use std::ops::Range;
 
+use netsplit_base::machine::Output;
 use netsplit_base::time::Instant;
 use netsplit_machines::consensus::key_value::{Command, CommandResult, KeyValue};
 use netsplit_machines::consensus::multi_paxos::{
@@ -149,6 +150,16 @@ impl Protocol for MultiPaxosReplica {
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let timer = self.timers.expired(key)?;
         Some(Input::Timer([Timer::Election, Timer::Heartbeat][timer]))
+    }
+
+    fn postpone_election(&self, input: &Self::Input) -> Option<Effect<Self>> {
+        let Parameters { election_min: min, election_max: max, .. } = self.parameters;
+        let timer = Timer::Election;
+        matches!(input, Input::Timer(Timer::Election)).then_some(Output::SetTimer {
+            timer,
+            min,
+            max,
+        })
     }
 
     fn kind(message: &Self::Message) -> MessageKind {

@@ -444,6 +444,11 @@ impl Runtime for DriverRuntime<'_> {
             && self.draw(Purpose::Error, DrawKey::leg(packet.fortune, 0, 0)).chance(rate)
     }
 
+    fn fails_candidacy(&self, timeout: TimerKey) -> bool {
+        let rate = self.simulation.faults.replica_error_rate(self.process);
+        self.draw(Purpose::Error, DrawKey::ordinal(timeout.setting.into())).chance(rate)
+    }
+
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
         let entity = self.simulation.shape.processes[self.process as usize].entity;
         self.simulation.rng.draw(entity, purpose, key)

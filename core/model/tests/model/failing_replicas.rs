@@ -99,3 +99,24 @@ fn a_caller_keeps_the_leader_that_has_answered() {
     apply(&mut document, "warm_up", "0s").unwrap();
     assert_eq!(availability(document, "100%", &["db/2", "db/3"]), 1.0);
 }
+
+/// Without pre-vote, the failing replica would miss every heartbeat, and depose each leader. Once its errors end, it can lead again.
+#[test]
+fn a_replica_that_fails_everything_starts_no_election() {
+    let mut saga = writes_to(
+        &json!({ "kind": "orchestrator", "replicas": 3, "steps": [{ "debit": "bank" }, { "credit": "bank" }] }),
+    );
+    saga.set("nodes.bank", json!({ "kind": "participant", "balance": 1_000_000 })).unwrap();
+    for document in [
+        store(&json!({ "mode": "multi-paxos" })),
+        store(&json!({ "mode": "raft", "pre_vote": false, "first_leader": 3 })),
+        saga,
+    ] {
+        assert!(availability(document.clone(), "100%", &["db/3"]) > 0.99, "{}", document.value());
+        let mut recovered = document;
+        for target in ["db/1", "db/2", "db/3"] {
+            recovered.intervene(json!({ "fault": "errors", "target": target, "at": "0s", "duration": "0.8s", "ratio": "100%" }));
+        }
+        assert!(availability(recovered, "0%", &[]) > 0.99);
+    }
+}

@@ -176,6 +176,12 @@ impl Protocol for RaftReplica {
         Some(ReplicaInput::Local(Input::Timer(raft::TIMERS[timer])))
     }
 
+    fn postpone_election(&self, input: &Self::Input) -> Option<Effect<Self>> {
+        let Parameters { election_min: min, election_max: max, .. } = self.parameters;
+        let is_election = matches!(input, ReplicaInput::Local(Input::Timer(Timer::Election)));
+        is_election.then_some(Output::SetTimer { timer: Timer::Election, min, max })
+    }
+
     fn kind(message: &Self::Message) -> MessageKind {
         match message {
             PeerMessage::Raft(message) => raft::kind(message),
