@@ -1791,6 +1791,8 @@ export type ScenarioFields<Short> = {
       /** Kubernetes CPU request per replica, in cores (0.2 equals 200m). The autoscaler measures CPU utilisation as a percentage of the CPU request. The CPU request does not affect how fast a replica runs. The CPU request defaults to the CPU limit, or to the number of cores if there is no limit. Range: 0.001 to 1024. */
       request?: number | null;
     } | null;
+    /** Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`. The saga check `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If omitted, the effects are inferred from the handlers that a step and its compensation call. */
+    effects?: Record<string, string> | null;
     /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
     endpoint_delay?: string | Shorthand<Short, 0>;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
@@ -4602,6 +4604,7 @@ export type CanonicalScenario = {
       period?: string;
       request?: number | null;
     } | null;
+    effects?: Record<string, string> | null;
     endpoint_delay?: string;
     handlers?: Record<string, ({
       work: string;

@@ -4,7 +4,9 @@ pub use crate::driver::operation_keys::{RoundTrip, request_key, with_random_key}
 pub use crate::driver::relay::group::RelayGroup;
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::message_names::message_name;
-pub use crate::plan::options::{PlanOptions, RouteOptions, Timetable, settings_at};
+pub use crate::plan::options::{
+    PlanOptions, RouteOptions, ServiceHandlers, Timetable, settings_at,
+};
 pub use crate::plan::program::is_in_degrading_try;
 pub use crate::plan::sliders::{injected_faults, is_slider};
 pub use crate::protocols::quorum::QuorumStore;
@@ -18,6 +20,7 @@ pub use crate::recording::disk_stalls::longest_disk_stall;
 pub use crate::recording::exhaustion::exhausted_periods;
 pub use crate::recording::failures::{FailureSource, TracedFailure, traced_failures};
 pub use crate::recording::latency_set::LatencySet;
+pub use crate::recording::saga_writes::{HandlerRun, failed_compensations, handler_runs};
 pub use crate::recording::saga_writes::{overtaken_steps, transaction_index};
 pub use crate::recording::totals::{BeforeFaults, RequestTotals, Second, TypeTotals, second_of};
 pub use crate::recording::unfinished::stored_commits;

@@ -26,6 +26,8 @@ pub struct PlanOptions {
     pub sliders: Vec<u32>,
     /// The replicated nodes that acknowledge a record before its fsync, by index.
     pub deferred_fsync_nodes: Vec<u16>,
+    /// The handlers of each service, in the order of the nodes. Empty in a scenario without an orchestrator.
+    pub services: Vec<ServiceHandlers>,
     /// Warnings about guessed inputs that the results depend on.
     pub assumptions: Assumptions,
     /// The source document, unless the scenario is a lab. It distinguishes explicit values from defaults.
@@ -36,6 +38,19 @@ pub struct PlanOptions {
     pub shown_metrics: Vec<String>,
     /// The notice of the first enabled fault whose target has no instance.
     pub missing_target: Option<Notice>,
+}
+
+/// The names of a service's handlers, and the effects that it declares for the saga check.
+#[derive(Clone, Debug)]
+pub struct ServiceHandlers {
+    /// Index of the service's node.
+    pub node: u16,
+    /// A handler that no call of the scenario can run, which may be a forgotten undo.
+    pub uncalled: Option<String>,
+    /// By request type: the handler of a write that names no endpoint.
+    pub defaults: Vec<String>,
+    /// Each handler that has an effect, with the handler that undoes it; `None` if the service does not say.
+    pub effects: Option<Vec<(String, String)>>,
 }
 
 /// Additional settings of a route (caller-to-callee edge), kept outside `RouteSettings` for API compatibility.
@@ -62,6 +77,7 @@ pub(super) static NONE: PlanOptions = PlanOptions {
     disk_faults: Vec::new(),
     sliders: Vec::new(),
     deferred_fsync_nodes: Vec::new(),
+    services: Vec::new(),
     assumptions: Assumptions {
         fit: None,
         capacity: None,

@@ -13,6 +13,10 @@ pub struct Unfinished {
     pub(crate) saga_writes: Vec<super::SagaWrite>,
     /// See [`overtaken_steps`](super::saga_writes::overtaken_steps).
     pub(crate) overtaken_steps: Vec<netsplit_machines::transactions::saga::IdempotencyKey>,
+    /// See [`failed_compensations`](super::saga_writes::failed_compensations).
+    pub(crate) failed_compensations: Vec<netsplit_machines::transactions::saga::IdempotencyKey>,
+    /// See [`handler_runs`](super::saga_writes::handler_runs).
+    pub(crate) handler_runs: Vec<super::saga_writes::HandlerRun>,
     /// See [`accesses`](super::accesses::accesses).
     pub(crate) accesses: super::accesses::AccessLog,
     /// See [`Recording::annotations`](super::Recording::annotations).

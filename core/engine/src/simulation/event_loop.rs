@@ -186,6 +186,8 @@ impl Simulation {
             unfinished.add_work(call.request(), self.processes[call.process].node);
         }
         unfinished.overtaken_steps = self.saga_steps.overtaken();
+        unfinished.failed_compensations = self.saga_steps.failed_compensations();
+        unfinished.handler_runs = self.saga_steps.handler_runs();
         unfinished.saga_writes = self.saga_steps.into_writes();
         unfinished.retried_writes = self.tasks.executions.into_retried();
         unfinished.seed = self.seed;

@@ -19,15 +19,19 @@ const MAX_CALL_DEPTH: usize = 256;
 
 /// The endpoint of every step that names one, in handlers and in sagas.
 pub(crate) fn called_endpoints(scenario: &Scenario) -> impl Iterator<Item = &String> {
+    calls(scenario).map(|(_, endpoint)| endpoint)
+}
+
+/// The callee and the endpoint of every step that names an endpoint.
+pub(crate) fn calls(scenario: &Scenario) -> impl Iterator<Item = (&String, &String)> {
     let kinds = scenario.nodes.values().map(node_kinds::of);
     let handlers = kinds.clone().filter_map(NodeKind::handlers);
     let steps = handlers.flat_map(BTreeMap::values).flatten();
     let step_endpoints = steps.flat_map(Step::with_descendants).filter_map(|step| match step {
-        Step::Endpoint(call) => Some(&call.endpoint),
+        Step::Endpoint(call) => Some((&call.call, &call.endpoint)),
         _ => None,
     });
-    let other_calls = kinds.flat_map(NodeKind::endpoint_calls);
-    step_endpoints.chain(other_calls.map(|(_, endpoint)| endpoint))
+    step_endpoints.chain(kinds.flat_map(NodeKind::endpoint_calls))
 }
 
 /// The endpoint names that calls, health checks and probes use, sorted.

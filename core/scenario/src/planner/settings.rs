@@ -30,7 +30,8 @@ pub(super) fn resolve(
         profiles: links::profiles(scenario, shape),
         message_times: Vec::new(),
     };
-    let mut options = PlanOptions::default();
+    let services = node_kinds::service::effects::resolve(scenario, &shape.topics);
+    let mut options = PlanOptions { services, ..PlanOptions::default() };
     let mut issues = Issues::default();
     let mut leader_reads = Vec::new();
     for (node, name) in (0..).zip(scenario.nodes.keys()) {

@@ -69,6 +69,7 @@ const NONE_LABELS: &[(&str, &[&str], &str)] = &[
     ("nodes.", &["takes", "confirms"], "no topic"),
     ("nodes.", &["replicated"], "single instance"),
     ("nodes.", &["capture"], "polling"),
+    ("nodes.", &["effects"], "inferred"),
     ("nodes.", &["relays"], "one relay"),
     ("nodes.", &["authenticate"], "trusts every caller"),
     ("nodes.", &["codel", "handoff", "anti_entropy", "idempotency", "group", "strain", "warm_up", "startup", "registers", "outbox"], "off"),

@@ -14,6 +14,8 @@ pub struct Footprint {
     pub procedures: BTreeSet<Procedure>,
     /// The nodes that the call writes to without a transaction, including the services on the way.
     pub nodes: BTreeSet<u16>,
+    /// The node and endpoint of each handler that the call can run.
+    pub handlers: BTreeSet<(u16, u16)>,
     /// The brokers and topics that the call publishes to.
     pub topics: Vec<(u16, RequestKind)>,
 }
@@ -30,6 +32,11 @@ impl Footprint {
         footprint
     }
 
+    /// Finds the data that a write to one endpoint of a node can modify.
+    pub fn of_handler(plan: &Plan, handler: (u16, u16), kind: RequestKind) -> Self {
+        Self::walk_call_graph(plan, handler, Verb::Write, kind)
+    }
+
     /// Finds the data that a subscriber's handler for `topic` can modify.
     pub fn of_event(plan: &Plan, subscriber: u16, topic: RequestKind) -> Self {
         Self::walk_call_graph(plan, (subscriber, 0), Verb::Event, topic)
@@ -43,10 +50,9 @@ impl Footprint {
     ) -> Self {
         let callee = |route: u16| plan.shape.routes[route as usize].to;
         let mut footprint = Self::default();
-        let mut visited = BTreeSet::new();
         let mut pending_endpoints = vec![start];
         while let Some((node, endpoint)) = pending_endpoints.pop() {
-            if !visited.insert((node, endpoint)) {
+            if !footprint.handlers.insert((node, endpoint)) {
                 continue;
             }
             let traits = &plan.shape.traits[node as usize];

@@ -331,6 +331,9 @@ impl Simulation {
         if outcome.is_settled() {
             return self.finish_call(id, outcome, value);
         }
+        if !self.saga_steps.is_empty() {
+            self.saga_steps.note_outcome(id, outcome);
+        }
         let has_other_attempts = self.calls.get(id).is_some_and(Call::is_pending);
         if !has_other_attempts && !self.try_retry(id, outcome, value) {
             // Clear the connection reset flag, which is meant only for the retry rules.
@@ -372,6 +375,9 @@ impl Simulation {
         let Some(call) = self.remove_call(id, outcome) else {
             return;
         };
+        if !self.saga_steps.is_empty() {
+            self.saga_steps.note_outcome(id, outcome);
+        }
         if let Some(tickets) = self.policies.forget_tried(id, &call) {
             self.return_tickets(call.origin(), tickets, outcome);
         }

@@ -15,11 +15,14 @@
 //! This table decides whether a handler runs. [`barrier`] then decides whether each of the handler's database transactions runs.
 
 mod barrier;
+mod handlers;
 
 use netsplit_base::internal::SortedMap;
+use netsplit_base::random::RandomKey;
 use netsplit_machines::transactions::saga::{Effect, IdempotencyKey};
 
 use self::barrier::{Barrier, WriteId};
+use self::handlers::HandlerLog;
 use crate::driver::TaskId;
 use crate::packet::{CallId, Request};
 use crate::protocols::saga::pairing::Pairings;
@@ -64,7 +67,18 @@ pub(crate) struct StepState {
     is_rejected: bool,
     /// True if the compensation was rejected before the action had succeeded.
     was_undo_early: bool,
+    /// True if the compensation's last attempt that has ended was no success.
+    has_undo_failed: bool,
     barrier: Barrier,
+    handlers: HandlerLog,
+}
+
+/// The position of a call's lineage (retry identity) among those of the earlier calls. A new lineage is appended.
+fn occurrence(known: &mut Vec<RandomKey>, lineage: RandomKey) -> usize {
+    known.iter().position(|other| *other == lineage).unwrap_or_else(|| {
+        known.push(lineage);
+        known.len() - 1
+    })
 }
 
 impl SagaSteps {
@@ -79,8 +93,10 @@ impl SagaSteps {
 
     /// Counts a call, and returns the number of earlier calls of the same action or compensation.
     pub(crate) fn count_call(&mut self, call: &StepCall) -> u32 {
-        let calls = &mut self.steps.entry(call.key).or_default().call_counts;
-        let count = &mut calls[usize::from(call.compensates)];
+        let step = self.steps.entry(call.key).or_default();
+        let count = &mut step.call_counts[usize::from(call.compensates)];
+        // A compensation without a timeout is called again while it is still in flight.
+        step.has_undo_failed |= call.compensates && *count > 0;
         *count += 1;
         *count - 1
     }
@@ -125,6 +141,19 @@ impl SagaSteps {
             .iter()
             .filter(|(_, step)| step.was_undo_early && step.succeeded == [true; 2]);
         steps.map(|(key, _)| *key).collect()
+    }
+
+    /// Notes the outcome of a call or of one of its attempts, if it is a compensation.
+    #[cold]
+    pub(crate) fn note_outcome(&mut self, id: CallId, outcome: Outcome) {
+        if let Some((_, step)) = self.direct_step_mut(id).filter(|(call, _)| call.compensates) {
+            step.has_undo_failed = !outcome.is_success();
+        }
+    }
+
+    /// The steps whose last attempt to compensate has failed.
+    pub(crate) fn failed_compensations(&self) -> Vec<IdempotencyKey> {
+        self.steps.iter().filter(|(_, step)| step.has_undo_failed).map(|(key, _)| *key).collect()
     }
 
     /// The saga step that a call executes directly, with its state; `None` for downstream calls made by the step's handler.

@@ -100,6 +100,11 @@ impl Simulation {
         {
             write.committed.get_or_insert(self.now);
         }
+        let node = self.processes[task.process].node;
+        if outcome.is_success() && self.shape.traits[node as usize].takes_events {
+            let lineage = self.calls.lineage_of(&task.request);
+            self.saga_steps.record_handler(self.now, node, &task.request, lineage);
+        }
         let is_forwarded = self.is_at_forwarder(task);
         let Some((call, _)) = self.saga_steps.direct_step_mut(call_id).filter(|_| !is_forwarded)
         else {
@@ -111,7 +116,6 @@ impl Simulation {
             && is_rejection(outcome)
             && self.saga_steps.may_have_written(&call);
         let outcome = if is_unsafe_rejection { Outcome::Error } else { outcome };
-        let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
         if let Some((_, state)) = self.saga_steps.direct_step_mut(call_id) {
             let effect = state.finish(id, &call, outcome, deduplicates);

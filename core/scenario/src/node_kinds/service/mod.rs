@@ -4,6 +4,7 @@ mod authentication;
 mod cpu;
 mod crashes;
 mod deployment;
+pub(crate) mod effects;
 mod handlers;
 pub(crate) mod lifecycle;
 #[doc(hidden)]

@@ -14,7 +14,8 @@ use netsplit_machines::traffic::SlowdownModel;
 
 use super::params::{Autoscale, Cpu, Service, Startup};
 use super::{
-    authentication, handlers, lifecycle, registration, repeated_transactions, unused_limits,
+    authentication, effects, handlers, lifecycle, registration, repeated_transactions,
+    unused_limits,
 };
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, slots};
 use crate::node_kinds::{endpoints, health};
@@ -138,6 +139,7 @@ impl NodeKind for Service {
 
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         handlers::check(self, site, path, issues);
+        effects::check(self, site, path, issues);
         self.check_deployment(path, issues);
         if let Some(cpu) = &self.cpu {
             cpu.check(&path.child("cpu"), issues);
@@ -151,6 +153,7 @@ impl NodeKind for Service {
     fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let mut notices = handlers::notices(self, site, path);
         notices.extend(authentication::forged_events_notice(self, site, path));
+        notices.extend(effects::unused_notice(site, path));
         notices.extend(lifecycle::slow_boot_notice(self, site, path));
         notices.extend(unused_limits::notices(self, site, path));
         notices.extend(repeated_transactions::notices(self, site, path));

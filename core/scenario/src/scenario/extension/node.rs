@@ -1,5 +1,7 @@
 //! The extension keys of a node.
 
+use std::collections::BTreeMap;
+
 use netsplit_base::params::{Ratio, choices, declare};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::LifecycleSettings;
@@ -30,6 +32,8 @@ groups! {
         outbox: OutboxRelays = [When("kind", &["database", "table"]), At("outbox")];
         /// The keys of a service.
         endpoints: EndpointRemoval = [When("kind", &["service"])];
+        /// The key of a service that the saga check reads.
+        saga: DeclaredEffects = [When("kind", &["service"])];
         /// The keys of `autoscale`.
         autoscale: LagTarget = [When("kind", &["service"]), At("autoscale")];
         /// The keys of `startup`.
@@ -50,6 +54,16 @@ declare! {
         /// Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is
         /// removed from its Kubernetes Service.
         remove_exited: bool = false, @fixed;
+    }
+}
+
+declare! {
+    /// The effects of a service that a saga must undo.
+    pub struct DeclaredEffects {
+        /// Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`. The saga check
+        /// `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If
+        /// omitted, the effects are inferred from the handlers that a step and its compensation call.
+        effects: Option<BTreeMap<String, String>> = None, @fixed;
     }
 }
 

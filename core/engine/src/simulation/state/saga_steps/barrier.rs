@@ -160,12 +160,7 @@ impl SagaSteps {
         }
         let barrier = &mut self.steps.entry(key).or_default().barrier;
         let occurrence = context.execution.map_or(0, |execution| {
-            let known_lineages = barrier.lineages.entry((execution, procedure)).or_default();
-            let existing_index = known_lineages.iter().position(|other| *other == lineage);
-            existing_index.unwrap_or_else(|| {
-                known_lineages.push(lineage);
-                known_lineages.len() - 1
-            })
+            super::occurrence(barrier.lineages.entry((execution, procedure)).or_default(), lineage)
         });
         let write = WriteId { compensates, procedure, occurrence };
         barrier.writes.entry(write).or_default();

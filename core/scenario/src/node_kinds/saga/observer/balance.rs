@@ -32,8 +32,8 @@ pub(super) enum UnknownReason {
     Event,
     /// The action committed in part, and the compensation has no exact inverse of that part.
     Partial,
-    /// A call further down may have changed data. It ran twice, after the compensation, or without any undo.
-    Downstream,
+    /// A call to this service may have had an effect. It ran twice, after the compensation, or without any undo.
+    Undeclared(u16),
     /// The action succeeded without one of its writes, which may be optional.
     SkippedWrite,
     /// A replicated store may have applied a write that it did not acknowledge.

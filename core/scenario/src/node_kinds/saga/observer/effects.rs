@@ -3,11 +3,14 @@
 //! | the step | its commits and undos |
 //! |---|---|
 //! | reaches database transactions | the commits that the databases still have at the end of the run |
-//! | writes to a store, or to a service further down | the accesses of those writes |
+//! | writes to a store | the accesses of those writes |
+//! | runs a [pair of handlers](super::handler_pairs) | the runs of those handlers |
 //! | starts an inner saga or two-phase commit | the changes that it has committed |
 //! | is a command to a participant | the participant's durable log |
 //! | only reads data | none |
-//! | calls a service without transactions | the executions of its handlers |
+//! | calls a service without transactions or `effects` | the executions of its handlers |
+
+mod services;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_engine::observer::{EvaluationContext, IN_TRANSIT};
@@ -18,6 +21,8 @@ use netsplit_machines::transactions::saga::{Effect, IdempotencyKey, SagaOutcome}
 
 use super::balance::{Anomaly, Balance, Entry, UnknownReason, settle};
 use super::commits::{Commits, PlainWrites, transactions_of};
+use super::handler_counts::HandlerCounts;
+use super::handler_pairs::{Handler, HandlerPairs};
 use super::nested;
 use super::required_writes::RequiredWrite;
 use super::transactions::StepTransactions;
@@ -35,6 +40,8 @@ pub(super) struct StepEffects<'a> {
     pairings: Pairings,
     /// The untracked effects, cached by orchestrator process, step and request type.
     untracked_cache: SortedMap<(u32, u32, RequestKind), UntrackedEffects>,
+    /// The pairs of handlers, cached by orchestrator process and request type.
+    pair_cache: SortedMap<(u32, RequestKind), HandlerPairs<'a>>,
 }
 
 impl<'a> StepEffects<'a> {
@@ -44,6 +51,7 @@ impl<'a> StepEffects<'a> {
             commits: Commits::of(facts),
             pairings: Pairings::default(),
             untracked_cache: SortedMap::new(),
+            pair_cache: SortedMap::new(),
         }
     }
 
@@ -78,34 +86,54 @@ impl<'a> StepEffects<'a> {
         Some(mechanism.on(call.action.route))
     }
 
+    /// A sentence on the services behind the anomaly of a step: what they ran, or the `effects` that they lack.
+    pub(super) fn service_note(
+        &mut self,
+        saga: &Saga,
+        step: u32,
+        anomaly: Anomaly,
+    ) -> Option<String> {
+        self.called_step(saga, step)?.service_note(anomaly)
+    }
+
     fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
-        let facts = self.facts;
         let is_completed = saga.outcome() == Some(SagaOutcome::Completed);
-        let state = &saga.steps[step as usize];
-        let orchestrator = facts.plan.orchestrator(saga.process);
-        let Some(call) = orchestrator.and_then(|settings| settings.call(step)) else {
-            return logged_balance(state, is_completed).anomaly(is_completed);
-        };
+        match self.called_step(saga, step) {
+            Some(step) => step.anomaly(),
+            None => logged_balance(&saga.steps[step as usize], is_completed).anomaly(is_completed),
+        }
+    }
+
+    /// `None` for a command to a participant.
+    fn called_step<'s>(&'s mut self, saga: &'s Saga, step: u32) -> Option<CalledStep<'s>> {
+        let facts = self.facts;
+        let orchestrator = facts.plan.orchestrator(saga.process)?;
+        let call = orchestrator.call(step)?;
         let key = IdempotencyKey { saga: saga.number, step };
         let kind = facts.recording.kinds.get(saga.request() as usize).copied().unwrap_or_default();
-        let untracked = self.untracked_cache.entry((saga.process, step, kind));
-        let step = CalledStep {
+        let pairs = (self.pair_cache.entry((saga.process, kind)))
+            .or_insert_with(|| HandlerPairs::of(facts.plan, &orchestrator.calls, kind));
+        let untracked = (self.untracked_cache.entry((saga.process, step, kind)))
+            .or_insert_with(|| UntrackedEffects::of(facts.plan, call, kind, &pairs.pairs));
+        Some(CalledStep {
             facts,
             commits: &self.commits,
-            untracked: untracked.or_insert_with(|| UntrackedEffects::of(facts.plan, call, kind)),
+            untracked,
             transactions: StepTransactions {
                 pairing: self.pairings.get(facts.plan, key, kind),
                 writes: transactions_of(facts.recording, key),
                 surviving_commits: &self.commits.surviving,
                 executions: self.commits.executions(key),
             },
+            pairs,
+            handlers: HandlerCounts::of(facts, &self.commits, pairs, (saga, kind)),
             saga,
-            state,
+            state: &saga.steps[step as usize],
             key,
+            kind,
             call,
-            is_completed,
-        };
-        step.anomaly()
+            is_completed: saga.outcome() == Some(SagaOutcome::Completed),
+        })
     }
 }
 
@@ -128,9 +156,12 @@ struct CalledStep<'a> {
     commits: &'a Commits,
     untracked: &'a UntrackedEffects,
     transactions: StepTransactions<'a>,
+    pairs: &'a HandlerPairs<'a>,
+    handlers: HandlerCounts<'a>,
     saga: &'a Saga,
     state: &'a SagaStep,
     key: IdempotencyKey,
+    kind: RequestKind,
     call: CallStep,
     is_completed: bool,
 }
@@ -155,7 +186,8 @@ impl CalledStep<'_> {
         // The action may also be on the network, after its call has timed out.
         let is_unexecuted =
             executions.commits == 0 && executions.undos <= 1 && !self.commits.is_rejected(self.key);
-        let reason = match settle(&entries, self.is_completed)? {
+        let anomalies = settle(&entries, self.is_completed).into_iter().chain(self.pair_anomaly());
+        let reason = match anomalies.min()? {
             Anomaly::Overcompensated if is_unexecuted && self.is_running() => {
                 UnknownReason::InFlight
             }
@@ -193,7 +225,7 @@ impl CalledStep<'_> {
         let mut entries = vec![Ok(logged_balance(self.state, true))];
         if !self.transactions.pairing.actions.is_empty() {
             entries.extend(self.transactions.completed(self.is_unfinished()));
-        } else if !self.call.idempotent && !self.untracked.only_reads {
+        } else if !self.call.idempotent && self.is_own_effect() {
             entries.push(Ok(Balance { undos: 0, ..self.transactions.executions }));
         }
         if !self.commits.has_changed_data(self.facts, self.key, false) {
@@ -213,6 +245,12 @@ impl CalledStep<'_> {
     fn lacks(&self, write: RequiredWrite) -> bool {
         match write {
             RequiredWrite::Transaction { node, index } => self.transactions.lacks(node, index),
+            RequiredWrite::Handler { node, endpoint } => {
+                Handler::at(self.facts.plan, (node, endpoint), self.kind).is_some_and(|handler| {
+                    self.pairs.is_effect(handler)
+                        && self.handlers.calls(self.key.step, handler, false) == 0
+                })
+            }
             RequiredWrite::Plain(store) => {
                 let mut nodes = self.commits.plain_writes(self.key);
                 !nodes.any(|(node, writes)| node == store && writes.committed.is_some())
@@ -227,8 +265,11 @@ impl CalledStep<'_> {
             vec![entry]
         } else if !pairing.actions.is_empty() || !pairing.compensations.is_empty() {
             self.transactions.rolled_back(self.facts.plan)
-        } else if self.untracked.only_reads {
+        } else if !self.is_own_effect() {
             Vec::new()
+        } else if let Some(node) = self.possible_lookup() {
+            let has_run = self.transactions.executions.commits > 0;
+            Vec::from_iter(has_run.then_some(Err(UnknownReason::Undeclared(node))))
         } else if self.call.idempotent {
             vec![Ok(logged_balance(self.state, false))]
         } else {
@@ -258,60 +299,5 @@ impl CalledStep<'_> {
             _ => return Some(Ok(balance)),
         };
         Some(Err(reason))
-    }
-
-    /// True if both the action and the compensation call a service, which therefore has an effect, and only the action's call has succeeded.
-    fn leaves_effect(&self, node: u16, writes: PlainWrites) -> bool {
-        let effects = self.untracked;
-        let [has_acted, has_undone] = writes.has_succeeded;
-        let is_applied = writes.committed.is_some() && effects.undo_nodes.contains(&node)
-            || has_acted && effects.undo_services.contains(&node);
-        !self.is_completed && is_applied && writes.undone.is_none() && !has_undone
-    }
-
-    /// The entry of the calls to a service further down. Unless the compensation calls it too, such a call may be a charge or a mere lookup, so it
-    /// never fails the check.
-    ///
-    /// It counts as a lookup, and has no entry, if the step keeps its effect in a database, or rejected the request.
-    fn service_entry(&self, node: u16, writes: PlainWrites) -> Option<Entry> {
-        let effects = self.untracked;
-        if self.leaves_effect(node, writes) {
-            let is_pending = self.is_running() && (writes.is_open || self.is_unfinished());
-            return Some(if is_pending {
-                Err(UnknownReason::InFlight)
-            } else {
-                Ok(Balance::new(1, 0))
-            });
-        }
-        let has_changed_data =
-            |compensates| self.commits.has_changed_data(self.facts, self.key, compensates);
-        let is_undone_elsewhere = || {
-            let mut nodes = self.commits.plain_writes(self.key);
-            has_changed_data(true) || nodes.any(|(_, writes)| writes.balance().undos > 0)
-        };
-        let anomaly = writes.balance().anomaly(self.is_completed)?;
-        let is_doubtful = match anomaly {
-            // Inner coordinators have their own entry.
-            Anomaly::Missing => {
-                effects.reaches_data
-                    && effects.action_coordinators.is_empty()
-                    && !has_changed_data(false)
-            }
-            Anomaly::NotUndone => match self.state.effect {
-                Some((Effect::Compensated, at)) if Some(at) < writes.committed => true,
-                _ if effects.reaches_data => false,
-                Some((Effect::Refused, _)) => false,
-                _ => !writes.has_succeeded[1] && !is_undone_elsewhere(),
-            },
-            _ => true,
-        };
-        let reason = match anomaly {
-            _ if writes.is_open && !writes.is_repeated && self.is_running() => {
-                UnknownReason::InFlight
-            }
-            Anomaly::Missing => UnknownReason::SkippedWrite,
-            _ => UnknownReason::Downstream,
-        };
-        is_doubtful.then_some(Err(reason))
     }
 }

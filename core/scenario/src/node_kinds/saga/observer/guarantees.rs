@@ -12,11 +12,12 @@ use netsplit_engine::protocols::saga::{OrchestratorSettings, ParticipantSettings
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::saga::SagaOutcome;
 
-use super::balance::{Anomaly, UnknownReason};
+use super::balance::Anomaly;
 use super::effects::StepEffects;
-use super::{AllSagas, Saga, separated};
+use super::stalls::inconclusive_if_stalled;
+use super::words::describe_anomaly;
+use super::{AllSagas, Saga};
 use crate::node_kinds::{ledger, two_phase};
-use crate::stores::leadership::inconclusive_during_failover;
 use crate::violations;
 
 pub(super) const VERDICTS: [VerdictDefinition; 3] = [
@@ -50,40 +51,6 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
     },
 ];
 
-/// The maximum duration of three attempts with backoff and jitter, in step timeouts.
-const STALL_TIMEOUT_FACTOR: f64 = (1.0 + 2.0 + 4.0) * 1.5;
-
-/// Makes a pass inconclusive if the run ends with sagas that may never finish, because they cannot reach a participant or keep failing.
-fn inconclusive_if_stalled(facts: &EvaluationContext<'_>, result: CheckResult) -> CheckResult {
-    if result.holds != CheckOutcome::Yes {
-        return result;
-    }
-    let plan = facts.plan;
-    let unreachable_pairs = separated(facts);
-    let node = |process: u32| plan.shape.processes[process as usize].node;
-    let is_stalled = |saga: &&Saga| {
-        let Some(orchestrator) = plan.orchestrator(saga.process).filter(|_| saga.is_under_way())
-        else {
-            return false;
-        };
-        let idle_time = facts.recording.end - saga.progress;
-        let timeout = orchestrator.patience.timeout;
-        let mut callees = saga.steps.iter().map(|step| node(step.participant));
-        let is_cut_off =
-            callees.any(|callee| unreachable_pairs.contains(&(orchestrator.node, callee)));
-        let is_overdue =
-            saga.begun < facts.window().1 && idle_time > timeout.scaled(STALL_TIMEOUT_FACTOR);
-        is_overdue || is_cut_off && idle_time > timeout
-    };
-    let stalled_count = facts.get::<AllSagas>().0.iter().filter(is_stalled).count();
-    if stalled_count == 0 {
-        return inconclusive_during_failover(facts, result);
-    }
-    CheckResult::inconclusive(format!(
-        "No violation was found, but the run ended with stalled sagas that may be half done (sagas: {stalled_count}). To let them finish, end the faults earlier or add time to both `cool_down` and `duration`."
-    ))
-}
-
 pub fn all_or_compensated(facts: &EvaluationContext<'_>, sagas: &[Saga]) -> CheckResult {
     let mut effects = StepEffects::of(facts);
     let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
@@ -99,11 +66,16 @@ pub fn all_or_compensated(facts: &EvaluationContext<'_>, sagas: &[Saga]) -> Chec
         );
         return CheckResult::failed(
             summary,
-            evidence(saga, describe_anomaly(facts.plan, saga, anomaly)),
+            evidence(saga, describe_anomaly(facts.plan, &mut effects, saga, anomaly)),
         );
     }
     if let Some(&(saga, anomaly)) = unchecked_sagas.first() {
-        return CheckResult::inconclusive(describe_anomaly(facts.plan, saga, anomaly));
+        return CheckResult::inconclusive(describe_anomaly(
+            facts.plan,
+            &mut effects,
+            saga,
+            anomaly,
+        ));
     }
     let [completed, compensation_rate] = [SagaOutcome::Completed, SagaOutcome::Compensated]
         .map(|outcome| sagas.iter().filter(|saga| saga.outcome() == Some(outcome)).count());
@@ -113,61 +85,6 @@ pub fn all_or_compensated(facts: &EvaluationContext<'_>, sagas: &[Saga]) -> Chec
         completed + compensation_rate
     );
     CheckResult::checked(finished_sagas.count(), "finished sagas", summary, None)
-}
-
-fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -> String {
-    let outcome = match saga.outcome() {
-        Some(SagaOutcome::Completed) => "completed",
-        Some(SagaOutcome::Compensated) => "was rolled back",
-        None => "was abandoned",
-    };
-    let call = plan.orchestrator(saga.process).and_then(|settings| settings.call(step));
-    let problem = match anomaly {
-        Anomaly::Missing => "never took effect, or its write was lost",
-        Anomaly::Duplicated => "took effect more than once",
-        Anomaly::NotUndone if call.is_some_and(|call| call.compensation.is_none()) => {
-            "was not undone, because it has no `compensate`"
-        }
-        Anomaly::NotUndone => "was not undone",
-        Anomaly::Late => "took effect after its compensation, so it was not undone",
-        Anomaly::Overcompensated => "was compensated more often than it took effect",
-        Anomaly::Unknown(UnknownReason::Repeated) => {
-            "has a compensation that makes the same change again. Give the step an inverse"
-        }
-        Anomaly::Unknown(UnknownReason::OtherDatabase) => {
-            "is compensated in another database, so its commit remains. Check the data with `final_invariants`"
-        }
-        Anomaly::Unknown(UnknownReason::LostWrite) => {
-            "wrote to a store that lost the write. Use a transaction, so that this check can follow it"
-        }
-        Anomaly::Unknown(UnknownReason::Event) => {
-            "changes data through an event or a write-behind cache, which this check cannot follow. Check the data with `final_invariants`"
-        }
-        Anomaly::Unknown(UnknownReason::Downstream) => {
-            "made a call that ran twice, ran after its compensation or was not undone. If that call changes data, use a transaction, so that this check can follow it"
-        }
-        Anomaly::Unknown(UnknownReason::SkippedWrite) => {
-            "succeeded without one of its writes. If the saga needs that write, let the step fail with it"
-        }
-        Anomaly::Unknown(UnknownReason::Unacknowledged) => {
-            "made a write that its store may have applied without acknowledging it. Use a transaction, so that this check can follow it"
-        }
-        Anomaly::Unknown(UnknownReason::Nested) => {
-            "commits through another orchestrator, and its compensation is no exact inverse. Check the data with `final_invariants`"
-        }
-        Anomaly::Unknown(UnknownReason::InFlight) => {
-            "was still running at the end. To let it finish, add time to both `cool_down` and `duration`"
-        }
-        Anomaly::Unknown(UnknownReason::Partial) => {
-            "had committed only some of its transactions. To check its compensation, give each transaction an inverse"
-        }
-    };
-    format!(
-        "The saga of request {} {outcome}, but step {} at {} {problem}.",
-        saga.request(),
-        step + 1,
-        participant_label(plan, saga, step)
-    )
 }
 
 pub(super) fn has_accounts(plan: &Plan) -> bool {
@@ -265,7 +182,7 @@ pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Chec
     CheckResult::checked(sagas.len() - in_flight, "finished sagas", summary, evidence)
 }
 
-fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
+pub(super) fn participant_label(plan: &Plan, saga: &Saga, step: u32) -> String {
     let process = saga.steps[step as usize].participant;
     let node = plan.shape.processes[process as usize].node;
     plan.shape.topology.nodes[node as usize].label.clone()

@@ -6,15 +6,19 @@ mod effects;
 mod fold;
 #[doc(hidden)]
 pub(crate) mod guarantees;
+mod handler_counts;
+mod handler_pairs;
 mod log_lines;
 mod nested;
 mod reachability;
 mod read_only;
 mod required_writes;
+mod stalls;
 mod table;
 pub(crate) mod torn;
 mod transactions;
 mod untracked;
+mod words;
 
 pub use fold::{Saga, SagaStep, sagas};
 pub(in crate::node_kinds) use reachability::separated;

@@ -18,6 +18,11 @@ pub(super) enum RequiredWrite {
         node: u16,
         index: u32,
     },
+    /// A call to a handler further down, which is a write only if that handler has an effect.
+    Handler {
+        node: u16,
+        endpoint: u16,
+    },
 }
 
 /// The writes that the handlers of an action make under all settings of the run.
@@ -55,6 +60,7 @@ fn walk(
             writes.extend((handler != start).then_some(RequiredWrite::Plain(node)));
             continue;
         }
+        writes.extend((handler != start).then_some(RequiredWrite::Handler { node, endpoint }));
         let program = settings.nodes[usize::from(node)].handlers.at(endpoint, Verb::Write, kind);
         for op in unconditional_ops(program) {
             if let Op::Transaction { route, number, .. } = *op

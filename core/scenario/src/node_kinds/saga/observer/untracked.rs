@@ -5,7 +5,8 @@ use netsplit_engine::plan::{Op, Plan};
 use netsplit_engine::protocols::saga::CallStep;
 use netsplit_engine::vocabulary::{RequestKind, Verb};
 
-use super::read_only::{is_without_data, only_reads};
+use super::handler_pairs::Pair;
+use super::read_only::only_reads;
 use super::required_writes::{RequiredWrite, required_writes};
 use crate::node_kinds::broker::subscriber_routes;
 use crate::node_kinds::ledger;
@@ -22,10 +23,6 @@ pub(super) struct UntrackedEffects {
     /// True if the action only reads data, and its compensation does not call the same service.
     pub(super) only_reads: bool,
     pub(super) required_writes: Vec<RequiredWrite>,
-    /// The nodes that the compensation can call.
-    pub(super) undo_nodes: Vec<u16>,
-    /// Those of `undo_nodes` that lead to no data, so that a call to them is itself the effect.
-    pub(super) undo_services: Vec<u16>,
     pub(super) action_coordinators: Vec<u16>,
     /// The coordinators that only the compensation calls. A second call to a coordinator joins its first run, and undoes nothing.
     pub(super) undo_coordinators: Vec<u16>,
@@ -34,7 +31,7 @@ pub(super) struct UntrackedEffects {
 }
 
 impl UntrackedEffects {
-    pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
+    pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind, pairs: &[Pair<'_>]) -> Self {
         let footprint = |target| Footprint::of_call(plan, target, kind);
         let action = footprint(step.action);
         let undo = step.compensation.map(footprint).unwrap_or_default();
@@ -48,15 +45,18 @@ impl UntrackedEffects {
             .flat_map(|inner| inner.calls.iter().flatten())
             .any(|call| !coordinators(plan, &footprint(call.action)).is_empty());
         let callee = plan.shape.routes[usize::from(step.action.route)].to;
-        let undo_nodes = || undo.nodes.iter().copied();
+        let has_effect = |footprint: &Footprint| {
+            changes_data(plan, footprint)
+                || pairs.iter().any(|pair| footprint.nodes.contains(&pair.node))
+        };
         Self {
             only_reads: !undo.nodes.contains(&callee) && only_reads(plan, step.action, kind),
-            undo_services: undo_nodes().filter(|node| is_without_data(plan, *node)).collect(),
             reaches_data: changes_data(plan, &action),
             required_writes: required_writes(plan, step.action, kind),
-            undo_nodes: undo_nodes().collect(),
-            acts_by_event: writes_behind(plan, &action) || causes_writes(plan, action.topics),
-            undoes_by_event: writes_behind(plan, &undo) || causes_writes(plan, undo.topics),
+            acts_by_event: writes_behind(plan, &action)
+                || events_cause(plan, action.topics, &has_effect),
+            undoes_by_event: writes_behind(plan, &undo)
+                || events_cause(plan, undo.topics, &has_effect),
             action_coordinators,
             undo_coordinators,
             nests_deeper,
@@ -95,8 +95,18 @@ fn changes_data(plan: &Plan, footprint: &Footprint) -> bool {
         || writes_behind(plan, footprint)
 }
 
-/// True if an event of these topics can change data, itself or through further events.
-fn causes_writes(plan: &Plan, mut topics: Vec<(u16, RequestKind)>) -> bool {
+/// True if a call can change data, itself or through events.
+pub(super) fn leads_to_data(plan: &Plan, footprint: Footprint) -> bool {
+    changes_data(plan, &footprint)
+        || events_cause(plan, footprint.topics, &|handler| changes_data(plan, handler))
+}
+
+/// True if an event of these topics, or a further event, runs a handler that `has_effect`.
+fn events_cause(
+    plan: &Plan,
+    mut topics: Vec<(u16, RequestKind)>,
+    has_effect: &dyn Fn(&Footprint) -> bool,
+) -> bool {
     let mut visited = Vec::new();
     while let Some((broker, topic)) = topics.pop() {
         if visited.contains(&(broker, topic)) {
@@ -106,7 +116,7 @@ fn causes_writes(plan: &Plan, mut topics: Vec<(u16, RequestKind)>) -> bool {
         for route in subscriber_routes(&plan.settings[0].nodes[usize::from(broker)], topic) {
             let subscriber = plan.shape.routes[usize::from(route)].to;
             let handler = Footprint::of_event(plan, subscriber, topic);
-            if changes_data(plan, &handler) {
+            if has_effect(&handler) {
                 return true;
             }
             topics.extend(handler.topics);
