@@ -170,3 +170,138 @@ fn a_store_that_fails_over_is_no_single_point_of_failure() {
     assert!(single_points.next().is_some_and(|line| line.ends_with("api crashes")), "{report}");
     assert_eq!(single_points.next(), None);
 }
+
+const CACHED: &str = "
+v: 1
+duration: 12s
+warm_up: 1s
+cool_down: 1s
+nodes:
+  users: { kind: client }
+  web: { kind: service, handlers: { any: [{ cached: memo, load: [{ call: db }] }] } }
+  memo: { kind: cache, label: Page cache }
+  db: { kind: store }
+workload: { users: { loop: open, to: web, rate: 20/s, arrivals: constant, mix: { reads: 100% } } }
+faults: [{ fault: errors, target: memo, ratio: 100%, at: 3s, duration: 4s }]
+slos: [availability >= 90%]";
+
+/// The cache fails for 4 of the 10 measured seconds.
+#[test]
+fn a_pass_that_needs_a_failed_lookup_to_be_a_miss_says_so() {
+    let notice = |settings: &[&str]| caveats(CACHED, settings, "assumed-safeguard");
+    let text = notice(&[]);
+    for part in
+        ["in Page cache counts as a miss", "is 60.0 %", "`nodes.web.handlers.any.0.on_error`"]
+    {
+        assert!(text.contains(part), "{text}");
+    }
+    for settings in [
+        &["nodes.web.handlers.any.0.on_error=load"][..],
+        &["faults=[]"],
+        &["slos=[availability >= 50%]"],
+        &["faults.0.ratio=30%", "calls.users->web.retry.attempts=5"],
+        &["nodes.web.handlers.any=[{ try: [{ cached: memo, load: [] }], else: [{ call: db }] }]"],
+    ] {
+        assert_eq!(notice(settings), "", "{settings:?}");
+    }
+}
+
+const CARTS: &str = "
+v: 1
+duration: 5s
+nodes:
+  users: { kind: client }
+  carts: { kind: service, handlers: { any: [{ read: db }, { wait: 150ms }, { call: db }] } }
+  db: { kind: store, label: Cart store }
+workload: { users: { loop: open, to: carts, rate: 10/s, arrivals: constant, mix: { reads: 0%, keys: 1 } } }
+slos: [linearizable, availability >= 50%]";
+
+/// A request arrives every 100 ms and writes 150 ms after its read, so 48 write within the run, and each but the first overwrites the one before.
+#[test]
+fn a_pass_on_data_names_the_lost_updates() {
+    let warning = |settings: &[&str]| caveats(CARTS, settings, "outside-scope");
+    let report = run(CARTS, &[]);
+    let mut slos = report["caveats"].as_array().expect("a list").iter();
+    assert!(slos.all(|it| it["code"] != "outside-scope" || it["slo"] == "linearizable"));
+    let text = warning(&[]);
+    assert!(text.contains("47 requests read a value from Cart store"), "{text}");
+    for settings in [
+        &["nodes.db.replication={ mode: raft, first_leader: 1 }"][..],
+        &["nodes.db={ kind: database }"],
+        &["nodes.shard={ kind: store }", "nodes.db={ kind: router, shards: [shard] }"],
+        &["nodes.carts.handlers.any=[{ read: db }, { call: db }]", "workload.users.rate=500/s"],
+    ] {
+        assert!(warning(settings).contains("lost updates"), "{settings:?}");
+    }
+    for settings in [
+        &["workload.users.rate=5/s"][..],
+        &[
+            "nodes.login={ kind: service, handlers: { any: [{ read: db }] } }",
+            "nodes.carts.handlers.any=[{ call: login }, { wait: 150ms }, { call: db }]",
+        ],
+        &[
+            "nodes.carts.handlers.any=[{ wait: 150ms }, { call: db }]",
+            "workload.users.mix.reads=50%",
+        ],
+        &["nodes.carts.handlers.any=[{ call: db }, { wait: 150ms }, { read: db }]"],
+        &["nodes.carts.handlers.any=[{ read: db }, { wait: 150ms }, { compare_and_set: db }]"],
+        &[
+            "nodes.locks={ kind: locks }",
+            "nodes.carts.handlers.any=[{ locked: locks, do: [{ read: db }, { wait: 150ms }, { call: db }] }]",
+        ],
+        &[
+            "nodes.db={ kind: database, values: { n: 0 }, transactions: { add: [{ write: { n: n + 1 } }] } }",
+            "nodes.carts.handlers.any=[{ read: db }, { wait: 150ms }, { transaction: add, at: db }]",
+            "slos=[serializable]",
+        ],
+    ] {
+        assert_eq!(run(CARTS, settings)["objectives"][0]["holds"], "yes", "{settings:?}");
+        assert_eq!(warning(settings), "", "{settings:?}");
+    }
+}
+
+const SIGNUP: &str = "
+v: 1
+duration: 5s
+cool_down: 2s
+nodes:
+  users: { kind: client }
+  signup: { kind: service, handlers: { any: [{ publish: joined, to: bus }, { wait: 40ms }, { call: db }] } }
+  bus: { kind: broker, topics: { joined: { to: [welcome] } } }
+  welcome: { kind: service, label: Welcome mail, handlers: { any: [{ read: db }] } }
+  db: { kind: store }
+workload: { users: { loop: open, to: signup, rate: 10/s, arrivals: constant, mix: { reads: 0%, keys: 1000 } } }
+slos: [no-event-lost]";
+
+#[test]
+fn a_pass_on_data_names_the_events_that_overtake_their_rows() {
+    const PUBLISH: &str = "{ publish: joined, to: bus }";
+    let warning = |settings: &[&str]| caveats(SIGNUP, settings, "outside-scope");
+    let text = warning(&[]);
+    assert!(text.contains("for 49 events, Welcome mail read the row from db"), "{text}");
+    let signup =
+        |steps: &str| format!("nodes.signup.handlers.any=[{}]", steps.replace('P', PUBLISH));
+    for settings in [
+        &[&signup("P, { call: db }"), "nodes.db.write=40ms"][..],
+        &[
+            "nodes.rows={ kind: service, handlers: { any: [{ read: db }] } }",
+            "nodes.welcome.handlers.any=[{ call: rows }]",
+        ],
+    ] {
+        assert!(warning(settings).contains("Welcome mail read the row"), "{settings:?}");
+    }
+    for settings in [
+        &[signup("{ call: db }, P").as_str()][..],
+        &[&signup("{ call: db }, P, { wait: 40ms }, { call: db }")],
+        &[&signup("{ read: db }, P, { call: db }"), "nodes.welcome.handlers.any=[{ work: 1ms }]"],
+        &[&signup("P"), "nodes.welcome.handlers.any=[{ read: db }, { call: db }]"],
+        &[&signup("P"), "nodes.welcome.handlers.any=[{ read: db }, { async: [db] }]"],
+        &[
+            &signup("{ call: db }"),
+            "nodes.db={ kind: database, outbox: { publish: joined, to: bus } }",
+        ],
+    ] {
+        assert_eq!(run(SIGNUP, settings)["objectives"][0]["holds"], "yes", "{settings:?}");
+        assert_eq!(warning(settings), "", "{settings:?}");
+    }
+}

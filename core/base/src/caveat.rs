@@ -28,7 +28,7 @@ pub enum CaveatCode {
     UnsetDefault,
     /// The measurement misses a fault or the steps of a transaction.
     NotExercised,
-    /// An SLO on stores passes, but clients got stale responses or lost writes outside them.
+    /// An SLO on data passes, but the run has stale responses, lost writes or races that it does not cover.
     OutsideScope,
     /// No metric shows a cause.
     HiddenCause,

@@ -14,7 +14,7 @@ pub use crate::protocols::raft::RaftOptions;
 pub use crate::protocols::saga::footprint::{Footprint, repeats};
 pub use crate::protocols::saga::log::keyed_log;
 pub use crate::protocols::saga::settings::SagaWithUndoPolicy;
-pub use crate::recording::accesses::{Access, BranchAccess, StepWrite, accesses};
+pub use crate::recording::accesses::{Access, AccessOrigin, BranchAccess, StepWrite, accesses};
 pub use crate::recording::accesses::{AppliedWrite, applied_writes};
 pub use crate::recording::disk_stalls::longest_disk_stall;
 pub use crate::recording::exhaustion::exhausted_periods;

@@ -8,7 +8,7 @@ use netsplit_base::time::Instant;
 use netsplit_machines::transactions::saga::IdempotencyKey;
 
 use super::{Outcome, Recorder, Recording, StoreCall};
-use crate::vocabulary::Verb;
+use crate::vocabulary::{RequestKind, Verb};
 
 /// A read or write of one key at a store, database, table, cache or projection. A branch of a two-phase commit is a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -19,6 +19,36 @@ pub struct Access {
     pub is_detached: bool,
     /// The saga step that made a plain write. Such a write also has an access if it goes to a service.
     pub step: Option<StepWrite>,
+    /// The source of an access to a store.
+    pub source: AccessSource,
+}
+
+/// The call behind an access to a store.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub struct AccessSource {
+    /// Index of the calling node; `None` for a branch of a two-phase commit.
+    pub caller: Option<u16>,
+    /// True for a write that replaces the value, unlike a named transaction or a compare-and-set.
+    pub overwrites: bool,
+    /// The work that made the call. Only a scenario with topics records it.
+    pub origin: AccessOrigin,
+}
+
+/// The start of the chain of calls that led to an access.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
+pub enum AccessOrigin {
+    /// A client's request.
+    #[default]
+    Client,
+    /// The handler of an event.
+    Consumer {
+        /// Index of the subscriber's node.
+        node: u16,
+        /// The topic of the event.
+        topic: RequestKind,
+    },
+    /// A call that no handler waits for.
+    Unknown,
 }
 
 /// The part that a plain write has in a saga.
@@ -82,6 +112,8 @@ pub(crate) struct AccessLog {
     /// Few accesses have details.
     details: SortedMap<AccessId, Details>,
     applied: Vec<AppliedWrite>,
+    /// The source of each of [`Recording::store_calls`].
+    sources: Vec<AccessSource>,
 }
 
 impl Recorder {
@@ -151,6 +183,14 @@ impl Recorder {
         }
     }
 
+    /// Records the source of the latest access to a store.
+    #[inline]
+    pub(crate) fn record_source(&mut self, id: AccessId, source: AccessSource) {
+        let sources = &mut self.recording.unfinished.accesses.sources;
+        sources.resize(id.0 as usize, AccessSource::default());
+        sources.push(source);
+    }
+
     pub(crate) fn access_details(&mut self, id: AccessId) -> &mut Details {
         self.recording.unfinished.accesses.details.entry(id).or_default()
     }
@@ -169,6 +209,7 @@ pub fn accesses(recording: &Recording) -> impl Iterator<Item = Access> {
     calls.map(move |(index, call)| {
         let entry = details.next_if(|(id, _)| id.0 == index);
         let Details { is_detached, step } = entry.map(|(_, details)| *details).unwrap_or_default();
-        Access { call: *call, is_detached, step }
+        let source = log.sources.get(index as usize).copied().unwrap_or_default();
+        Access { call: *call, is_detached, step, source }
     })
 }

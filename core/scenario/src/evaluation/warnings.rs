@@ -112,7 +112,7 @@ impl RunCaveats {
                     Unit::Share.print(self.blocked_ratio)
                 )));
         }
-        warnings.extend(stores::scope::warning(facts, id));
+        warnings.extend(stores::scope::warnings(facts, id));
         warnings.extend_from_slice(&self.general);
         if matches!(goal, Slo::Metric { .. }) {
             warnings.extend_from_slice(&self.unmeasured_faults);

@@ -11,7 +11,7 @@ use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DeploymentChange, Observed};
 
-use super::{assumed_safeguards, caveats};
+use super::{assumed_safeguards, cache_errors, caveats};
 use crate::assumptions;
 use crate::censoring::{in_worst_case, is_lower_bound, measurement_note, value_text};
 use crate::evaluation::incident::is_incident_metric;
@@ -37,6 +37,7 @@ pub fn evaluate(facts: &EvaluationContext<'_>) -> (Summary, Vec<Caveat>) {
         objectives.push(result);
         caveats.extend(caveat);
     }
+    caveats.extend(cache_errors::notice(facts, &objectives));
     let charts = evaluation::charts(facts);
     caveats.extend(evaluation::warnings::run_warnings(facts, &charts, &objectives));
     let summary = Summary {

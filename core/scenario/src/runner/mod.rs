@@ -1,6 +1,7 @@
 //! Runs a scenario from its document to its summary: plan, simulate, evaluate.
 
 mod assumed_safeguards;
+mod cache_errors;
 pub(crate) mod caveats;
 pub(crate) mod evaluate;
 mod hidden_causes;

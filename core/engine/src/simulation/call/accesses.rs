@@ -8,7 +8,7 @@ use crate::packet::{CallId, Request, TransactionCall};
 use crate::payload::{Payload, PayloadTag};
 use crate::plan::Plan;
 use crate::recording::StoreCall;
-use crate::recording::accesses::{AccessId, BranchAccess, StepWrite};
+use crate::recording::accesses::{AccessId, AccessOrigin, AccessSource, BranchAccess, StepWrite};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{CallContext, Caller};
 use crate::vocabulary::{NO_REQUEST, Outcome, Verb, written_by};
@@ -47,7 +47,17 @@ impl Simulation {
                 set_write_ordinal(context, ordinal);
             }
         }
+        let is_store = traits.is_store;
         let id = self.open_call_access(node, verb, context)?;
+        if is_store {
+            let has_topics = !self.shape.topics.is_empty();
+            let source = AccessSource {
+                caller: Some(self.shape.routes[route as usize].from),
+                overwrites: verb == Verb::Write && !context.tag.is_transaction(),
+                origin: if has_topics { self.origin_of(caller) } else { AccessOrigin::Client },
+            };
+            self.recorder.record_source(id, source);
+        }
         if verb == Verb::Read && self.calls.has_async_steps && self.is_detached(caller) {
             self.recorder.access_details(id).is_detached = true;
         }
@@ -67,6 +77,18 @@ impl Simulation {
             Payload::Transaction(_) | Payload::ReadOnly { .. } => Some(Verb::Read),
             _ => (traits.is_cache || traits.returns_values).then_some(context.verb),
         }
+    }
+
+    /// Follows a call back through the tasks that wait for it.
+    fn origin_of(&self, mut caller: Caller) -> AccessOrigin {
+        while let Some(task) = caller.task().and_then(|task| self.tasks.get(task)) {
+            if task.request.verb == Verb::Event {
+                let node = self.processes[task.process].node;
+                return AccessOrigin::Consumer { node, topic: task.kind };
+            }
+            caller = self.calls.get(task.request.call).map_or(Caller::Detached, |call| call.caller);
+        }
+        if matches!(caller, Caller::Client) { AccessOrigin::Client } else { AccessOrigin::Unknown }
     }
 
     fn is_detached(&self, caller: Caller) -> bool {

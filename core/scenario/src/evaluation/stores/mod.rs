@@ -12,6 +12,7 @@ mod key_spaces;
 pub(crate) mod linearizable;
 #[doc(hidden)]
 pub(crate) mod load;
+mod races;
 pub(super) mod scope;
 mod sessions;
 mod settled;

@@ -4,13 +4,16 @@ use netsplit_base::internal::{Caveat, CaveatCode, SortedSet};
 use netsplit_base::params::join_names;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
+use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::recording::StoreCall;
 
 use super::answers::ClientReads;
 use super::client_view::ClientView;
+use super::races::Races;
 use super::staleness::{self, StoreReads, is_successful_read};
 use crate::node_kinds::pending_predicate;
+use crate::results::Declaration;
 
 /// Adds the stores that a pass covers to its message.
 pub(in crate::evaluation) fn covering(
@@ -49,8 +52,19 @@ pub(super) fn read_stores(facts: &EvaluationContext<'_>, operations: &[StoreCall
     spaces.flat_map(|(space, _)| view.spaces.members(space)).collect()
 }
 
+/// The warnings on an SLO on data, about the harm that lies outside its scope. A lab explains its own races.
+pub(in crate::evaluation) fn warnings(facts: &EvaluationContext<'_>, id: &str) -> Vec<Caveat> {
+    let mut texts = Vec::from_iter(harm_outside_stores(facts, id));
+    if Declaration::of(id).is_some_and(Declaration::checks_correctness)
+        && !PlanOptions::of(&facts.plan.settings[0]).is_lab
+    {
+        texts.extend_from_slice(&facts.get::<Races>().0);
+    }
+    texts.into_iter().map(|text| CaveatCode::OutsideScope.with(text)).collect()
+}
+
 /// The warning on an SLO that judges only the stores, if clients got stale responses or lost writes elsewhere.
-pub(in crate::evaluation) fn warning(facts: &EvaluationContext<'_>, id: &str) -> Option<Caveat> {
+fn harm_outside_stores(facts: &EvaluationContext<'_>, id: &str) -> Option<String> {
     let shape = &facts.plan.shape;
     let mut entry_nodes =
         shape.client_routes.iter().flatten().map(|route| shape.routes[usize::from(*route)].to);
@@ -59,12 +73,11 @@ pub(in crate::evaluation) fn warning(facts: &EvaluationContext<'_>, id: &str) ->
     {
         return None;
     }
-    let text = match id {
+    match id {
         "linearizable" | "bounded-staleness" | "stale_reads" => stale_responses(facts),
         "nothing-lost" | "writes_lost" => undelivered_writes(facts),
         _ => None,
-    };
-    Some(CaveatCode::OutsideScope.with(text?))
+    }
 }
 
 fn stale_responses(facts: &EvaluationContext<'_>) -> Option<String> {

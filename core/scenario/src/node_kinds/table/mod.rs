@@ -9,7 +9,7 @@ pub(crate) mod observer;
 mod outbox_delay;
 pub mod params;
 mod plan;
-mod rows;
+pub(crate) mod rows;
 
 pub(super) use observer::DUAL_WRITES;
 pub(crate) use outbox_delay::outbox_backlog;

@@ -14,9 +14,9 @@ use crate::stores::losses::LostWrites;
 
 /// The commits of one request at one database.
 #[derive(Clone, Copy)]
-pub(super) struct Row {
+pub(crate) struct Row {
     /// The time of the first commit.
-    pub(super) at: Instant,
+    pub(crate) at: Instant,
     pub(super) commits: usize,
 }
 
@@ -26,7 +26,7 @@ pub(super) fn tables(plan: &Plan) -> SortedSet<u16> {
 }
 
 /// The surviving rows, by request and node.
-pub(super) fn surviving_rows(facts: &EvaluationContext<'_>) -> SortedMap<(u32, u16), Row> {
+pub(crate) fn surviving_rows(facts: &EvaluationContext<'_>) -> SortedMap<(u32, u16), Row> {
     let mut rows = table_rows(facts);
     let tables = tables(facts.plan);
     let lost = facts.get::<LostWrites>();
