@@ -77,6 +77,22 @@ fn a_harmless_incident_is_called_so() {
 }
 
 #[test]
+fn a_ratio_ends_with_its_harm_although_the_fault_lasts() {
+    let replication = json!({ "mode": "leader-follower", "replicas": 2, "acknowledge": "async", "timeout": "2s" });
+    let [short, long] = ["20s", "100s"].map(|duration| {
+        let mut scenario = design(
+            &json!([{ "call": "target" }]),
+            &json!({ "kind": "store", "replication": replication }),
+        );
+        scenario["duration"] = json!(duration);
+        scenario["faults"] = json!([{ "fault": "crash", "target": "leader:target", "at": "3s" }]);
+        text(&scenario)
+    });
+    assert_eq!(short, long);
+    assert!(short.starts_with("The leader of target is down from 3 s on. Until 5"), "{short}");
+}
+
+#[test]
 fn a_longer_run_does_not_dilute_an_impact() {
     let slow =
         json!({ "fault": "slow", "target": "target", "factor": 100, "at": "2s", "duration": "1s" });

@@ -5,6 +5,7 @@
 
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::sort;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::observer::quantiles;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
@@ -17,9 +18,10 @@ use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::Runner;
-use super::impact_words::describe;
+use super::impact_words::{Subjects, describe};
 use crate::diagnosis::trigger::suspects::{self, Suspect};
 use crate::guidance::advisor::with_settings;
+use crate::guidance::simulator::check_results;
 
 /// Work is slow if its p99 latency has grown by this factor and by this much, or beyond the bound of an SLO.
 const SLOW_FACTOR: f64 = 1.5;
@@ -31,6 +33,12 @@ const MIN_DEVIATIONS: f64 = 2.0;
 /// The recovery is measured in steps of this length. It is over after this many steps without added harm.
 const RECOVERY_STEP: Span = Span(SECOND / 2);
 const QUIET_STEPS: u64 = 4;
+
+/// A harm that ends within this last fraction of its incident is taken to last as long.
+const END_TOLERANCE: f64 = 0.2;
+
+/// The harms that are ratios or percentiles. Each has its own periods, because failures may end while the slowness lasts.
+const TIMED_DAMAGES: [Damage; 3] = [Damage::Failed, Damage::Fallback, Damage::Slow];
 
 /// What the incidents of a run did, and the work that it dropped, lost or duplicated.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -58,6 +66,8 @@ pub struct MeasuredHarm {
     pub count: u64,
     /// The ratio of harmed work or the p99 latency in seconds, in the periods, and then without the incidents. `None` for a mere count.
     pub values: Option<[f64; 2]>,
+    /// The end of the periods that `values` cover, in seconds.
+    pub until: f64,
     /// True if the latency includes work that was unfinished at the end.
     pub is_lower_bound: bool,
     /// True if it occurs as often without the incidents.
@@ -82,6 +92,15 @@ impl Periods {
         Self(merged)
     }
 
+    fn union(all: &[Self]) -> Self {
+        Self::of(all.iter().flat_map(|periods| &periods.0).copied().collect())
+    }
+
+    /// The end of the last range, in seconds.
+    fn end(&self) -> f64 {
+        self.0.last().map_or(0.0, |(_, to)| to.as_secs())
+    }
+
     fn overlaps(&self, from: Instant, to: Instant) -> bool {
         let next = self.0.get(self.0.partition_point(|(_, end)| *end <= from));
         next.is_some_and(|(start, _)| *start <= to)
@@ -102,53 +121,57 @@ impl Impact {
         runner: Runner<'_>,
     ) -> Option<Self> {
         let incidents = suspects::of(document, &run.summary, &run.plan)?;
-        let calm = match incidents.is_empty() {
-            true => None,
-            false => runner(
-                &with_settings(document, incidents.iter().map(|incident| &incident.removal))
-                    .ok()?,
-                seed,
-            ),
-        };
-        let calm = calm.filter(|calm| calm.summary.truncated.is_none());
+        let removals = incidents.iter().map(|incident| &incident.removal);
+        let calm =
+            (!incidents.is_empty()).then(|| runner(&with_settings(document, removals).ok()?, seed));
+        let calm = calm.flatten().filter(|calm| calm.summary.truncated.is_none());
         // Without a baseline, only the counts are certain.
         let incidents = if calm.is_some() { incidents } else { Vec::new() };
         let pair = Pair {
             plan: &run.plan,
             lists: [harms, calm.as_ref().map_or(harms, |calm| &calm.harms)],
         };
-        let surplus = pair.harmed_steps();
+        let steps = TIMED_DAMAGES.map(|damage| pair.harmed_steps(damage));
         let periods_of = |incidents: &[Suspect]| {
-            let ranges = incidents.iter().flat_map(|incident| &incident.periods);
-            Periods::of(ranges.map(|range| with_recovery(*range, &surplus, harms.end)).collect())
+            steps.each_ref().map(|steps| {
+                let ranges = incidents.iter().flat_map(|incident| &incident.periods);
+                Periods::of(ranges.map(|range| with_recovery(*range, steps, harms.end)).collect())
+            })
         };
         let periods = periods_of(&incidents);
         let measured = pair.measure(&periods);
         if incidents.is_empty() && measured.is_empty() {
             return None;
         }
+        let breaks_check =
+            calm.as_ref().is_some_and(|calm| breaks_check(&run.summary, &calm.summary));
+        let whole = Periods::union(&periods);
+        let has_counts = measured.iter().any(|harm| harm.values.is_none() && !harm.is_unrelated);
+        // A harm that is only counted may come from any incident.
         let (harmless, harmful): (Vec<_>, Vec<_>) = incidents.iter().partition(|incident| {
-            incidents.len() > 1
-                && pair.is_harmless(
-                    &periods_of(std::slice::from_ref(incident)),
-                    &periods,
-                    &measured,
-                )
+            let is_separable = incidents.len() > 1 && !has_counts && !breaks_check;
+            is_separable && pair.is_harmless(&periods_of(std::slice::from_ref(incident)), &whole)
         });
-        let seconds = periods.0.iter().map(|(from, to)| (from.as_secs(), to.as_secs()));
-        let mut impact = Self {
-            text: Sentence::default(),
-            incidents: incidents.iter().map(|incident| incident.path.clone()).collect(),
-            periods: seconds.collect(),
-            harms: measured,
-        };
+        let is_active =
+            |flow: &Flow| flow.work.iter().any(|work| whole.overlaps(work.from, work.to));
         let active =
-            |flow: &Flow| flow.work.iter().any(|work| periods.overlaps(work.from, work.to));
-        let victims = harms.flows.iter().filter(|(_, flow)| active(flow)).map(|(victim, _)| victim);
-        impact.text =
-            describe(&impact, [&harmful, &harmless], &victims.collect::<Vec<_>>(), (run, harms));
-        Some(impact)
+            harms.flows.iter().filter(|(_, flow)| is_active(flow)).map(|(victim, _)| victim);
+        let subjects = Subjects { harmful, harmless, active: active.collect(), breaks_check };
+        Some(Self {
+            text: describe(&measured, &subjects, (run, harms)),
+            incidents: incidents.iter().map(|incident| incident.path.clone()).collect(),
+            periods: whole.0.iter().map(|(from, to)| (from.as_secs(), to.as_secs())).collect(),
+            harms: measured,
+        })
     }
+}
+
+/// True if an SLO or a verdict fails only with the incidents.
+fn breaks_check(run: &Summary, calm: &Summary) -> bool {
+    let fails = |summary: &Summary, name: &str| {
+        check_results(summary).any(|(other, holds, _)| other == name && holds == CheckOutcome::No)
+    };
+    check_results(run).any(|(name, holds, _)| holds == CheckOutcome::No && !fails(calm, name))
 }
 
 /// The time from the start of an incident to the end of its harm. That may be before the end of the incident, as after a failover.
@@ -166,7 +189,10 @@ fn with_recovery((from, to): (f64, f64), is_harmed: &[bool], end: Instant) -> (I
         latest = Some(step);
     }
     let recovered = latest.map_or(to, |step| Instant((step + 1) * RECOVERY_STEP.0));
-    let is_about_equal = recovered < to && to.since(recovered) <= RECOVERY_STEP * QUIET_STEPS;
+    let is_about_equal = recovered < to
+        && to.since(recovered)
+            <= (RECOVERY_STEP * QUIET_STEPS)
+                .max(to.since(from).scaled(END_TOLERANCE).min(recovered.since(from)));
     (from, if is_about_equal { to } else { recovered }.max(from + RECOVERY_STEP).min(end))
 }
 
@@ -211,24 +237,21 @@ impl Pair<'_> {
             .fold(usual.scaled(SLOW_FACTOR).max(usual + MIN_DELAY), Span::min)
     }
 
-    /// For each step of time: true if more of the work that starts in it is harmed than without the incidents.
-    fn harmed_steps(&self) -> Vec<bool> {
+    /// For each step of time: true if more of the work that starts in it suffers this damage than without the incidents.
+    fn harmed_steps(&self, damage: Damage) -> Vec<bool> {
         let end = self.lists[0].end;
         let mut counts = vec![[0.0; 2]; (end.0 / RECOVERY_STEP.0) as usize + 1];
         for victim in self.lists[0].flows.keys() {
-            let usual = self.lists[1].flows.get(victim).and_then(|flow| p99(flow, None, end));
-            let limit = usual.map(|(usual, _)| self.slow_limit(victim, usual));
+            let calm = self.lists[1].flows.get(victim).filter(|_| damage == Damage::Slow);
+            let usual = calm.and_then(|flow| p99(flow, None, end));
+            let limit = usual.map_or(Span(u64::MAX), |(usual, _)| self.slow_limit(victim, usual));
             for (side, list) in self.lists.iter().enumerate() {
                 let Some(flow) = list.flows.get(victim) else { continue };
-                let slow = flow
-                    .work
-                    .iter()
-                    .filter(|work| limit.is_some_and(|limit| work.latency(end) > limit));
-                let harmed = flow
-                    .harms
-                    .iter()
-                    .flat_map(|harm| &harm.occurrences)
-                    .map(|occurrence| occurrence.from);
+                let slow =
+                    flow.work.iter().filter(|work| !work.has_failed && work.latency(end) > limit);
+                let harms = flow.harms.iter().filter(|harm| harm.damage == damage);
+                let harmed =
+                    harms.flat_map(|harm| &harm.occurrences).map(|occurrence| occurrence.from);
                 for from in slow.map(|work| work.from).chain(harmed) {
                     counts[(from.min(end).0 / RECOVERY_STEP.0) as usize][side] += 1.0;
                 }
@@ -237,16 +260,17 @@ impl Pair<'_> {
         counts.iter().map(|[count, expected]| has_risen(*count, *expected)).collect()
     }
 
-    /// The harms that the incidents have raised in these periods, and all work of the run that is dropped, lost or duplicated.
-    fn measure(&self, periods: &Periods) -> Vec<MeasuredHarm> {
+    /// The harms that the incidents have raised in the periods of [`TIMED_DAMAGES`], and all work of the run that is dropped, lost or duplicated.
+    fn measure(&self, [failing, degraded, slow]: &[Periods; 3]) -> Vec<MeasuredHarm> {
         let mut measured = Vec::new();
         let none = Flow::default();
         for (victim, flow) in &self.lists[0].flows {
             let calm = self.lists[1].flows.get(victim).unwrap_or(&none);
             for harm in &flow.harms {
+                let periods = if harm.damage == Damage::Fallback { degraded } else { failing };
                 measured.extend(self.measure_harm(victim, harm, [flow, calm], periods));
             }
-            measured.extend(self.measure_slowness(victim, [flow, calm], periods));
+            measured.extend(self.measure_slowness(victim, [flow, calm], slow));
         }
         measured
     }
@@ -267,6 +291,7 @@ impl Pair<'_> {
             metric: harm.metric.map(str::to_owned),
             count: harm.count,
             values: None,
+            until: periods.end(),
             is_lower_bound: false,
             is_unrelated: usual
                 .is_some_and(|usual| !has_risen(harm.count as f64, usual.count as f64)),
@@ -312,16 +337,16 @@ impl Pair<'_> {
             metric: result.map(|result| result.id.to_owned()),
             count: 0,
             values: Some([latency.as_secs(), usual.as_secs()]),
+            until: periods.end(),
             is_lower_bound,
             is_unrelated: false,
             node: None,
         })
     }
 
-    /// True if no harm falls into the periods of one incident, and none that is only counted might come from it later.
-    fn is_harmless(&self, own: &Periods, all: &Periods, measured: &[MeasuredHarm]) -> bool {
-        let is_apart = own.0.iter().all(|range| all.0.contains(range));
-        let has_counts = measured.iter().any(|harm| harm.values.is_none() && !harm.is_unrelated);
-        is_apart && !has_counts && self.measure(own).iter().all(|harm| harm.values.is_none())
+    /// True if no harm falls into the periods of one incident, and they overlap no others among `all`.
+    fn is_harmless(&self, own: &[Periods; 3], all: &Periods) -> bool {
+        Periods::union(own).0.iter().all(|range| all.0.contains(range))
+            && self.measure(own).iter().all(|harm| harm.values.is_none())
     }
 }

@@ -1,14 +1,14 @@
-//! Words an [`Impact`]: the incidents, then what requests and events suffered meanwhile, then the counts of the whole run.
+//! Words an Impact: the incidents, then what requests and events suffered meanwhile, then the counts of the whole run.
 
 use netsplit_base::sort;
 use netsplit_base::unit::Unit;
 use netsplit_scenario::evaluation;
 use netsplit_scenario::internal::impact::{HarmList, Victim};
 use netsplit_scenario::internal::sentence::{Names, Piece, Quantity, Sentence, sentence};
-use netsplit_scenario::internal::{Damage, Declaration, bound_prefix};
+use netsplit_scenario::internal::{Damage, Declaration, bound_prefix, period};
 use netsplit_scenario::runner::Run;
 
-use super::impact::{Impact, MeasuredHarm};
+use super::impact::MeasuredHarm;
 use crate::diagnosis::trigger::suspects::{self, Suspect};
 
 /// The most request types or topics that a clause names. It counts the others.
@@ -20,89 +20,88 @@ const NEARLY_ALL: f64 = 0.95;
 /// Request types suffer alike if the smallest ratio is at least this fraction of the largest.
 const ALIKE_RATIO: f64 = 0.75;
 
-/// A recovery that outlasts the incidents by less than this many seconds is not mentioned.
-const MIN_RECOVERY: f64 = 0.75;
+/// Two ends that are less than this many seconds apart are not told apart.
+const MIN_RECOVERY: f64 = 1.25;
 
-/// The text of an impact. `active` has the victims with work in its periods.
+/// The incidents and the work that an Impact is about.
+pub(super) struct Subjects<'a> {
+    pub(super) harmful: Vec<&'a Suspect>,
+    /// The incidents among several that have done no harm.
+    pub(super) harmless: Vec<&'a Suspect>,
+    /// The victims that have work during the incidents.
+    pub(super) active: Vec<&'a Victim>,
+    /// True if a check fails only with the incidents.
+    pub(super) breaks_check: bool,
+}
+
+/// The text of an impact.
 pub(super) fn describe(
-    impact: &Impact,
-    [harmful, harmless]: [&[&Suspect]; 2],
-    active: &[&Victim],
+    harms: &[MeasuredHarm],
+    subjects: &Subjects<'_>,
     (run, list): (&Run, &HarmList),
 ) -> Sentence {
-    let counts = count_clauses(
-        &impact.harms,
-        Names(&run.plan.shape.topology),
-        list,
-        !impact.incidents.is_empty(),
-    );
-    let counted = Sentence::list(&counts, ", and").stop();
-    if impact.incidents.is_empty() {
-        return counted;
-    }
-    let opening = match (harmful, harmless) {
-        (_, []) => suspects::describe(harmful),
-        ([], _) => suspects::describe(harmless),
+    let Subjects { harmful, harmless, active, breaks_check } = subjects;
+    let has_incident = !harmful.is_empty() || !harmless.is_empty();
+    let counts = count_clauses(harms, Names(&run.plan.shape.topology), list, has_incident);
+    let counts = (!counts.is_empty()).then(|| Sentence::list(&counts, ", and"));
+    let opening = match (&harmful[..], &harmless[..]) {
+        ([], []) => return sentence![counts].stop(),
+        (only, []) | ([], only) => suspects::describe(only),
         _ => {
             sentence![suspects::describe(harmful), "; without harm,", suspects::describe(harmless)]
         }
     };
-    let is_harmed = |victim: &Victim| {
-        impact.harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated)
-    };
-    let clauses = period_clauses(&impact.harms, active);
-    let has_failures = impact.harms.iter().any(|harm| harm.damage == Damage::Failed);
     let none_fails = if list.count(Damage::Failed) == 0 {
         "no request fails"
     } else {
         "no more requests fail than usual"
     };
+    let clauses = period_clauses(harms, active);
     if clauses.is_empty() {
-        let is_harmless = impact.harms.iter().all(|harm| harm.is_unrelated);
-        let verdict = is_harmless.then_some("that does no harm:");
-        let rest = sentence![verdict, none_fails, ", and none is clearly slower"].stop();
-        return sentence![opening.stop(), rest, counts_of_run(counted, is_harmless)];
+        let has_harm = harms.iter().any(|harm| !harm.is_unrelated);
+        let verdict = (!has_harm && !breaks_check).then_some("that does no harm:");
+        let rest = sentence![verdict, none_fails, ", and none is clearly slower"];
+        let counts = counts
+            .map(|counts| sentence![if has_harm { "but" } else { "in the whole run," }, counts]);
+        return sentence![opening.stop(), rest.stop(), counts].stop();
     }
-    let when = recovery_phrase(impact, harmful, run.summary.duration);
-    let has_time = when.is_some();
-    let when = when.unwrap_or_else(|| "meanwhile".into());
-    let when = if has_failures {
-        sentence![when, ","]
-    } else {
-        sentence![none_fails, ", but", when, has_time.then_some(",")]
-    };
-    let middle = sentence![when, Sentence::list(&clauses, ", and")];
+    let has_failures = harms.iter().any(|harm| harm.damage == Damage::Failed);
+    let contrast = (!has_failures).then(|| sentence![none_fails, ", but"]);
+    let ends = harmful.iter().flat_map(|incident| &incident.periods).map(|(_, to)| *to);
+    let timed = with_times(clauses, [ends.fold(0.0, f64::max), run.summary.duration], has_failures);
+    let middle = sentence![contrast, timed];
+    let is_harmed =
+        |victim: &Victim| harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated);
     let spared = spared_clause(active, &is_harmed);
-    match counted.is_empty() {
-        true => sentence![opening.stop(), middle.stop(), spared].stop(),
-        false => {
-            let spared = spared.map(|clause| sentence![";", clause]);
-            sentence![
-                opening.stop(),
-                sentence![middle, spared].stop(),
-                counts_of_run(counted, true)
-            ]
+    match counts {
+        None => sentence![opening.stop(), middle.stop(), spared].stop(),
+        Some(counts) => {
+            let middle = sentence![middle, spared.map(|clause| sentence![";", clause])];
+            sentence![opening.stop(), middle.stop(), "in the whole run,", counts].stop()
         }
     }
 }
 
-/// Sets the counts apart from what precedes them, or else contrasts them with it.
-fn counts_of_run(counted: Sentence, is_apart: bool) -> Option<Sentence> {
-    (!counted.is_empty())
-        .then(|| sentence![if is_apart { "in the whole run," } else { "but" }, counted])
-}
-
-/// The words that say until when the harm lasts; `None` if it ends with the incidents.
-fn recovery_phrase(impact: &Impact, incidents: &[&Suspect], duration: f64) -> Option<Sentence> {
-    let ends = incidents.iter().flat_map(|incident| &incident.periods).map(|(_, to)| *to);
-    let end = ends.fold(0.0, f64::max);
-    let own = impact.periods.iter().filter(|(from, _)| *from <= end);
-    let recovered = own.map(|(_, to)| *to).fold(0.0, f64::max);
-    match recovered {
-        _ if (recovered - end).abs() < MIN_RECOVERY => None,
-        _ if recovered >= duration => Some("until the end of the run".into()),
-        _ => Some(sentence!["until", Quantity::with_unit(&recovered.to_string(), "s")]),
-    }
+/// Joins clauses, each with the end of its harm unless the one before it has said so. The incidents last until `end`.
+fn with_times(
+    clauses: Vec<(Sentence, f64)>,
+    [end, duration]: [f64; 2],
+    starts_sentence: bool,
+) -> Sentence {
+    let mut stated: Option<f64> = None;
+    let timed = clauses.into_iter().map(|(clause, until)| {
+        let is_about = |time: f64| (until - time).abs() < MIN_RECOVERY;
+        let time = match stated {
+            Some(time) if is_about(time) => return clause,
+            None if is_about(end) && starts_sentence => "meanwhile,".into(),
+            None if is_about(end) => "meanwhile".into(),
+            _ if until >= duration => "until the end of the run,".into(),
+            _ => sentence![period(0.0, until, duration), ","],
+        };
+        stated = Some(until);
+        sentence![time, clause]
+    });
+    Sentence::list(&timed.collect::<Vec<_>>(), ", and")
 }
 
 fn request_type(victim: &Victim) -> Option<&str> {
@@ -116,8 +115,8 @@ fn is_requests(victim: &Victim) -> bool {
     matches!(victim, Victim::Requests(_))
 }
 
-/// The clauses for failures, fallbacks and slowness.
-fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<Sentence> {
+/// The clauses for failures, fallbacks and slowness, each with the end of its harm.
+fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<(Sentence, f64)> {
     let worst_first = |damage: Damage, of_requests: bool| {
         let mut harms: Vec<_> = harms
             .iter()
@@ -137,17 +136,14 @@ fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<Sentence> {
     slow.retain(|harm| {
         failed.iter().all(|other| other.victim != harm.victim || value(other) < 0.5)
     });
+    let (degraded, late) = (worst_first(Damage::Fallback, true), worst_first(Damage::Slow, false));
     let clauses = [
-        ratio_clause(&failed, type_count, ["fails", "fail"]),
-        ratio_clause(
-            &worst_first(Damage::Fallback, true),
-            type_count,
-            ["gets a fallback", "get a fallback"],
-        ),
-        latency_clause(&slow, "request type"),
-        latency_clause(&worst_first(Damage::Slow, false), "topic"),
+        (ratio_clause(&failed, type_count, ["fails", "fail"]), &failed),
+        (ratio_clause(&degraded, type_count, ["gets a fallback", "get a fallback"]), &degraded),
+        (latency_clause(&slow, "request type"), &slow),
+        (latency_clause(&late, "topic"), &late),
     ];
-    clauses.into_iter().flatten().collect()
+    clauses.into_iter().filter_map(|(clause, harms)| Some((clause?, harms[0].until))).collect()
 }
 
 fn value(harm: &MeasuredHarm) -> f64 {

@@ -7,13 +7,14 @@ use netsplit_engine::plan::RouteSettings;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::words::{self, Extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Vacancy, Witness};
+use netsplit_scenario::internal::custom_document;
 use netsplit_scenario::internal::sentence::{
     DOES, HAS, IS, Names, Quantity, Sentence, sentence, verb,
 };
 
 use super::super::profile::Profile;
 use super::Link;
-use crate::diagnosis::cause::links::{is_ordinary, slowdown};
+use crate::diagnosis::cause::links::slowdown;
 
 /// The time of the middle occurrence.
 pub(super) fn typical_time(witnesses: &[Witness]) -> Instant {
@@ -138,8 +139,25 @@ impl Profile {
         Some(sentence!["after", Quantity::exact(first)])
     }
 
-    /// The continuation of the clause for a root that says why it does harm. `entry` is the route on which the victims reach it.
-    pub(super) fn barrier(
+    /// The continuation of the clause for an outage, if nothing can stand in for the node.
+    pub(super) fn missing_spare(&self, root: Cause, harm: Option<Harm>) -> Option<Sentence> {
+        let shape = &self.plan.shape;
+        let index = usize::from(root.place.node(shape));
+        let is_single = shape.topology.nodes[index].members() == 1 && !self.is_external(index);
+        let spare = if shape.traits[index].is_store { "standby" } else { "second instance" };
+        (is_outage(root.mechanism) && is_single && is_unmasked(harm))
+            .then(|| sentence!["and has no", spare])
+    }
+
+    /// True if someone else runs a node, so that only the calls to it are the design's.
+    fn is_external(&self, node: usize) -> bool {
+        let name = &self.plan.shape.topology.nodes[node].name;
+        custom_document(&self.plan)
+            .is_some_and(|document| document.value()["nodes"][name]["external"] == true)
+    }
+
+    /// The clause for the call policy that lets a root do its harm. `entry` is the route on which the victims reach it.
+    pub(super) fn missing_policy(
         &self,
         (root, harm): (Cause, Option<Harm>),
         entry: Option<u16>,
@@ -147,46 +165,40 @@ impl Profile {
     ) -> Option<Sentence> {
         let shape = &self.plan.shape;
         let index = usize::from(root.place.node(shape));
-        let node = &shape.topology.nodes[index];
         let settings = settings_at(&self.plan, typical_time(witnesses));
-        let is_seen = matches!(harm, None | Some(Harm::Failures | Harm::Backlog));
-        if is_outage(root.mechanism) && node.members() == 1 && is_seen {
-            let spare = if shape.traits[index].is_store { "standby" } else { "second instance" };
-            return Some(sentence!["and has no", spare]);
-        }
-        let route = usize::from(entry.filter(|_| is_seen)?);
+        let route = usize::from(entry.filter(|_| is_unmasked(harm))?);
         let (call, from) = (&settings.routes[route], usize::from(shape.routes[route].from));
-        if shape.traits[from].calls_later {
-            return None;
-        }
-        let caller = Names(&shape.topology).node(from);
-        match root.mechanism {
+        let caller = match &shape.traits[from] {
+            caller if caller.calls_later => return None,
+            caller if caller.sends => "the client".into(),
+            _ => sentence![Names(&shape.topology).node(from)],
+        };
+        let is_unguarded = harm == Some(Harm::Failures) && !call.fallback;
+        let lack = match root.mechanism {
+            mechanism if is_outage(mechanism) && self.is_external(index) && is_unguarded => {
+                sentence![HAS, "no fallback for it"]
+            }
             mechanism if is_outage(mechanism) => {
                 let (outages, total) = self.usual_outages(root.place, witnesses)?;
                 let is_watched = settings.nodes[index].readiness.is_some() || call.has_primary;
-                let reason =
-                    dead_replica_reason(call, is_watched).filter(|_| outages.len() < total)?;
-                Some(sentence![", and", caller, reason])
+                dead_replica_reason(call, is_watched).filter(|_| outages.len() < total)?
             }
-            Mechanism::Failed(Outcome::Error) if !call.fallback && call.retry.attempts <= 1 => {
-                Some(sentence![", and", caller, HAS, "no retry or fallback for it"])
+            Mechanism::Failed(Outcome::Error) if is_unguarded && call.retry.attempts <= 1 => {
+                sentence![HAS, "no retry or fallback for it"]
             }
-            _ if harm.is_none()
-                && is_ordinary(root)
-                && root.mechanism.delay() == Some(Delay::Work) =>
-            {
+            Mechanism::Spent(Delay::Work) if harm.is_none() => {
                 self.slowdown_clause(root, witnesses)?;
-                Some(sentence![
-                    ", and",
-                    caller,
-                    verb("waits", "waited"),
-                    "for it",
-                    waiting_limit(call)
-                ])
+                sentence![verb("waits", "waited"), "for it", waiting_limit(call)]
             }
-            _ => None,
-        }
+            _ => return None,
+        };
+        Some(sentence![caller, lack])
     }
+}
+
+/// True for a latency, or for a harm that no fallback or second attempt has turned into another.
+fn is_unmasked(harm: Option<Harm>) -> bool {
+    matches!(harm, None | Some(Harm::Failures | Harm::Backlog))
 }
 
 /// The words for how long a caller waits.

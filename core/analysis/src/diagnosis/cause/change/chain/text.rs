@@ -21,7 +21,7 @@ use crate::diagnosis::cause::links::is_ordinary;
 const WHOLE_RATIO: f64 = 0.95;
 
 /// The victims are named by their request types if they have at most this many.
-const MAX_NAMED_TYPES: usize = 2;
+const MAX_NAMED_TYPES: usize = 3;
 
 /// What the clause before an effect has named, so that the effect can refer to it.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -183,11 +183,17 @@ impl Profile {
                 {
                     self.slowdown_clause(cause, witnesses).map(|clause| (Role::Result, clause))
                 }
-                _ => late_response.or_else(|| self.state_clause(link, witnesses)).map(|state| {
-                    let is_direct = index == 0 && !holds_threads && links.exposure.is_none();
-                    let barrier = self.barrier((cause, main.harm), links.entry, witnesses);
-                    (role(cause.mechanism), sentence![state, barrier.filter(|_| is_direct)])
-                }),
+                _ if index == 0
+                    && !holds_threads
+                    && links.exposure.is_none()
+                    && late_response.is_none() =>
+                {
+                    clauses = self.opening_clauses(link, main, links);
+                    None
+                }
+                _ => late_response
+                    .or_else(|| self.state_clause(link, witnesses))
+                    .map(|state| (role(cause.mechanism), state)),
             };
             // A call that waits for a pool is held up by another that waits for the same pool.
             if let Some(clause) = clause.filter(|clause| !clauses.contains(clause)) {
@@ -195,6 +201,26 @@ impl Profile {
             }
         }
         clauses
+    }
+
+    /// The clauses for a root that reaches its victims directly: its state, and what lets it through.
+    fn opening_clauses(
+        &self,
+        link @ (root, _): Link,
+        main: &MainCause,
+        links: &Links,
+    ) -> Vec<(Role, Sentence)> {
+        let witnesses = &main.witnesses;
+        let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..root };
+        let slowdown = (root.mechanism == Mechanism::CpuSaturated)
+            .then(|| self.slowdown_clause(work, witnesses));
+        let state = self
+            .state_clause(link, witnesses)
+            .map(|state| sentence![state, self.missing_spare(root, main.harm)]);
+        let policy = self.missing_policy((root, main.harm), links.entry, witnesses);
+        let states =
+            slowdown.flatten().into_iter().chain(state).map(|clause| (Role::Result, clause));
+        states.chain(policy.map(|clause| (Role::Condition, clause))).collect()
     }
 
     /// The clause for the calls on a route that hold the threads of their caller.
