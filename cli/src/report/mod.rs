@@ -59,10 +59,11 @@ impl Report {
         }
     }
 
-    /// The answers that prose shows. The impact of an incident replaces the cause of the worst symptom.
-    fn shown_answers(&self) -> impl Iterator<Item = &Answer> {
+    /// The answers that prose shows. The impact of an incident replaces the cause of the worst symptom, except in a verbose report.
+    fn shown_answers(&self, is_verbose: bool) -> impl Iterator<Item = &Answer> {
         let has_incident = self.impact.as_ref().is_some_and(|impact| !impact.incidents.is_empty());
-        self.answers.iter().filter(move |answer| answer.slo.is_some() || !has_incident)
+        let shows_symptom = is_verbose || !has_incident;
+        self.answers.iter().filter(move |answer| answer.slo.is_some() || shows_symptom)
     }
 
     /// The warnings of an SLO, or the notices of the run for `None`.
@@ -91,7 +92,7 @@ fn answer_lines(answer: &Answer) -> Vec<String> {
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown_report(report: &Report) -> String {
     let mut answers = impact_paragraph(report.impact.as_ref().map(|impact| &impact.text));
-    for answer in report.shown_answers() {
+    for answer in report.shown_answers(false) {
         let lines = answer_lines(answer);
         let subject = answer.slo.as_ref().or(answer.cause.as_ref().map(|cause| &cause.subject));
         if let Some(subject) = subject.filter(|_| !lines.is_empty()) {

@@ -81,7 +81,7 @@ fn lay_out(report: &Report, tables: Option<&str>, layout: Layout) -> Terminal {
         let text = format!("{} (not an SLO)  {}", verdict.id, verdict.says);
         out.paragraph("  ", Tone::Bad, "failed  ", &text);
     }
-    for answer in report.shown_answers().filter(|answer| answer.slo.is_none()) {
+    for answer in report.shown_answers(tables.is_some()).filter(|answer| answer.slo.is_none()) {
         write_answer(&mut out, answer);
     }
     let omitted_count = write_notices(&mut out, report, tables.is_some(), layout.max_notices);

@@ -164,7 +164,7 @@ fn a_cause_names_the_policy_that_makes_it_matter() {
     let mut errors =
         design(&json!([{ "fault": "errors", "target": "app/2", "at": "0s", "ratio": "100%" }]));
     errors["nodes"]["app"]["handlers"]["any"] = json!([{ "wait": "200ms" }]);
-    assert_cause(&errors, "app/2 returns errors. Requests fail.");
+    assert_cause(&errors, "app/2 returns errors");
     errors["calls"]["users->app"]["balance"] = json!("least-outstanding");
     assert_cause(&errors, "of the calls to app/2, because it fails fast");
     for (rate, expected) in [("120/s", "too small a burst"), ("30/s", "The load exceeds the limit")]

@@ -337,9 +337,9 @@ fn a_line_that_changes_nothing_is_not_recommended() {
         "app: { kind: service, handlers: { any: [{ call: db }] } }, db: { kind: store }",
         "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: pause, target: db, at: 5s, duration: 8s }]",
     );
-    let output = run(&text, &[]).stdout;
+    let output = run(&text, &["--verbose"]).stdout;
     assert!(
-        output.contains("Calls to db hold the threads of app") && !output.contains("unset-default"),
+        output.contains("hold all threads of app") && !output.contains("unset-default"),
         "{output}"
     );
 }

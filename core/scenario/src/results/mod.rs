@@ -12,6 +12,7 @@ use crate::cause::{Family, Harm};
 
 /// The properties of one metric or verdict.
 #[derive(Clone, Copy, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent properties")]
 pub struct Declaration {
     /// The id of its definition.
     pub id: &'static str,

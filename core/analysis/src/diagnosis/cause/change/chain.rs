@@ -96,6 +96,8 @@ pub(super) struct Links {
     after: Vec<Link>,
     /// True if most victims get a response, so that a timeout is not the client's.
     is_answered: bool,
+    /// True if the root is a replica that leads its store when most victims suffer.
+    is_root_leader: bool,
 }
 
 impl Links {
@@ -297,11 +299,16 @@ impl Profile {
             .filter(|_| harm == Some(Harm::Backlog))
             .and_then(|subscription| run.delivery_limit(subscription, part.cause, &witnesses));
         let root = before.first().map_or(part.cause, |(cause, _)| *cause);
+        let is_leading = |witness: &&Witness| {
+            matches!(root.place, Place::Process(process)
+                if run.observation_index.leader_term(process, witness.at).is_some())
+        };
         Links {
             exposure: limit.or(balancing),
             entry: run.route_into(root.place.node(&self.plan.shape), &sample),
             topic: subscription.map(|found| self.plan.shape.topic_name(found.topic).to_string()),
             is_answered: 2 * answered.count() > sample.len(),
+            is_root_leader: 2 * sample.iter().filter(is_leading).count() > sample.len(),
             before,
             after,
         }

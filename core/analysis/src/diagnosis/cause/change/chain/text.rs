@@ -4,8 +4,9 @@ use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::counted;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::settings_at;
+use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::words::{self, Site, callouts};
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place};
+use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, Place, Witness};
 use netsplit_scenario::internal::sentence::{IS, Piece, Quantity, Sentence, sentence};
 use netsplit_scenario::internal::{bound_prefix, has_lower_bound};
 
@@ -141,6 +142,7 @@ impl Profile {
         let mut is_stated = false;
         for (index, &link @ (cause, _)) in chain.iter().enumerate() {
             let node = cause.place.node(shape);
+            let is_queue = cause.mechanism.delay() == Some(Delay::Queue);
             let next = chain.get(index + 1).map(|(next, _)| *next);
             let holds_threads = next.is_some_and(|next| next.mechanism == Mechanism::HeldThreads);
             let late_response = next.and_then(|next| self.late_response_clause(cause, next, main));
@@ -164,19 +166,12 @@ impl Profile {
                 }
                 (Mechanism::BusyThreads, _) if !full_nodes.contains(&node) => {
                     full_nodes.push(node);
-                    let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..cause };
-                    let slowdown = self.slowdown_clause(work, witnesses).filter(|_| index == 0);
-                    let busy =
-                        sentence![self.threads(link, witnesses, slowdown.is_some()), "are busy"];
+                    let (slowdown, busy) = self.busy_threads_clauses(link, witnesses, index == 0);
                     clauses.extend(slowdown.map(|clause| (Role::Result, clause)));
                     Some((Role::Threads, busy))
                 }
                 (Mechanism::BusyThreads, _) => None,
-                (mechanism, _)
-                    if mechanism.delay() == Some(Delay::Queue) && full_nodes.contains(&node) =>
-                {
-                    None
-                }
+                _ if is_queue && full_nodes.contains(&node) => None,
                 // The next clause names the node whose ordinary work fills the threads or the partitions.
                 _ if is_ordinary(cause)
                     && (holds_threads || next.is_none() && links.has_delivery_limit()) =>
@@ -203,6 +198,19 @@ impl Profile {
         clauses
     }
 
+    /// The clause for the fault that slows down a root, if any, and that for its busy threads.
+    fn busy_threads_clauses(
+        &self,
+        link @ (cause, _): Link,
+        witnesses: &[Witness],
+        is_root: bool,
+    ) -> (Option<Sentence>, Sentence) {
+        let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..cause };
+        let slowdown = self.slowdown_clause(work, witnesses).filter(|_| is_root);
+        let busy = sentence![self.threads(link, witnesses, slowdown.is_some()), "are busy"];
+        (slowdown, busy)
+    }
+
     /// The clauses for a root that reaches its victims directly: its state, and what lets it through.
     fn opening_clauses(
         &self,
@@ -214,9 +222,14 @@ impl Profile {
         let work = Cause { mechanism: Mechanism::Spent(Delay::Work), ..root };
         let slowdown = (root.mechanism == Mechanism::CpuSaturated)
             .then(|| self.slowdown_clause(work, witnesses));
-        let state = self
-            .state_clause(link, witnesses)
-            .map(|state| sentence![state, self.missing_spare(root, main.harm)]);
+        let is_failing_leader =
+            links.is_root_leader && link.1 && root.mechanism == Mechanism::Failed(Outcome::Error);
+        let barrier = if is_failing_leader {
+            Some("as the leader".into())
+        } else {
+            self.missing_spare(root, main.harm)
+        };
+        let state = self.state_clause(link, witnesses).map(|state| sentence![state, barrier]);
         let policy = self.missing_policy((root, main.harm), links.entry, witnesses);
         let states =
             slowdown.flatten().into_iter().chain(state).map(|clause| (Role::Result, clause));
