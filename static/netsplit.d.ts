@@ -34,8 +34,12 @@ export interface Diagnosis {
   trigger: string | null;
   /** The measured cause, from its root to the user. */
   cause: string | null;
-  /** A change that passes on three seeds. `set` has its settings as `PATH=VALUE`, and `cost` the metrics that get clearly worse. */
+  /** A change that passes on three seeds. `set` has its settings as `PATH=VALUE`, and `cost` the added machines and what gets clearly worse. */
   fix: { text: string; cost: string | null; set: string[] } | null;
+  /** If the search found no fix: the sentences that say so, with what helps most or why nothing does. */
+  no_fix?: string | null;
+  /** The change that helps most, although the SLO still fails. */
+  mitigation?: { text: string; cost: string | null; set: string[] } | null;
   /** True if the budget ended the search while a part was unknown. */
   stopped_early: boolean;
 }
@@ -1677,6 +1681,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
@@ -1795,6 +1801,8 @@ export type ScenarioFields<Short> = {
     effects?: Record<string, string> | null;
     /** Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer. Range: 0s to 3600s. Default: `"500ms"`. */
     endpoint_delay?: string | Shorthand<Short, 0>;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** The service's request handlers, each a named list of steps. A request runs the first handler that exists, in this order: the handler for its request type, the handler for its operation (`read` or `write`), the handler `any`. An event runs the handler named after its topic; if no such handler exists, the event runs the handler for write requests. A call that sets `endpoint` runs the handler with that name. */
     handlers?: Record<string, ({
       /** Processing time, as a constant or a distribution. It occupies a thread. */
@@ -2090,6 +2098,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Duration of an fsync: the time that the disk takes to make writes durable. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** A key-value store, optionally replicated. */
@@ -2379,6 +2389,8 @@ export type ScenarioFields<Short> = {
     distance?: number | null;
     /** Scatter-gather: the request types, such as searches, that the router sends to every shard that holds keys. */
     everywhere?: string[];
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time that the router takes to flush a key migration record or a commit record to its on-disk log (fsync). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `1`. */
@@ -2456,6 +2468,8 @@ export type ScenarioFields<Short> = {
     eagerness?: number;
     /** Early refresh: how early a popular value is reloaded before it expires (beta in the XFetch algorithm). A higher `early_refresh` refreshes cache entries earlier. An `early_refresh` of 0 disables early refresh; a typical value is 1. Range: 0 to 100. It has no effect beside `hit_ratio`, which decides every lookup. It has no effect without a `ttl`. Default: `0.0`. */
     early_refresh?: number;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Alias of `hit_ratio`. */
     hit_rate?: string | Shorthand<Short, 0> | null;
     /** The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys, `capacity` and `ttl`. Range: 0% to 100%. */
@@ -2543,6 +2557,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). It has no effect with `storage: memory`. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** Idempotent producer: the broker detects a retried publish request and stores the event once. Enabling the idempotent producer also makes the broker keep consumed events in its log. Default: `false`. */
@@ -2675,6 +2691,8 @@ export type ScenarioFields<Short> = {
     concurrency?: number;
     /** Alias of `concurrency`. Default: `32`. */
     concurrency_limit?: number;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** A database table with an optional transactional outbox. */
@@ -2764,6 +2782,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time to flush the ledger's changes to disk (fsync). Changes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** An event consumer that reserves stock or funds for each order, and releases them if the order fails. */
@@ -2874,6 +2894,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** A rate limiter that other nodes share and call to decide whether to admit a request. */
     kind: "limiter";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -3011,6 +3033,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** Number of orchestrator or coordinator replicas; an alias of `replicas`. Range: 1 to 7. Default: `1`. */
     copies?: number;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time to flush the transaction log to disk. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. */
@@ -3114,6 +3138,8 @@ export type ScenarioFields<Short> = {
     balance?: number;
     /** A service to which the participant sends a write request before voting in two-phase commit (2PC). The participant votes to abort if its request to the `call` service fails. Aborting the transaction does not undo the participant's call to the service. A participant's `call` setting is not supported in sagas. */
     call?: string | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time that a transaction participant takes to flush its log to its local disk (fsync). A participant that keeps its log in a remote `store` ignores `fsync`. It has no effect beside a remote `store`. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** A service that holds account balances and takes part in sagas or two-phase commit (2PC). */
@@ -3161,6 +3187,8 @@ export type ScenarioFields<Short> = {
     } | null;
     /** How long a transaction waits for a lock before it checks for a deadlock. With a timeout of 0, deadlocks are detected immediately. In PostgreSQL, `deadlock_timeout` defaults to 1 s. Range: 0s to 3600s. It has no effect without `transactions`. Default: `"0s"`. */
     deadlock_timeout?: string | Shorthand<Short, 0>;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Fencing tokens: the database aborts a transaction whose caller has lost its distributed lock to another caller. It has no effect without `transactions`. Default: `false`. */
     fencing?: boolean;
     /** Invariants that every row must satisfy at the end of the run. Use end-of-run invariants for operations that span several transactions, such as sagas, whose intermediate states may violate an invariant. A row's end-of-run invariants are not checked if a request for it is still in flight when the run ends. It has no effect without `transactions`. */
@@ -3495,6 +3523,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time that a lock service replica takes to write a granted lock to disk (fsync). A lock service with one replica keeps its locks in memory and never writes to disk. It has no effect with one replica, which keeps its locks in memory. Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `1`. */
@@ -3560,6 +3590,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Time to flush writes to disk (fsync). Writes that arrive during one fsync are flushed together by the next fsync (group commit). Default: `"1ms"`. */
     fsync?: string | Shorthand<Short, 0>;
     /** An event store that records every change to its entities as an event (event sourcing). */
@@ -3637,6 +3669,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** The event store whose events the projection applies. */
     follows: string;
     /** Alias of `replicas`. Default: `1`. */
@@ -3746,6 +3780,8 @@ export type ScenarioFields<Short> = {
       /** How long a cluster member waits for the response to a direct ping before it asks other members to ping the same peer. The ping timeout must be shorter than the probe interval. Range: 1ms to 3600s. Default: `"300ms"`. */
       timeout?: string | Shorthand<Short, 0>;
     };
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Suspicion timeout: how long a cluster member stays suspected before it is declared failed. A suspected member counts as healthy again as soon as a message from it arrives. Range: 0s to 3600s. Default: `"0s"`. */
     grace?: string | Shorthand<Short, 0>;
     /** Alias of `replicas`. Default: `5`. */
@@ -3811,6 +3847,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** A service registry that lists instances for service discovery. */
     kind: "registry";
     /** The node's label in the architecture diagram. The label defaults to the node's name. */
@@ -3864,6 +3902,8 @@ export type ScenarioFields<Short> = {
       /** How long a server thread is busy accepting one new connection. Default: `"5ms"`. */
       work?: string | Shorthand<Short, 0>;
     } | null;
+    /** Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes no result. Default: `false`. */
+    external?: boolean;
     /** Alias of `replicas`. Default: `1`. */
     instances?: number;
     /** A load balancer that forwards each request to one instance of its backend. */
@@ -4553,6 +4593,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     kind: "balancer";
     label?: string | null;
     place?: {
@@ -4606,6 +4647,7 @@ export type CanonicalScenario = {
     } | null;
     effects?: Record<string, string> | null;
     endpoint_delay?: string;
+    external?: boolean;
     handlers?: Record<string, ({
       work: string;
     } | {
@@ -4756,6 +4798,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     fsync?: string;
     kind: "store";
     label?: string | null;
@@ -4890,6 +4933,7 @@ export type CanonicalScenario = {
     } | null;
     distance?: number | null;
     everywhere?: string[];
+    external?: boolean;
     fsync?: string;
     key_size?: string;
     keys?: number;
@@ -4918,6 +4962,7 @@ export type CanonicalScenario = {
     } | null;
     delay?: string;
     eagerness?: number;
+    external?: boolean;
     hit_ratio?: string | null;
     in_process?: boolean;
     jitter?: string;
@@ -4952,6 +4997,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     fsync?: string;
     idempotent?: boolean;
     keeps?: "disk" | "memory";
@@ -5001,6 +5047,7 @@ export type CanonicalScenario = {
     zones?: string[];
   } | {
     concurrency?: number;
+    external?: boolean;
     fsync?: string;
     kind: "table";
     label?: string | null;
@@ -5037,6 +5084,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     fsync?: string;
     kind: "ledger";
     label?: string | null;
@@ -5080,6 +5128,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     kind: "limiter";
     label?: string | null;
     limit?: {
@@ -5149,6 +5198,7 @@ export type CanonicalScenario = {
       work?: string;
     } | null;
     copies?: number;
+    external?: boolean;
     fsync?: string;
     kind: "orchestrator";
     label?: string | null;
@@ -5197,6 +5247,7 @@ export type CanonicalScenario = {
     accounts?: number;
     balance?: number;
     call?: string | null;
+    external?: boolean;
     fsync?: string;
     kind: "participant";
     label?: string | null;
@@ -5219,6 +5270,7 @@ export type CanonicalScenario = {
       work?: string;
     } | null;
     deadlock_timeout?: string;
+    external?: boolean;
     fencing?: boolean;
     fsync?: string;
     idempotency?: {
@@ -5371,6 +5423,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     fsync?: string;
     kind: "locks";
     label?: string | null;
@@ -5399,6 +5452,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     fsync?: string;
     kind: "event-store";
     label?: string | null;
@@ -5432,6 +5486,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     follows: string;
     keeps?: "disk" | "memory";
     kind: "projection";
@@ -5479,6 +5534,7 @@ export type CanonicalScenario = {
       in_turn?: boolean;
       timeout?: string;
     };
+    external?: boolean;
     grace?: string;
     interval?: string;
     kind: "cluster";
@@ -5506,6 +5562,7 @@ export type CanonicalScenario = {
       most?: number;
       work?: string;
     } | null;
+    external?: boolean;
     kind: "registry";
     label?: string | null;
     place?: {

@@ -27,7 +27,7 @@ fn collect_keys<'a>(schema: &'a Value, path: &str, output: &mut Vec<(String, &'a
     }
 }
 
-fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
+pub(crate) fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
     let mut collected = Vec::new();
     collect_keys(schema, "", &mut collected);
     collect_keys(&schema["$defs"]["step"], "nodes.*.handlers.*.*.", &mut collected);

@@ -11,20 +11,12 @@ use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matc
 use crate::scenario::document::value_at;
 use crate::scenario::extension::WholeCall;
 use crate::scenario::part_slider::PartSlider;
+use crate::scenario::settings::Setting;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Kind, Scenario};
 
-/// Settings that never change a result, as the path of their parent and their key.
-const PRESENTATION_KEYS: [(&str, &str); 8] = [
-    ("", "title"),
-    ("", "family"),
-    ("", "story"),
-    ("", "controls"),
-    ("", "claims"),
-    ("", "provenance"),
-    ("nodes.*", "label"),
-    ("nodes.*", "place"),
-];
+/// The keys that change no result, but tell one challenge from another.
+const IDENTITY_KEYS: [&str; 2] = ["id", "v"];
 
 /// The settings that are read-only in a challenge (graded design exercise). The UI uses this to disable form fields;
 /// [`Document::check_solution`] enforces the rules.
@@ -132,7 +124,11 @@ impl EditableMask<'_> {
         for (key, inner) in map.iter_mut().filter(|(_, inner)| inner.is_object()) {
             self.remove_editable(inner, &join_path(path, key), issues.as_deref_mut());
         }
-        let mut removed_keys = PRESENTATION_KEYS.to_vec();
+        map.retain(|key, _| {
+            let path = join_path(path, key);
+            IDENTITY_KEYS.contains(&&*path) || !Setting::is_presentation(&path)
+        });
+        let mut removed_keys = Vec::new();
         for rule in self.rules {
             let (parent, key) = rule.path.rsplit_once('.').unwrap_or_default();
             removed_keys.push((parent, key));

@@ -33,6 +33,7 @@ pub use crate::scenario::introduction::{Introduction, IntroductionPage, Resolved
 pub use crate::scenario::lab::{DIAGRAM, fault_starts};
 pub use crate::scenario::lesson::Lesson;
 pub use crate::scenario::needs::{inactive_parameters, inactive_parameters_in};
+pub use crate::scenario::only_instance::{Instance, stops_only_instance};
 pub use crate::scenario::part_slider::{
     PartSetting, PartSlider, differing_sliders, fault_values, remove_sliders,
 };
@@ -65,6 +66,11 @@ pub mod sentence {
         ARE, DOES, Fragment, HAS, IS, Mention, Names, NodeName, Piece, Quantity, Sentence,
         TextSpan, Verb, verb,
     };
+}
+
+/// The role of each key, and the usual values of each policy.
+pub mod settings {
+    pub use crate::scenario::settings::{Role, Setting, Tuning};
 }
 
 /// Detects growing backlogs.

@@ -26,7 +26,7 @@ const MAX_EVENTS: f64 = 150_000.0;
 /// The top-level sections that affect a run. Within them, the search skips `IGNORED_KEYS`.
 const SIMULATED_SECTIONS: [&str; 7] =
     ["nodes", "calls", "network", "requests", "workload", "global", "faults"];
-const IGNORED_KEYS: [&str; 4] = ["label", "place", "name", "enabled"];
+const IGNORED_KEYS: [&str; 5] = ["label", "place", "external", "name", "enabled"];
 
 /// One occurrence of a key in a scenario.
 struct KeySite<'a> {

@@ -11,6 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Level;
 use netsplit_scenario::internal::Caveats;
 use netsplit_scenario::internal::impact::HarmList;
+use netsplit_scenario::internal::settings::{Role, Setting};
 use netsplit_scenario::internal::{evaluate, is_unconfirmed_pass, skip_fault_free_run, value_at};
 use netsplit_scenario::runner::record;
 use netsplit_scenario::scenario::Document;
@@ -26,20 +27,6 @@ const PLANNING_EVENTS: u64 = 1000;
 pub(crate) fn planning_events(key: &RunKey) -> u64 {
     PLANNING_EVENTS + key.scenario.json.len() as u64
 }
-
-/// The keys that teach with a design, and do not affect its runs.
-const LESSON_KEYS: [&str; 10] = [
-    "id",
-    "story",
-    "controls",
-    "claims",
-    "challenge",
-    "default_sliders",
-    "immune_to",
-    "introduction",
-    "opening",
-    "question",
-];
 
 /// A simulation run to execute: a compiled scenario and a seed.
 #[derive(Clone, Debug)]
@@ -271,7 +258,7 @@ fn key_of(document: &Document, seed: u32) -> RunKey {
 /// The design alone. It plans much faster than a lab, whose every control is checked.
 pub(crate) fn without_lesson(document: &Document) -> Document {
     let mut design = document.clone();
-    for key in LESSON_KEYS {
+    for key in Setting::sections().filter(|key| Setting::has_role(key, Role::Lesson)) {
         remove(&mut design, key);
     }
     if document.value().get("controls").is_some()

@@ -30,6 +30,7 @@ mod lines;
 pub(crate) mod needs;
 mod network;
 mod node;
+pub(crate) mod only_instance;
 mod parameter;
 pub(crate) mod part_slider;
 #[doc(hidden)]
@@ -42,6 +43,7 @@ mod queueing;
 pub(crate) mod recorded;
 pub(crate) mod reserved;
 pub(crate) mod scenario_text;
+pub(crate) mod settings;
 pub(crate) mod standard;
 mod step;
 mod step_order;

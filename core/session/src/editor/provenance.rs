@@ -1,14 +1,11 @@
 //! Keeps a scenario's `provenance` correct while the scenario is edited.
 
 use netsplit_base::params::Field;
-use netsplit_scenario::scenario::{Document, POSITIONS, Provenance};
+use netsplit_scenario::internal::settings::Setting;
+use netsplit_scenario::scenario::{Document, Provenance};
 use serde_json::{Map, Value};
 
 const PROVENANCE_KEY: &str = "provenance";
-
-/// Top-level keys that do not describe the system, and so have no provenance.
-const UNTRACKED_KEYS: [&str; 6] =
-    [PROVENANCE_KEY, POSITIONS, "controls", "recorded", "story", "title"];
 
 /// The provenance (origin) of the scenario value at `path`; `None` if the scenario records no provenance.
 ///
@@ -38,7 +35,7 @@ struct ProvenanceEntries(Map<String, Value>);
 impl ProvenanceEntries {
     fn mark_changes(&mut self, path: &str, before: Option<&Value>, after: Option<&Value>) {
         match (before, after) {
-            _ if before == after || UNTRACKED_KEYS.contains(&path) => {}
+            _ if before == after || Setting::is_presentation(path) => {}
             (Some(Value::Object(before)), Some(Value::Object(after))) => {
                 let added_keys = after.keys().filter(|key| !before.contains_key(*key));
                 for key in before.keys().chain(added_keys) {

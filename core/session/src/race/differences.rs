@@ -5,6 +5,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Field, Issues, capitalize};
 use netsplit_base::sort;
 use netsplit_model::link::LONGEST_NAME;
+use netsplit_scenario::internal::settings::Setting;
 use netsplit_scenario::internal::{
     differing_sliders, input_text, part_controls, remove_sliders, standard_path, value_at,
 };
@@ -14,20 +15,6 @@ use serde_json::{Map, Value};
 
 use super::conditions::{control_paths, is_within, sets};
 use super::uncapitalize;
-
-/// The top-level keys that a run depends on.
-const SECTIONS: [&str; 10] = [
-    "nodes",
-    "calls",
-    "workload",
-    "requests",
-    "network",
-    "global",
-    "faults",
-    "duration",
-    "warm_up",
-    "cool_down",
-];
 
 const ON: &str = "on";
 const OFF: &str = "off";
@@ -71,7 +58,7 @@ impl Differences {
         let explaining = differences.add_controls(documents, distinct(declared));
         differences.add_sliders(documents);
         let mut paths = Vec::new();
-        for section in SECTIONS {
+        for section in Setting::sections().filter(|key| Setting::affects_run(key)) {
             let values: Vec<_> = written.iter().map(|json| &json[section]).collect();
             differing_paths(section, &values, &mut paths);
         }
@@ -238,7 +225,7 @@ fn differing_paths(path: &str, values: &[&Value], paths: &mut Vec<String>) {
     } else {
         return paths.push(path.to_owned());
     };
-    for key in keys.iter().filter(|key| !(is_node(path) && matches!(&***key, "place" | "label"))) {
+    for key in keys.iter().filter(|key| Setting::affects_run(&format!("{path}.{key}"))) {
         let mut children = Vec::new();
         for value in values {
             children.push(value.get(key).or(value_at(value, key)).unwrap_or(&Value::Null));

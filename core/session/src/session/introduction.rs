@@ -5,16 +5,13 @@ use std::sync::Arc;
 use netsplit_base::params::Issues;
 use netsplit_model::internal::{FOLLOW, View};
 use netsplit_model::link::DEFAULT_SEED;
+use netsplit_scenario::internal::settings::Setting;
 use netsplit_scenario::internal::{ResolvedPage, input_text, is_lab};
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
 use super::{Design, EditCommand, OpenedLink};
 use crate::finding::clip::Clip;
-
-/// The top-level keys in which a control may write a default value, or another spelling of a value.
-const SETTING_KEYS: [&str; 7] =
-    ["nodes", "calls", "network", "requests", "workload", "global", "faults"];
 
 /// A page of an introduction.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -99,5 +96,5 @@ pub(super) fn is_respelling(document: &Document, original: &Document) -> bool {
     let mut entries = [new, old].into_iter().filter_map(|value| value.as_object()).flatten();
     is_lab(original)
         && document.scenario() == original.scenario()
-        && entries.all(|(key, _)| SETTING_KEYS.contains(&key.as_str()) || new[key] == old[key])
+        && entries.all(|(key, _)| Setting::affects_run(key) || new[key] == old[key])
 }

@@ -3,12 +3,9 @@
 use netsplit_analysis::experiment::seeds::Design;
 use netsplit_base::params::Kind;
 use netsplit_model::scenario::{Control, ControlState, Document, Widget};
+use netsplit_scenario::internal::settings::{Role, Setting};
 
 use crate::workers::optimization::Over;
-
-/// The node keys that count as policies. Thread counts and service times are excluded, because varying them would add capacity at no cost.
-const NODE_POLICIES: [&str; 6] =
-    ["autoscale", "limit", "liveness", "queue", "queueing", "readiness"];
 
 /// Returns a search axis for each policy control, in the design's order. The current value comes first, so that it wins ties on cost.
 pub(super) fn search_axes(
@@ -36,16 +33,16 @@ pub(super) fn search_axes(
     states.iter().filter_map(axis).collect()
 }
 
-/// True if a control always applies and sets only policies, never the load, the network or a fault.
+/// True if a control always applies and sets only policies, never the load, the network or a fault. More threads would be capacity at no cost.
 fn is_policy(control: &Control) -> bool {
     let options = control.options.iter().flat_map(|option| option.set.keys());
     let mut paths = control.path.iter().chain(&control.also).chain(options);
     control.when.is_empty()
-        && paths.all(|path| match path.split('.').collect::<Vec<_>>()[..] {
-            ["calls", ..] => !path.ends_with("_size"),
-            ["nodes", _, key, ..] => NODE_POLICIES.contains(&key),
-            _ => false,
-        })
+        && paths.all(|path| is_whole_call(path) || Setting::has_role(path, Role::Policy))
+}
+
+fn is_whole_call(path: &str) -> bool {
+    path.strip_prefix("calls.").is_some_and(|call| !call.contains('.'))
 }
 
 fn alternatives(state: &ControlState) -> Vec<String> {

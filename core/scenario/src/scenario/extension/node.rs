@@ -8,12 +8,14 @@ use netsplit_engine::plan::LifecycleSettings;
 
 use super::group::groups;
 use crate::scenario::pattern::NODES;
-use crate::scenario::pattern::Segment::{Any, At, When};
+use crate::scenario::pattern::Segment::{Any, At, Unless, When};
 use crate::stores::single::params::Durability;
 
 groups! {
     /// The keys of a node that the struct of its kind has no field for. The groups of other kinds have their defaults.
     pub struct NodeKeys in [NODES, Any] {
+        /// The keys of every node that receives calls.
+        owner: Ownership = [Unless("kind", &["client"])];
         /// The keys of leader-follower `replication`.
         followers: FollowerOptions = [When("kind", &["store", "database"]), At("replication"), When("mode", &["leader-follower"])];
         /// The keys of `replication` in every mode with replicas.
@@ -42,6 +44,15 @@ groups! {
         percentages: RolloutPercentages = [When("kind", &["service"]), At("rollout")], @percentages;
         /// The keys of `rollout`.
         rollout: ReplacementPolicy = [When("kind", &["service"]), At("rollout")];
+    }
+}
+
+declare! {
+    /// The operator of a node.
+    pub struct Ownership {
+        /// Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes
+        /// no result.
+        external: bool = false, @fixed;
     }
 }
 

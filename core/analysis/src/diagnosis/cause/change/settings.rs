@@ -6,7 +6,7 @@ use netsplit_scenario::editing::apply;
 use netsplit_scenario::internal::{
     PartSlider, differing_sliders, fault_values, remove_sliders, standard_path,
 };
-use netsplit_scenario::scenario::{Document, POSITIONS, controls};
+use netsplit_scenario::scenario::{Document, controls};
 use serde_json::Value;
 
 use crate::experiment::seeds::Estimate;
@@ -16,10 +16,6 @@ const MAX_SETTINGS: usize = 4;
 
 /// A setting matters if undoing it removes more than this ratio of an effect.
 const MIN_INFLUENCE_RATIO: f64 = 0.3;
-
-/// The top-level keys that cannot change a metric.
-const PRESENTATION_KEYS: [&str; 7] =
-    ["id", "title", "story", "controls", "objectives", "challenge", POSITIONS];
 
 /// The keys that select an object's variant. If the variant changes, the whole object counts as one difference.
 const VARIANT_KEYS: [&str; 4] = ["kind", "mode", "fault", "loop"];
@@ -108,10 +104,7 @@ fn collect_differences(
     changed: &mut Vec<(String, Value)>,
 ) {
     let keys: Vec<_> = path.iter().map(String::as_str).collect();
-    if old == new
-        || matches!(keys[..], [key] if PRESENTATION_KEYS.contains(&key))
-        || matches!(keys[..], ["nodes", _, "label"])
-    {
+    if old == new || !netsplit_scenario::internal::settings::Setting::affects_run(&keys.join(".")) {
         return;
     }
     let is_container =
