@@ -1,7 +1,7 @@
 //! The edits of a part's popover. Most are relative, so that two quick clicks count twice.
 
 use netsplit_base::params::{Field, Issues};
-use netsplit_scenario::internal::value_at;
+use netsplit_scenario::internal::{Instance, stops_only_instance, value_at};
 use serde::{Deserialize, Serialize};
 
 use super::DraftDesign;
@@ -63,7 +63,38 @@ impl DraftDesign {
                 self.clone().name_endpoint(part, *index, *call, name)?
             }
         };
-        design.validate_and_prune()
+        design.aim_faults_at_one_replica(self, part).validate_and_prune()
+    }
+
+    /// A fault that stopped the only instance of a node in `before` still stops one machine once the node has replicas.
+    fn aim_faults_at_one_replica(mut self, before: &Self, node: &str) -> Self {
+        let had_one = before.replicas(node).is_none_or(|(_, count)| count == 1);
+        if !had_one || self.replicas(node).is_none_or(|(_, count)| count < 2) {
+            return self;
+        }
+        let target = |instance: Instance| {
+            let mut design = self.clone();
+            let faults = design.value.get_mut("faults")?.as_array_mut()?;
+            for fault in faults.iter_mut().filter(|fault| stops_only_instance(fault, node)) {
+                fault["target"] = instance.target(node).into();
+            }
+            let document = design.document().ok()?;
+            let is_valid = design.value != self.value
+                && netsplit_analysis::experiment::plan(&document).is_ok();
+            is_valid.then_some((design, instance))
+        };
+        // The planner knows which replicas have a leader.
+        if let Some((design, instance)) =
+            target(Instance::Leader).or_else(|| target(Instance::Replica))
+        {
+            self = design;
+            self.report(format!(
+                "The fault now hits only {} of {}.",
+                instance.words(),
+                self.node_label(node)
+            ));
+        }
+        self
     }
 
     fn with_setting(&self, part: &str, key: &str, text: &str) -> Result<Self, Issues> {

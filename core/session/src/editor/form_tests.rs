@@ -116,3 +116,27 @@ fn a_service_gets_a_handler_for_each_endpoint_of_its_step() {
     let handlers = saga.get("nodes.orchestrator-a.handlers").unwrap();
     assert_eq!([&handlers["book-seat"], &handlers["cancel-book-seat"]], [&handlers["any"]; 2]);
 }
+
+#[test]
+fn a_fault_of_an_only_instance_hits_one_of_its_new_replicas() {
+    for (kind, key, target, words) in [
+        ("service", "replicas", "node/1", "one replica"),
+        ("store", "replication.replicas", "leader:node", "the leader"),
+    ] {
+        let faults = [("crash", "1s"), ("errors", "3s")]
+            .map(|(fault, at)| serde_json::json!({ "fault": fault, "target": "node", "at": at }));
+        let document = Document::from_value(serde_json::json!({
+            "v": 1, "faults": faults,
+            "nodes": { "users": { "kind": "client" }, "node": { "kind": kind, "label": "Stock" } },
+            "workload": { "users": { "loop": "open", "to": "node", "rate": "5/s" } },
+        }));
+        let adjustment = adjustment::Adjustment::Count(key.to_owned(), 1);
+        let edit = WorkspaceEdit::Adjust { part: "node".to_owned(), adjustment };
+        let outcome = edit_in_workspace(&document.unwrap(), &edit).unwrap();
+        let faults = &outcome.edited.document.value()["faults"];
+        assert_eq!([&faults[0]["target"], &faults[1]["target"]], [target, "node"]);
+        assert!(
+            outcome.side_effects.contains(&format!("The fault now hits only {words} of Stock."))
+        );
+    }
+}
