@@ -138,10 +138,8 @@ class Fixes extends Guidance {
 
   /** @param {{ slos: string[], parts: [string, string][], stoppedEarly: boolean }} answer */
   #answer({ slos, parts, stoppedEarly }) {
-    const noFix = stoppedEarly
-      ? "No fix was found before the search reached its limit. The command netsplit lint searches further."
-      : "No fix was found. None of the changes that Netsplit knows makes this pass without harming another check.";
-    const rows = [...parts, ["Fix", noFix]];
+    const limit = "The search reached its limit. The command netsplit lint searches further.";
+    const rows = stoppedEarly ? [...parts, ["Limit", limit]] : parts;
     return element(
       "section",
       { className: "diagnosis" },

@@ -112,7 +112,7 @@ fn every_fix_passes_when_applied_and_breaks_nothing(sample: Sample) {
         let document = curable_design(seed);
         let (answers, _) = diagnose(&document, &labs::run(&document, 1));
         let fixes =
-            answers.iter().filter_map(|answer| answer.slo.as_ref().zip(answer.fix.as_ref()));
+            answers.iter().filter_map(|answer| answer.slo.as_ref().zip(answer.remedy.fix()));
         fixes.map(|(slo, fix)| assert_fix_passes(&document, slo, &fix.set)).count()
     };
     let fix_count: usize = sample.campaign(1..=12).into_par_iter().map(count_fixes).sum();
@@ -155,15 +155,14 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         text.starts_with("Orders 2 fails 20 % of its calls throughout the run. Without that"),
         "{text}"
     );
-    let fix = answer.fix.expect("a retry hides the errors");
+    let fix = answer.remedy.fix().expect("a retry hides the errors");
     assert_eq!(fix.trigger_setting.as_deref(), Some("errors@api/2"));
-    let statement = &fix.statement;
+    let statement = fix.statement.to_string();
     assert!(
-        statement.contains("users \u{2192} Orders") && !statement.contains("api"),
+        statement.contains("calls from users to Orders") && !statement.contains("api"),
         "{statement}"
     );
-    assert!(statement.contains("It raises p99 latency from"), "{statement}");
-    assert!(statement.ends_with("ms on average."), "{statement}");
+    assert!(statement.ends_with("% more calls from users to Orders."), "{statement}");
     // The fix also survives three times the error rate.
     let mut settings: Vec<_> =
         fix.set.iter().filter_map(|setting| setting.split_once('=')).collect();
@@ -187,13 +186,9 @@ fn a_step_without_a_compensation_gets_one() {
         "slos": ["all-or-compensated"],
     }));
     change(&mut document, &[("errors@ship".to_owned(), "6%".to_owned())]).expect("the part exists");
-    let fix =
-        diagnose(&document, &labs::run(&document, 1)).0.remove(0).fix.expect("an undo cures it");
-    assert!(
-        fix.statement.starts_with("Add a compensation to the step at Inventory."),
-        "{}",
-        fix.statement
-    );
+    let answer = diagnose(&document, &labs::run(&document, 1)).0.remove(0);
+    let statement = answer.remedy.fix().expect("an undo cures it").statement.to_string();
+    assert!(statement.starts_with("Add a compensation to the step at Inventory."), "{statement}");
 }
 
 #[test]

@@ -86,7 +86,7 @@ fn set_flags(fix: &Fix) -> String {
 fn answer_lines(answer: &Answer) -> Vec<String> {
     let parts = answer.parts().into_iter().map(|(label, text)| format!("{label}: {text}"));
     let stop_note = answer.stopped_early.then(|| STOPPED_EARLY.to_owned());
-    parts.chain(answer.fix.as_ref().map(set_flags)).chain(stop_note).collect()
+    parts.chain(answer.remedy.change().map(set_flags)).chain(stop_note).collect()
 }
 
 /// The run as a one-page Markdown report.

@@ -173,7 +173,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
         }
     }
     let mut printed_warnings = Vec::new();
-    let mut is_fix_printed = false;
+    let mut printed_changes = Vec::new();
     for (answer, members) in groups {
         for slo in members {
             write_slo(out, &report.summary, slo);
@@ -185,12 +185,11 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
             }
         }
         if let Some(mut answer) = answer.cloned() {
-            if let Some(fix) = &mut answer.fix
-                && std::mem::replace(&mut is_fix_printed, true)
-            {
-                fix.text = format!("The same change. {}", fix.result);
-                fix.cost = None;
-                fix.set.clear();
+            if let Some(set) = answer.remedy.change().map(|change| change.set.clone()) {
+                if printed_changes.last() == Some(&set) {
+                    answer.remedy.shorten();
+                }
+                printed_changes.push(set);
             }
             write_answer(out, &answer);
         }
@@ -220,7 +219,7 @@ fn write_answer(out: &mut Terminal, answer: &Answer) {
         };
         out.paragraph(INDENT, Tone::Strong, &label, &text.unbreakable());
     }
-    if let Some(fix) = answer.fix.as_ref().filter(|fix| !fix.set.is_empty()) {
+    if let Some(fix) = answer.remedy.change().filter(|fix| !fix.set.is_empty()) {
         out.unwrapped_line(&format!("{INDENT}{:9}{}", "", super::set_flags(fix)));
     }
     if answer.stopped_early {

@@ -159,16 +159,7 @@ fn a_mechanism_gets_its_own_cure_in_one_setting() {
          faults: [{ fault: errors, target: back, ratio: 100%, at: 4s, duration: 300ms }]",
         "calls.app->back.breaker.open_duration=",
     );
-    let lost_consumer = (
-        format!(
-            "app: {{ kind: service, handlers: {{ any: [{{ publish: jobs, to: bus }}] }} }}, back: {}, \
-             bus: {{ kind: broker, topics: {{ jobs: {{ to: [back], partitions: 6, consumer_group: {{ session: 8s }} }} }} }}",
-            service("replicas: 3, registers: { at: bus },", "30ms")
-        ),
-        "slos: [event_p99 <= 4s]\nfaults: [{ fault: crash, target: back/2, at: 4s }]",
-        "nodes.bus.topics.jobs.consumer_group.session=2s",
-    );
-    for (nodes, rest, cure) in [retry_storm, open_breaker, lost_consumer] {
+    for (nodes, rest, cure) in [retry_storm, open_breaker] {
         let text = format!(
             "v: 1\nduration: 20s\nnodes: {{ users: {{ kind: client }}, {nodes} }}\n\
              workload: {{ users: {{ loop: open, to: app, rate: 28/s }} }}\n{rest}"

@@ -178,9 +178,9 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     assert!(output.stdout.contains("), but does not pass 1 check."), "{}", output.stdout);
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
-        "app/2 crashes",
-        "Cause: App 2 is down.",
-        "Fix: Retry lb->app",
+        "Trigger: App 2 is down",
+        "Calls from Load balancer to App are not retried.",
+        "Fix: Retry calls from Load balancer to App",
         "passes on 2 of 2 seeds instead of 0",
     ] {
         assert!(output.stdout.contains(part), "{part}: {}", output.stdout);

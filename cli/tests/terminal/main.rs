@@ -38,6 +38,7 @@ mod progress;
 mod refusals;
 mod released_flags;
 mod render;
+mod restraint;
 mod run;
 mod search;
 mod seeds;

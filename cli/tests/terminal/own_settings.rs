@@ -27,25 +27,25 @@ fn the_cause_names_the_setting_that_the_fix_changes() {
         (
             HANGS,
             "timeout: 2s, deadline: 2s, retry: { attempts: 3 }",
-            "may use the whole `deadline`, 2s, which leaves no time for a retry",
+            "The deadline of calls from app to dep leaves no time for a retry",
             &["timeout=500ms"][..],
         ),
         (
             HANGS,
             "timeout: 500ms, retry: { attempts: 3, on: [error] }",
-            "The `retry.on` of app->dep omits \"timeout\".",
+            "The retry policy on calls from app to dep omits \u{201c}timeout\u{201d}.",
             &[r#"retry.on=["error","timeout"]"#],
         ),
         (
             FLAKY,
             "breaker: { rate: { failures: 2% }, open_duration: 5s }",
-            "The `breaker.rate.failures` of app->dep is too low: 2%.",
+            "The breaker's failure-rate threshold on calls from app to dep is too low: 2 %.",
             &["breaker.rate.failures=50%"],
         ),
         (
             FAST,
             "limit: { by: fixed-window, limit: 1, window: 10ms }",
-            "The `limit.window` of app->dep is too short: 10ms.",
+            "The rate limiter's window on calls from app to dep is too short: 10 ms.",
             &["limit.window=1s", "limit.limit=100"],
         ),
         (scarce, "timeout: 1s, backups: 3", "is too high: 3.", &["backups=1"]),
@@ -69,7 +69,7 @@ fn a_removal_shows_the_cause_but_the_mean_rate_is_no_suspect() {
     let answer = answer(FAST, "limit: { by: token-bucket, rate: 2/s, burst: 2 }", "");
     let cause = answer["cause"].as_str().unwrap_or_default();
     assert!(
-        cause.starts_with("Without the `limit` of app->dep, availability is 100 %."),
+        cause.contains("Without the rate limit on calls from app to dep, availability is 100 %."),
         "{cause}"
     );
     assert_eq!(answer["fix"], Value::Null);
@@ -80,6 +80,6 @@ fn a_permit_that_is_held_in_backoff_is_released() {
     let errors = "handlers: { any: [{ work: 2ms }, { fail: { '500': 10% } }] }";
     let call = "bulkhead: { permits: 2, counts: calls }, retry: { attempts: 3, backoff: exponential, base: 1s }";
     let answer = answer(errors, call, "");
-    assert!(answer["cause"].to_string().contains("`bulkhead."), "{answer}");
+    assert!(answer["cause"].to_string().contains("keep their bulkhead permits"), "{answer}");
     assert!(answer["fix"]["set"][0].to_string().contains("bulkhead"), "{answer}");
 }

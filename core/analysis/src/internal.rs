@@ -10,7 +10,7 @@ pub use crate::diagnosis::cause::change::{
     Profiler, Scope, first_that_fits, fits_statement,
 };
 pub use crate::diagnosis::fix::mechanisms::mechanism_settings;
-pub use crate::diagnosis::fix::words::Fix;
+pub use crate::diagnosis::fix::words::{Fix, Remedy};
 pub use crate::diagnosis::review::{Impact, MeasuredHarm, Review, ReviewJob};
 pub use crate::diagnosis::sliced::{DiagnosisJob, RunDiagnosis};
 pub use crate::diagnosis::trigger::Triggers;

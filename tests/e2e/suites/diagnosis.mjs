@@ -60,7 +60,7 @@ const repairs = (query) => async (world) => {
   const control = await firstControl(page);
 
   await button(page, "Find a fix").click();
-  await page.getByText(`${fix.text.split(". ")[0].replaceAll("->", " → ")}.`).first().waitFor();
+  await page.getByText(`${fix.text.split(". ")[0]}.`).first().waitFor();
   await page.locator(".c-design").nth(1).waitFor();
   await page.locator('.c-controls [data-control="faults.outage.duration"]').waitFor();
   assert.deepEqual(await violations(page), []);
@@ -100,7 +100,7 @@ export const tests = {
   "a design without a fix says so, and one without an SLO gets only a cause": async (world) => {
     const page = await world.open(fragment({ ...OUTAGE, faults: [], slos: ["p50 <= 1ms"] }));
     await button(page, "Find a fix").click();
-    await dialog(page).getByText(/^No fix was found/).waitFor();
+    await dialog(page).getByText(/^Nothing that was tried meets the SLO/).waitFor();
     assert.equal(await button(page, "Apply the fix").count(), 0);
     const unchecked = await world.open(fragment({ ...OUTAGE, slos: [] }));
     await shows(sentence(unchecked), /^Cause:/);

@@ -137,7 +137,7 @@ export const tests = {
     await user.open(page.locator("[data-process]", { hasText: "App 2" }));
     await user.slide("error rate", "3%");
     await button(page, "Find a fix").click();
-    await shows(page.locator(".c-trade-off .because"), /Load balancer → App.*(cost|raises)/);
+    await shows(page.locator(".c-trade-off .because"), /calls from Load balancer to App.*(more calls|rises|clearly worse)/);
     await page.locator(".c-design + .c-design .is-changed").first().waitFor({ state: "attached" });
     await page.getByRole("slider", { name: "App 2 error rate" }).press("PageUp");
     await button(page, "Apply the fix").click();

@@ -66,7 +66,7 @@ fn a_fault_that_does_not_matter_is_not_blamed() {
         { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
     ] })));
     let trigger = failure.trigger.expect("a trigger");
-    assert!(trigger.contains("search/1 crashes") && !trigger.contains("api/1"), "{trigger}");
+    assert!(trigger.contains("search/1 is down") && !trigger.contains("api/1"), "{trigger}");
 }
 
 #[test]

@@ -94,11 +94,13 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
         let findings = report.findings.iter().filter(|finding| finding.target == "db");
         let fixes = findings.filter_map(|finding| finding.fix(simulator));
         let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
-        assert!(changes.iter().any(|(path, _)| path.contains(".reconnect")), "{changes:?}");
+        assert!(changes.iter().any(|(path, _)| path.contains(".retry")), "{changes:?}");
         for (path, _) in &changes {
             assert!(!path.contains("fallback") && !path.contains("hedge"), "{path}");
             if let Some(retry) = path.strip_suffix(".attempts") {
-                assert!(changes.contains(&(format!("{retry}.idempotent_only"), json!(true))));
+                let has = |key: &str, value| changes.contains(&(format!("{retry}.{key}"), value));
+                let is_unsent = has("on", json!(["refused"])) && has("after_reset", json!(false));
+                assert!(is_unsent || has("idempotent_only", json!(true)), "{changes:?}");
             }
         }
     });

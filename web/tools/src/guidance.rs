@@ -8,8 +8,9 @@ use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
     self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
 };
-use netsplit_core::internal::analysis::{Answer, Diagnosis};
+use netsplit_core::internal::analysis::{Answer, Diagnosis, Remedy};
 use netsplit_core::internal::scenario::ScenarioText;
+use netsplit_core::internal::scenario::sentence::{Mention, Sentence, TextSpan};
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -67,27 +68,49 @@ pub fn diagnose(
 }
 
 /// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
-/// `fix` lists its name, a statement, the path of the trigger's setting, and then its changes.
+/// `fix` is the fix, or else the change that helps most. It lists its name, a statement, the path of the trigger's setting, and then its changes.
 ///
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(js_name = findFixes, skip_typescript)]
 pub fn find_fixes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
     let on_run = || drop(on_run.call0(&JsValue::NULL));
-    to_json_result(Document::parse(scenario).and_then(|document| {
-let mut remaining = answers(&document, seed, None, &on_run)?;
-if let Some(fix) = remaining.iter().find_map(|answer| answer.fix.as_ref()) {
-let slider = fix.trigger_setting.as_deref().unwrap_or_default();
-let texts = [&fix.name, &fix.statement, slider].into_iter().chain(fix.set.iter().map(String::as_str));
-return Ok(json!({ "fix": texts.collect::<Value>(), "unfixed": [] }));
+    let offer = |document: Document| {
+        let mut remaining = answers(&document, seed, None, &on_run)?;
+        let remedies = || remaining.iter().map(|answer| &answer.remedy);
+        if let Some(fix) =
+            remedies().find_map(Remedy::fix).or_else(|| remedies().find_map(Remedy::mitigation))
+        {
+            let slider = fix.trigger_setting.clone().unwrap_or_default();
+            let texts =
+                [&[fix.name.clone(), page_text(&fix.statement), slider], &fix.set[..]].concat();
+            return Ok(json!({ "fix": texts, "unfixed": [] }));
+        }
+        let mut groups = Vec::new();
+        while let Some(answer) = remaining.first().cloned() {
+            let covered = remaining.extract_if(.., |other| answer.covers(other));
+            let slos: Vec<_> = covered.map(|other| other.slo).collect();
+            let parts: Vec<_> =
+                answer.parts().iter().map(|(label, text)| (*label, page_text(text))).collect();
+            groups.push(
+                json!({ "slos": slos, "parts": parts, "stoppedEarly": answer.stopped_early }),
+            );
+        }
+        Ok(json!({ "fix": null, "unfixed": groups }))
+    };
+    to_json_result(Document::parse(scenario).and_then(offer))
 }
-let mut groups = Vec::new();
-while let Some(answer) = remaining.first().cloned() {
-let slos: Vec<_> = remaining.extract_if(.., |other| answer.covers(other)).map(|other| other.slo).collect();
-groups.push(json!({ "slos": slos, "parts": answer.parts(), "stoppedEarly": answer.stopped_early }));
-}
-Ok(json!({ "fix": null, "unfixed": groups }))
-}))
+
+/// A sentence as text that a link can carry. A name that may run from right to left is isolated, so that it cannot reorder its neighbours.
+fn page_text(sentence: &Sentence) -> String {
+    let text = |span: TextSpan| match span.mention {
+        Some(mention) if mention.is_name() && !span.text.is_ascii() => {
+            format!("\u{2068}{}\u{2069}", span.text)
+        }
+        Some(Mention::Quantity) => span.text.replace(' ', "\u{a0}"),
+        _ => span.text,
+    };
+    sentence.spans().into_iter().map(text).collect()
 }
 
 /// A scenario's failed checks with their causes and fixes, and its advice without measurements.

@@ -17,7 +17,7 @@ use serde::ser::{Serialize, SerializeStruct, Serializer};
 
 use super::check::Check;
 use super::fix::mechanisms::mechanism_settings;
-use super::fix::words::Fix;
+use super::fix::words::Remedy;
 use super::goal::Goal;
 use super::reruns::{Budget, Reruns};
 use super::review::Review;
@@ -60,8 +60,8 @@ pub struct Answer {
     pub cause: Option<CauseChain>,
     /// The text of the cause: the settings that the reruns have shown to be at fault, and then that mechanism.
     pub cause_text: Option<Sentence>,
-    /// A change to the design that makes the SLO pass.
-    pub fix: Option<Fix>,
+    /// A change to the design that makes the SLO pass, or else helps most.
+    pub remedy: Remedy,
     /// True if a budget ended the search while a part of the answer was unknown.
     pub stopped_early: bool,
 }
@@ -168,10 +168,11 @@ impl Diagnosis {
         let mut has_new_cause = false;
         for (index, (answer, explanation)) in self.answers.iter_mut().zip(explanations).enumerate()
         {
-            answer.fix =
-                Fix::of(&search, (index, &goal.targets[index].check), document, &simulator);
-            answer.stopped_early |=
-                explanation.triggers.is_none() || answer.fix.is_none() && reruns.is_exhausted();
+            let causes = explanation.cause.as_ref().map_or(&[][..], |chain| &chain.causes);
+            let target = (index, &goal.targets[index].check);
+            answer.remedy = Remedy::of(&search, target, causes, document, &simulator);
+            answer.stopped_early |= explanation.triggers.is_none()
+                || answer.remedy.fix().is_none() && reruns.is_exhausted();
             answer.triggers = explanation.triggers.unwrap_or_default();
             cleared
                 .0
@@ -208,11 +209,12 @@ impl Answer {
 
     /// The label and the text of each known part, in the order in which every format prints them.
     pub fn parts(&self) -> Vec<(&'static str, Sentence)> {
+        let cost = self.remedy.change().and_then(|change| change.cost.as_ref());
         let parts = [
             ("Trigger", self.triggers.text.clone()),
             ("Cause", self.cause_text.clone()),
-            ("Fix", self.fix.as_ref().map(|fix| fix.text.clone().into())),
-            ("Cost", self.fix.as_ref().and_then(|fix| fix.cost.clone()).map(Sentence::from)),
+            ("Fix", self.remedy.text().cloned()),
+            ("Cost", cost.cloned()),
         ];
         parts.into_iter().filter_map(|(label, text)| Some((label, text?))).collect()
     }
@@ -226,21 +228,25 @@ impl Answer {
                 .map(|root| (root.place, root.mechanism.delay().ok_or(root.mechanism)))
         };
         let [settings, other_settings] =
-            [self, other].map(|answer| answer.fix.as_ref().map(|fix| &fix.set));
+            [self, other].map(|answer| answer.remedy.change().map(|change| &change.set));
         self.triggers.paths == other.triggers.paths
             && root(self) == root(other)
             && settings == other_settings
+            && self.remedy.fix().is_some() == other.remedy.fix().is_some()
     }
 }
 
 impl Serialize for Answer {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut fields = serializer.serialize_struct("Answer", 6)?;
+        let mut fields = serializer.serialize_struct("Answer", 8)?;
         fields.serialize_field("slo", &self.slo)?;
         fields.serialize_field("triggers", &self.triggers.paths)?;
         fields.serialize_field("trigger", &self.triggers.text.as_ref().map(Sentence::to_string))?;
         fields.serialize_field("cause", &self.cause_text.as_ref().map(Sentence::to_string))?;
-        fields.serialize_field("fix", &self.fix)?;
+        let no_fix = self.remedy.text().filter(|_| self.remedy.fix().is_none());
+        fields.serialize_field("fix", &self.remedy.fix())?;
+        fields.serialize_field("no_fix", &no_fix.map(ToString::to_string))?;
+        fields.serialize_field("mitigation", &self.remedy.mitigation())?;
         fields.serialize_field("stopped_early", &self.stopped_early)?;
         fields.end()
     }

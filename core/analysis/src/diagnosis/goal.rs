@@ -16,8 +16,6 @@ pub(crate) struct Goal<'a> {
     pub(crate) triggers: Option<Vec<String>>,
     /// The resource of which a fix has to add more.
     pub(crate) bottleneck: Option<Resource>,
-    /// The index of a fault that names a node, but means one instance of it.
-    pub(crate) instance_fault: Option<usize>,
 }
 
 /// One failure.

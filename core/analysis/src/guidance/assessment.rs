@@ -121,7 +121,8 @@ pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Asse
 
 /// Rates the fix in `advice` by simulating the scenario with and without it.
 ///
-/// If the fix is not safe ([`Rating::is_safe`]) but a milder alternative is, returns the assessment of that alternative.
+/// If the fix is not safe ([`Rating::is_safe`]) but a milder alternative is, returns the assessment of that alternative. It advises against a
+/// fix only if all its usual forms are harmful.
 pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -> Assessment {
     if simulator.seeds() == 0 {
         return Assessment::unmeasured(advice);
@@ -139,8 +140,16 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     if default_fix.rating.is_safe() {
         return default_fix;
     }
-    let mut alternatives = advice.milder_alternatives().map(|advice| assess_fix(&advice));
-    alternatives.find(|assessment| assessment.rating.is_safe()).unwrap_or(default_fix)
+    let mut best = default_fix;
+    for alternative in advice.milder_alternatives().map(|advice| assess_fix(&advice)) {
+        if alternative.rating.is_safe() {
+            return alternative;
+        }
+        if best.rating == Rating::Harmful && alternative.rating != Rating::Harmful {
+            best = alternative;
+        }
+    }
+    best
 }
 
 fn measure_fix(

@@ -93,8 +93,6 @@ pub(crate) struct MeasuredEffect {
     pub(crate) severity: RegressionSeverity,
     /// The regressions that count as harm.
     pub(super) harmful_regressions: Vec<String>,
-    /// A sentence on each clear regression of a main metric, whether or not it counts as harm.
-    pub(crate) costs: Vec<String>,
     /// Reasons why harm cannot be ruled out.
     pub(super) inconclusive_reasons: Vec<String>,
     /// Weighted improvements minus weighted regressions.
@@ -185,7 +183,6 @@ impl MeasuredEffect {
         }
         effect.improvements.truncate(limits[0]);
         effect.all_regressions.truncate(limits[1]);
-        effect.costs.truncate(MAX_LISTED_METRICS);
         effect
     }
 
@@ -267,8 +264,6 @@ impl MeasuredEffect {
         } else if shift.gain < 0.0 && shift.exceeds_tolerance() {
             if shift.is_significant {
                 self.benefit_score += shift.weighted_gain();
-                self.costs
-                    .extend((shift.class != MetricClass::Detail).then(|| shift.sentence(name)));
                 self.add_regression(text, harm);
             } else if harm != RegressionSeverity::None {
                 self.inconclusive_reasons.push(format!("{text}, which may be random variation"));
@@ -376,12 +371,6 @@ impl MetricChange {
             MetricClass::Service | MetricClass::Anomaly | MetricClass::Latency => relative_gain,
             MetricClass::Resource | MetricClass::Detail => relative_gain / 4.0,
         }
-    }
-
-    fn sentence(&self, name: &str) -> String {
-        let [before, after] = self.bounds.print(self.unit, [self.before, self.after]);
-        let verb = if self.after > self.before { "raises" } else { "lowers" };
-        format!("It {verb} {name} from {before} to {after}.")
     }
 
     fn describe(&self, name: &str) -> String {

@@ -191,18 +191,13 @@ fn race_statement(race: &Race<'_>, task: Option<Statement>) -> Statement {
         return plain("A design has no result, so there is nothing to compare.");
     }
     let names: Vec<_> = race.sides.iter().map(|(name, _)| *name).collect();
-    let fix = race.fix.zip(race.sides.first().and_then(|(_, summary)| *summary));
-    task.or(fix.map(|(text, summary)| Statement::fix(text, &summary.topology))).unwrap_or_else(
-        || match race.differences {
-            [] => plain("Both sides are the same."),
-            [only] if only.name == "seed" => {
-                plain("Only the random seed differs, so any difference is chance.")
-            }
-            _ => race
-                .trade_off
-                .map_or(Statement::Pending, |found| Statement::trade_off(found, &names)),
-        },
-    )
+    task.or(race.fix.map(plain)).unwrap_or_else(|| match race.differences {
+        [] => plain("Both sides are the same."),
+        [only] if only.name == "seed" => {
+            plain("Only the random seed differs, so any difference is chance.")
+        }
+        _ => race.trade_off.map_or(Statement::Pending, |found| Statement::trade_off(found, &names)),
+    })
 }
 
 /// The statement of a single run that has no written text.

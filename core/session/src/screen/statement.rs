@@ -1,7 +1,6 @@
 //! The one text above the figure.
 
 use netsplit_base::time::Span;
-use netsplit_base::topology::Topology;
 use netsplit_scenario::internal::sentence::{Mention, Sentence, TextSpan};
 use netsplit_scenario::scenario::Widget;
 
@@ -125,17 +124,6 @@ impl Statement {
         Self::Task(around(&format!("Your turn: {verb} "), &name, &format!(" {rest}.")))
     }
 
-    /// The text of a fix, in which the call or else the node that it mentions is a name.
-    pub(super) fn fix(text: &str, topology: &Topology) -> Self {
-        let label = |node: u32| topology.nodes[node as usize].label.clone();
-        let calls = topology
-            .routes
-            .iter()
-            .map(|call| format!("{} \u{2192} {}", label(call.from), label(call.to)));
-        let nodes = topology.nodes.iter().map(|node| node.label.clone());
-        Self::Race(with_name(text, &calls.chain(nodes).collect::<Vec<_>>()))
-    }
-
     pub(super) fn trade_off(trade_off: &TradeOff, names: &[&str]) -> Self {
         let mut words = Vec::new();
         for (side, text) in &trade_off.sentences {
@@ -162,15 +150,4 @@ fn short_name<'a>(name: &'a str, names: &[&str]) -> &'a str {
     let prefix = name.split_once(": ").map_or(name, |(prefix, _)| prefix);
     let is_unique = names.iter().filter(|other| other.starts_with(prefix)).count() == 1;
     if is_unique && !prefix.contains(char::is_lowercase) { prefix } else { name }
-}
-
-/// A text in which the first of `labels` that it mentions is a name.
-fn with_name(text: &str, labels: &[String]) -> Vec<Words> {
-    let mention = labels.iter().find_map(|label| {
-        let (before, after) = text.split_once(label.as_str())?;
-        let is_word =
-            !before.ends_with(char::is_alphanumeric) && !after.starts_with(char::is_alphanumeric);
-        is_word.then(|| around(before, label, after))
-    });
-    mention.unwrap_or_else(|| vec![Words::Plain(text.to_owned())])
 }

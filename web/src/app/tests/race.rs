@@ -100,6 +100,38 @@ fn a_fix_changes_the_design_only_when_it_is_applied() {
 }
 
 #[test]
+fn a_change_that_only_helps_is_no_fix() {
+    let offer = |settings: &str| {
+        let state = visit("?lab=start").after(Action::Race(RaceCommand::Fix(FoundFix {
+            changes: vec![format!("calls.lb->app.{settings}")],
+            name: "Change".to_owned(),
+            statement: "It helps.".to_owned(),
+            trigger: String::new(),
+        })));
+        state.race.is_fix()
+    };
+    assert!(offer("retry.attempts=2") && !offer("timeout=900ms"));
+}
+
+#[test]
+fn a_fix_may_aim_the_fault_at_another_machine() {
+    let state = visit("?lab=start").after(Action::Race(RaceCommand::Fix(FoundFix {
+        changes: ["nodes.app.replicas=4", "faults.0.target=app/4"].map(str::to_owned).into(),
+        name: "Redundancy".to_owned(),
+        statement: "It holds.".to_owned(),
+        trigger: "rate".to_owned(),
+    })));
+    let target = |design: &netsplit_session::session::Design| {
+        document_of(design).value()["faults"][0]["target"].clone()
+    };
+    let state = state.after(set_control("rate", "300/s", false));
+    let sides = [0, 1].map(|side| target(&state.race.variants()[side].wanted.clone().unwrap().0));
+    assert_eq!(sides, ["app/2", "app/4"]);
+    let apply = RaceCommand::Keep(state.race.fix_side().unwrap());
+    assert_eq!(target(state.after(Action::Race(apply)).design()), "app/4");
+}
+
+#[test]
 fn the_previous_run_may_differ_in_a_condition_or_the_seed() {
     let previous = || Action::Race(RaceCommand::PreviousRun);
     let rate = |text| set_control("rate", text, false);

@@ -61,7 +61,7 @@ pub(super) fn apply_fix(state: &StateHandle) -> Html {
     html! {
         if let Some(side) = state.race.fix_side() {
             <button type="button" class="quiet" onclick={send(state, RaceCommand::Toggle)}>{ "Discard" }</button>
-            <button type="button" class="primary" onclick={send(state, RaceCommand::Keep(side))}>{ "Apply the fix" }</button>
+            <button type="button" class="primary" onclick={send(state, RaceCommand::Keep(side))}>{ if state.race.is_fix() { "Apply the fix" } else { "Apply the change" } }</button>
         }
     }
 }

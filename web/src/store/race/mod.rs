@@ -4,6 +4,7 @@ mod commands;
 mod curves;
 mod setup;
 
+use netsplit_base::summary::CheckOutcome;
 use netsplit_replay::internal::drawing::TimeMap;
 use netsplit_session::internal::{
     self, Choice, Curve, Difference, Differences, Lineup, LineupRequest, Pair, RaceKind, TradeOff,
@@ -331,6 +332,17 @@ impl Race {
     /// True while the reader edits their own design beside a fix.
     pub(crate) fn fix_follows_edits(&self) -> bool {
         self.fix_side().is_some() && self.setup.edited == self.setup.home
+    }
+
+    /// False if the offered change only helps: its side passes no SLO that the reader's design fails.
+    pub(crate) fn is_fix(&self) -> bool {
+        let slos = |side: usize| Some(&self.variants.get(side)?.run()?.summary.objectives);
+        slos(0).zip(slos(1)).is_none_or(|(own, changed)| {
+            let mut outcomes =
+                own.iter().zip(changed).map(|(own, changed)| [own.holds, changed.holds]);
+            own.iter().all(|slo| slo.holds != CheckOutcome::No)
+                || outcomes.any(|pair| pair == [CheckOutcome::No, CheckOutcome::Yes])
+        })
     }
 
     /// The sides and their results, without the trade-off.

@@ -1,5 +1,7 @@
 //! A combination of changes, in which each setting has one value.
 
+use netsplit_scenario::internal::Instance;
+use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
@@ -7,7 +9,26 @@ use super::cures::{Class, Cure};
 use super::retune::Retuning;
 use crate::distinct::distinct;
 use crate::guidance::advisor::paths::addressable;
-use crate::guidance::advisor::{Advice, Change, with_settings};
+use crate::guidance::advisor::{Advice, with_settings};
+
+/// Two changes share one sentence if it stays shorter than this many characters.
+const MAX_JOINED_LENGTH: usize = 120;
+
+/// Settings that belong together, and their words.
+#[derive(Clone, PartialEq, Debug)]
+pub(super) struct Change {
+    /// An imperative clause.
+    description: Sentence,
+    pub(super) settings: Vec<(String, Value)>,
+    /// The machine at which the settings aim a fault that stopped a node's only instance.
+    pub(super) faulty_instance: Option<Instance>,
+}
+
+impl Change {
+    pub(super) fn new(description: Sentence, settings: Vec<(String, Value)>) -> Self {
+        Self { description, settings, faulty_instance: None }
+    }
+}
 
 /// A cure or a new value, applied to one node or call.
 #[derive(Clone, PartialEq, Debug)]
@@ -71,6 +92,16 @@ impl Step {
     fn deduplicates(&self) -> bool {
         self.sets_key("idempotency") || self.sets_key("idempotent")
     }
+
+    /// The nodes that the step changes. The calls to a node count as part of it, and idempotency is free.
+    fn nodes(&self) -> impl Iterator<Item = &str> {
+        let is_free = self.deduplicates() || self.applies(Cure::IdempotencyKeys);
+        self.paths().filter(move |_| !is_free).filter_map(|path| {
+            let mut keys = path.split('.');
+            keys.next().filter(|section| *section != "faults")?;
+            keys.next()?.rsplit("->").next()
+        })
+    }
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -90,11 +121,26 @@ impl Candidate {
 
     /// True if both assign the same values, whatever their words.
     pub(super) fn equals(&self, other: &Self) -> bool {
-        self.steps.iter().flat_map(Step::settings).eq(other.steps.iter().flat_map(Step::settings))
+        self.assignments().eq(other.assignments())
     }
 
     pub(super) fn paths(&self) -> impl Iterator<Item = &str> {
         self.steps.iter().flat_map(Step::paths)
+    }
+
+    pub(super) fn assignments(&self) -> impl Iterator<Item = &(String, Value)> {
+        self.steps.iter().flat_map(Step::settings)
+    }
+
+    /// The nodes that the steps change, in their order.
+    pub(super) fn nodes(&self) -> Vec<&str> {
+        distinct(self.steps.iter().flat_map(Step::nodes))
+    }
+
+    /// The steps that leave a node as it is.
+    pub(super) fn sparing(&self, node: &str) -> Self {
+        let steps = self.steps.iter().filter(|step| step.nodes().all(|other| other != node));
+        Self { steps: steps.cloned().collect() }
     }
 
     /// The last resort among the steps.
@@ -112,7 +158,8 @@ impl Candidate {
     /// True if a step may fail calls that would have succeeded.
     pub(super) fn may_refuse(&self) -> bool {
         use Cure::{
-            AttemptTimeout, Breaker, Bulkhead, CallerQuota, Fallback, SmallerBurst, StepTimeout,
+            AttemptTimeout, Breaker, Bulkhead, CallerQuota, Fallback, FastFailover, OwnFallback,
+            Redundancy, SmallerBurst, StepTimeout,
         };
         self.steps.iter().any(|step| match &step.remedy {
             Remedy::Cure(cure) => [
@@ -121,6 +168,9 @@ impl Candidate {
                 Bulkhead,
                 CallerQuota,
                 Fallback,
+                FastFailover,
+                OwnFallback,
+                Redundancy,
                 SmallerBurst,
                 StepTimeout,
             ]
@@ -137,7 +187,14 @@ impl Candidate {
         };
         let mut combined = self.clone();
         combined.steps.retain(|step| !step.paths().all(is_overwritten));
-        let is_consistent = !combined.paths().any(is_overwritten);
+        let is_written_within = |(path, object): &(String, Value)| {
+            let mut keys = addition
+                .paths()
+                .filter_map(|new| new.strip_prefix(path.as_str())?.strip_prefix('.'));
+            keys.any(|key| object.get(key).is_some())
+        };
+        let is_consistent =
+            !combined.paths().any(is_overwritten) && !combined.assignments().any(is_written_within);
         combined.steps.extend_from_slice(&addition.steps);
         is_consistent.then_some(combined)
     }
@@ -168,24 +225,45 @@ impl Candidate {
         with_settings(document, &self.settings(document)).ok()
     }
 
-    /// The changes as sentences, without the last full stop.
-    pub(super) fn description(&self) -> String {
-        let mut groups: Vec<Vec<Vec<&str>>> = Vec::new();
-        for step in &self.steps {
-            let words: Vec<_> = step.change.description.split(' ').collect();
-            let is_name = |word: &str| {
-                step.paths().any(|path| {
-                    path.split('.').skip(1).step_by(2).any(|key| key == word.trim_end_matches(':'))
-                })
-            };
-            if !groups.iter_mut().any(|group| join_sentence(group, &words, &is_name)) {
-                groups.push(words.into_iter().map(|word| vec![word]).collect());
+    /// The changes as imperative sentences. Those that differ only in one name become one.
+    pub(super) fn description(&self) -> Sentence {
+        let mut groups: Vec<Vec<Vec<Piece>>> = Vec::new();
+        for pieces in self.steps.iter().map(|step| step.change.description.pieces()) {
+            if !groups.iter_mut().any(|group| join_clause(group, pieces)) {
+                groups.push(pieces.iter().map(|piece| vec![piece.clone()]).collect());
             }
         }
-        let sentences = groups
-            .iter()
-            .map(|group| group.iter().map(|names| list(names)).collect::<Vec<_>>().join(" "));
-        sentences.collect::<Vec<_>>().join(". ")
+        let list = |variants: &Vec<Piece>| {
+            Sentence::list(
+                &variants.iter().map(|piece| sentence![piece]).collect::<Vec<_>>(),
+                "and",
+            )
+        };
+        let clauses: Vec<Sentence> =
+            groups.iter().map(|group| group.iter().map(list).collect()).collect();
+        let join = |pair: &[Sentence]| {
+            let joined = Sentence::list(pair, ", and");
+            if joined.nominal_length() < MAX_JOINED_LENGTH {
+                joined.stop()
+            } else {
+                pair.iter().cloned().map(Sentence::stop).collect()
+            }
+        };
+        clauses.chunks(2).map(join).collect()
+    }
+
+    /// True if a step aims a fault at one of the machines that it adds.
+    pub(super) fn moves_fault(&self) -> bool {
+        self.steps.iter().any(|step| step.change.faulty_instance.is_some())
+    }
+
+    /// Says where a fault now hits, if the steps aim it at one machine.
+    pub(super) fn fault_note(&self) -> Sentence {
+        let instances = distinct(self.steps.iter().filter_map(|step| step.change.faulty_instance));
+        let instance =
+            if let [only] = instances[..] { only.words() } else { "one machine of each" };
+        let note = (!instances.is_empty()).then(|| sentence!["the fault now hits only", instance]);
+        note.unwrap_or_default().stop()
     }
 
     /// The changes as advice on a problem at `path`.
@@ -200,7 +278,7 @@ impl Candidate {
             rule,
             path: path.to_owned(),
             problem: problem.to_owned(),
-            remedy: self.description(),
+            remedy: sentence![self.description(), self.fault_note()].without_stop().to_string(),
             fix: self.settings(document),
             lab: self.steps.first().map_or("", Step::lab),
             source: "Simulation of this scenario",
@@ -211,33 +289,20 @@ impl Candidate {
     }
 }
 
-/// Adds a sentence to a group of sentences, if they differ only in one name. A group lists the variants of each word.
-fn join_sentence<'a>(
-    group: &mut [Vec<&'a str>],
-    words: &[&'a str],
-    is_name: &dyn Fn(&str) -> bool,
-) -> bool {
-    if group.len() != words.len() {
+/// Adds a clause to a group of clauses, if they differ only in one name. A group lists the variants of each piece.
+fn join_clause(group: &mut [Vec<Piece>], pieces: &[Piece]) -> bool {
+    if group.len() != pieces.len() {
         return false;
     }
-    let differences: Vec<_> =
-        (0..words.len()).filter(|index| group[*index] != [words[*index]]).collect();
-    match differences[..] {
+    let differs = |index: &usize| group[*index] != std::slice::from_ref(&pieces[*index]);
+    match (0..pieces.len()).filter(differs).collect::<Vec<_>>()[..] {
         [] => true,
-        [index] if is_name(words[index]) => {
-            group[index].push(words[index]);
+        [index] if matches!(pieces[index], Piece::Node(_) | Piece::Topic(_)) => {
+            if !group[index].contains(&pieces[index]) {
+                group[index].push(pieces[index].clone());
+            }
             true
         }
         _ => false,
-    }
-}
-
-/// Joins phrases with commas and "and". Only the last keeps a colon.
-pub(super) fn list(names: &[&str]) -> String {
-    match names {
-        [first @ .., last] if !first.is_empty() => {
-            format!("{} and {last}", first.join(", ").replace(':', ""))
-        }
-        _ => names.concat(),
     }
 }

@@ -49,20 +49,19 @@ pub(super) fn candidates(
             Mechanism::Failed(outcome) => Some(outcome),
             _ => None,
         }),
-        instance_fault: trials.goal.instance_fault,
         advice: OnceCell::new(),
     };
     if let Some(resource) = bottleneck {
-        return build(&context, &of_bottleneck(&system, resource));
+        return build(trials, &context, &of_bottleneck(&system, resource));
     }
     let mut leads = Vec::new();
     for cause in &causes {
         leads.extend(cures_of(cause.mechanism).map(|cure| (cure, Site::of(&system, cause.place))));
     }
     leads.extend(cures_of_suspects(result).map(|cure| (cure, Site::everywhere(&system))));
-    if check.is_about_data() {
+    if needs_guarantee(check) {
         leads.retain(|(cure, _)| cure.definition().class == Class::Guarantee);
-        return with_combination(build(&context, &leads));
+        return with_combination(build(trials, &context, &leads));
     }
     leads.extend(of_triggers(trials, &context));
     // A noisy neighbour grows into any capacity, so only isolation or a redesign cures it.
@@ -70,14 +69,27 @@ pub(super) fn candidates(
         cure.definition().class != Class::Capacity || !site.has_noisy_neighbour(&context)
     });
     let mut candidates = retune::candidates(trials, &system, &sample.runs[0], &causes);
-    let mut cures = build(&context, &leads);
+    let mut cures = build(trials, &context, &leads);
     cures.retain(|cure| candidates.iter().all(|retuning| !retuning.equals(cure)));
     candidates.extend(cures);
     candidates.sort_by_key(|candidate| {
-        let mut retunings = candidate.steps.iter().filter_map(Step::retuning);
-        (candidate.class().max(Class::Policy), retunings.any(|retuning| retuning.hastens_retries))
+        let retuning = candidate.steps.iter().find_map(Step::retuning);
+        // A setting of the measured mechanism is the suspect, however far it is from the fault.
+        let distances = candidate.nodes().into_iter().map(|node| trials.distances.of(node));
+        let distance = distances.min().filter(|_| retuning.is_none_or(|it| !it.is_relevant));
+        let hastens_retries = retuning.is_some_and(|retuning| retuning.hastens_retries);
+        (
+            candidate.class().max(Class::Policy),
+            hastens_retries,
+            distance.filter(|_| trials.distances.origin_count() > 0).unwrap_or(0),
+        )
     });
     candidates
+}
+
+/// True if timing and capacity could only make the check's anomaly rare. A dead letter is no anomaly: it has used up its deliveries.
+pub(super) fn needs_guarantee(check: &Check) -> bool {
+    check.is_about_data() && check.id() != "dead_letters"
 }
 
 /// The id of the metric or verdict that a check rests on.
@@ -112,12 +124,12 @@ pub(super) fn causes(trials: &Trials<'_>, check: &Check, sample: &Sample) -> Vec
     [policies, others].concat()
 }
 
-fn build(context: &Context<'_>, leads: &[Lead]) -> Vec<Candidate> {
+fn build(trials: &Trials<'_>, context: &Context<'_>, leads: &[Lead]) -> Vec<Candidate> {
     let mut candidates = Vec::new();
     for (cure, site) in leads {
         for changes in cure.definition().scope.alternatives(context, site) {
             let candidate = Candidate::of(*cure, changes);
-            if !candidates.contains(&candidate) {
+            if trials.restraint.allows_values(&candidate) && !candidates.contains(&candidate) {
                 candidates.push(candidate);
             }
         }

@@ -85,7 +85,7 @@ const OVERLOAD: &[Cure] = &[
 /// The cures for a replica that does not answer.
 #[rustfmt::skip]
 const SILENCE: &[Cure] = &[
-    ReplicatedLog, ShortSession, Spread, FastFailover, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, Events, Fallback,
+    ReplicatedLog, ShortSession, Spread, FastFailover, AttemptTimeout, HealthCheck, Ejection, LeastOutstanding, Hedging, FreshEndpoints, Redundancy, Events, OwnFallback, Fallback,
 ];
 
 /// The cures of a mechanism, other than a new value for one of its settings. Each applies only to some designs.
@@ -128,7 +128,7 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::NoInstance => (&[ShallowReadiness, StartupProbe, BoundedMemory, PanicThreshold, SurgeRollout, FreshEndpoints, Spread, Redundancy, Fallback], FAILOVER_SETTINGS),
         M::Down | M::Crashed => (&[
             ReplicatedLog, StartupProbe, BoundedMemory, GracefulShutdown, SurgeRollout, Readiness, ShortSession, Spread,
-            SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, Fallback, PatientRetry,
+            SecondAttempt, FastFailover, Reconnect, HealthCheck, FreshEndpoints, Redundancy, Events, OwnFallback, Fallback, PatientRetry,
         ], FAILOVER_SETTINGS),
         M::Killed => (&[StartupProbe, ShallowLiveness], &[]),
         M::Shed | M::Burst | M::BusyThreads => (OVERLOAD, &[THREADS, REPLICAS]),
@@ -179,7 +179,7 @@ fn of_mechanism<T: Column>(mechanism: Mechanism) -> &'static [T] {
         M::RepeatedStep | M::ExtraCompensation | M::RejectedStep => (&[IdempotentSteps], &[]),
         M::UncompensatedStep => (&[CompensateUnknown, PersistentCompensation, Compensation], &[]),
         M::LateStep => (&[AwaitSteps, IdempotentSteps], &[]),
-        M::ConnectionLimit => (&[SmallerPools], &[Relevant(Node, "connections.max")]),
+        M::ConnectionLimit => (&[SmallerPools], &[Relevant(Node, "connections.most")]),
         M::StepInProgress => (&[StepTimeout], &[CALL_TIMEOUT]),
         M::DeliveryLimit | M::Unknown => (&[], &[]),
     })

@@ -2,18 +2,21 @@
 //!
 //! Each round tries the cures of one failing run. A candidate that passes there is graded. If none lasts, the next round adds to the candidate
 //! that came closest, with the cures of the cause that remains.
+//!
+//! Free policies come first, nearest to the fault first. Replicas for an only instance come before a fallback, and higher limits and capacity last.
+//! A target for which the fix has no node to spare gets a fix of its own.
 
-use super::Candidate;
-use super::cures::Class;
-use super::harder::Severity;
-use super::leads::candidates;
-use super::retune;
-use super::trials::{Grade, TestedFix, Trial, Trials};
-use crate::diagnosis::goal::Target;
-use crate::distinct::distinct;
-use crate::guidance::simulator::Sample;
-use crate::internal::CauseChain;
 use netsplit_scenario::internal::sentence::Sentence;
+
+use super::blame::blame;
+use super::cures::Class;
+use super::leads::candidates;
+use super::side_effects::Objection;
+use super::trials::{Grade, TestedFix, Trial, Trials};
+use super::{Candidate, mitigation};
+use crate::diagnosis::goal::Target;
+use crate::guidance::simulator::{Run, Sample};
+use crate::internal::CauseChain;
 
 /// The most cures that are combined for one target.
 const MAX_ROUNDS: usize = 4;
@@ -32,12 +35,14 @@ const PASSES: [(Class, Grade); 3] = [
 
 #[derive(Default)]
 pub(crate) struct SearchResult {
-    /// The fix of the required targets, and the same fix extended to the optional ones.
-    fixes: [TestedFix; 2],
-    /// The candidates that came closest, each with the index of its target.
-    partial_fixes: Vec<(usize, Candidate)>,
-    /// For each target, the sentences on the user's settings that the reruns have shown to cause its failure.
-    blames: Vec<Option<String>>,
+    /// The fix of the required targets, the same fix extended to the optional ones, and those of single targets.
+    fixes: Vec<TestedFix>,
+    /// For each target without a fix, the change that helps most.
+    partial_fixes: Vec<Option<Candidate>>,
+    /// The objections to the changes that met a target, each with its index.
+    pub(super) objections: Vec<(usize, Objection)>,
+    /// For each target, the sentence on the user's setting that the reruns have shown to cause its failure.
+    blames: Vec<Option<Sentence>>,
     pub(crate) tried_count: usize,
     /// The path of a trigger's strength or length.
     pub(super) trigger_setting: Option<String>,
@@ -53,45 +58,73 @@ impl SearchResult {
 
     /// The cause of the target at `index`: the settings that are to blame, and then the measured chain.
     pub(crate) fn cause_text(&self, index: usize, chain: Option<&CauseChain>) -> Option<Sentence> {
-        let blame = self.blames.get(index).and_then(Option::as_deref);
-        match (blame.map(|text| Sentence::from(text.trim_end_matches('.').to_owned())), chain) {
+        let blame = self.blames.get(index).and_then(Option::as_ref);
+        match (blame.cloned().map(Sentence::without_stop), chain) {
             (Some(blame), Some(chain)) => Some(chain.with_setting(&blame)),
             (blame, chain) => blame.map(Sentence::stop).or(chain.map(|chain| chain.text.clone())),
         }
     }
 
     pub(crate) fn partial_fix_of(&self, index: usize) -> Option<&Candidate> {
-        self.partial_fixes
-            .iter()
-            .rfind(|(target, _)| *target == index)
-            .map(|(_, candidate)| candidate)
+        self.partial_fixes.get(index)?.as_ref()
     }
 }
 
 pub(crate) fn search(trials: &Trials<'_>) -> SearchResult {
     let targets = &trials.goal.targets;
     let required_count = targets.partition_point(|target| !target.is_optional());
-    let mut search =
-        Search { trials, best: TestedFix::default(), tried: Vec::new(), partial_fixes: Vec::new() };
-    let fixes = [required_count, targets.len()].map(|count| search.extend_to(count));
-    // Only a goal without known triggers is explained.
-    let explained = (0..targets.len()).filter(|_| trials.goal.triggers.is_none());
-    SearchResult {
-        blames: explained
-            .map(|index| search.blame(&fixes[usize::from(index >= required_count)], index))
-            .collect(),
-        fixes,
-        partial_fixes: search.partial_fixes,
-        tried_count: search.tried.len(),
+    let mut search = Search {
+        trials,
+        best: TestedFix::default(),
+        tried: Vec::new(),
+        probes: vec![Vec::new(); targets.len()],
+        objections: Vec::new(),
+        crowded: Vec::new(),
+    };
+    let mut result = SearchResult {
+        fixes: [required_count, targets.len()].map(|count| search.extend_to(count)).into(),
         trigger_setting: trials.incident.slider_path(),
+        ..SearchResult::default()
+    };
+    for index in 0..targets.len() {
+        if result.fix_of(index).is_none() && search.crowded.contains(&index) {
+            search.best = trials.unchanged();
+            search.fix(&[index]);
+            // One change for all is better than two.
+            let is_met = |other: usize| search.best.marks[other].grade > Grade::Missed;
+            let serves_all =
+                (0..required_count).all(|other| is_met(other) || result.fix_of(other).is_none());
+            result
+                .fixes
+                .insert(if serves_all { 0 } else { result.fixes.len() }, search.best.clone());
+        }
     }
+    for (index, (target, probes)) in targets.iter().zip(search.probes).enumerate() {
+        let fix = result.fix_of(index);
+        let trial = trials.unchanged().marks[index].weakness;
+        let partial_fix = fix.is_none().then(|| mitigation::best(trials, target, trial, probes));
+        let partial_fix = partial_fix.flatten();
+        // Only a goal without known triggers is explained.
+        let blame = trials
+            .goal
+            .triggers
+            .is_none()
+            .then(|| blame(trials, index, fix, partial_fix.as_ref(), &search.tried));
+        result.partial_fixes.push(partial_fix);
+        result.blames.push(blame.flatten());
+    }
+    SearchResult { tried_count: search.tried.len(), objections: search.objections, ..result }
 }
 
 struct Search<'a> {
     trials: &'a Trials<'a>,
     best: TestedFix,
     tried: Vec<Candidate>,
-    partial_fixes: Vec<(usize, Candidate)>,
+    /// For each target, the harmless candidates with the gaps that they leave.
+    probes: Vec<Vec<(f64, Candidate)>>,
+    objections: Vec<(usize, Objection)>,
+    /// The targets for which a candidate did not fit beside the fix of another target.
+    crowded: Vec<usize>,
 }
 
 /// A candidate, and a trial that it does not pass yet.
@@ -120,41 +153,28 @@ impl Search<'_> {
         {
             self.best = tested;
         }
-        // Guarantees come first, because they change what the other targets need.
-        let (correctness, others): (Vec<_>, Vec<_>) =
-            added.partition(|index| trials.goal.targets[*index].check.is_about_data());
-        for (max_class, enough) in PASSES {
-            for index in correctness.iter().chain(&others) {
-                if self.best.marks[*index].grade < enough {
-                    self.improve(*index, max_class);
-                }
-            }
-        }
-        self.prune();
+        self.fix(&added.collect::<Vec<_>>());
         self.best.clone()
     }
 
-    /// Blames the settings that a fix has to change for the target at `index`, or else a policy without which the target is met.
-    fn blame(&self, fix: &TestedFix, index: usize) -> Option<String> {
-        let trials = self.trials;
-        let target = &trials.goal.targets[index];
-        let trial = trials.unchanged().marks[index].weakness;
-        let is_fixed = fix.marks[index].grade > Grade::Missed;
-        let steps = fix.candidate.steps.iter().enumerate().filter(|_| is_fixed);
-        let blames = steps.filter_map(|(position, step)| {
-            let sentence = retune::words::blame(trials, step)?;
-            let rest = fix.candidate.without(position);
-            rest.is_none_or(|rest| !self.meets(&rest, index, trial)).then_some(sentence)
-        });
-        let blames = distinct(blames);
-        // If it takes more changes than these, no single setting is the mistake.
-        let max_count = if fix.marks[index].grade >= Grade::Lasting { 2 } else { 1 };
-        if (1..=max_count).contains(&blames.len()) {
-            return Some(blames.join(" "));
+    /// Improves the best fix for the targets with these indices.
+    fn fix(&mut self, indices: &[usize]) {
+        // Guarantees come first, because they change what the other targets need.
+        let (correctness, others): (Vec<usize>, Vec<usize>) = indices
+            .iter()
+            .partition(|index| self.trials.goal.targets[**index].check.is_about_data());
+        for (max_class, enough) in PASSES {
+            for index in correctness.iter().chain(&others) {
+                if self.best.marks[*index].grade < enough {
+                    let old = self.best.candidate.clone();
+                    self.improve(*index, max_class);
+                    // A needless step would take a node from the next target.
+                    if self.best.candidate != old {
+                        self.prune();
+                    }
+                }
+            }
         }
-        let is_last_resort = !is_fixed || fix.candidate.class() > Class::Redundancy;
-        (is_last_resort && !target.check.is_about_data())
-            .then(|| retune::removal::blame(trials, target, trial))?
     }
 
     fn improve(&mut self, index: usize, max_class: Class) {
@@ -171,9 +191,6 @@ impl Search<'_> {
                 Some(next) => attempt = next,
                 None => return,
             }
-            if attempt.trial.severity == Severity::AsWritten {
-                self.partial_fixes.push((index, attempt.candidate.clone()));
-            }
         }
     }
 
@@ -185,6 +202,16 @@ impl Search<'_> {
         let sample =
             trials.reruns.can_continue().then(|| trials.run(&attempt.candidate, trial))??;
         let side_effect = trials.broken_checks(&sample, trial).into_iter().next().map(Target::of);
+        // The work that a guarantee damages may have a cure of its own too.
+        let damaged = match trials.added_harm(&attempt.candidate, &sample, trial) {
+            Some(Objection::Damages(Some(id), _)) => {
+                Some((id, trials.run_with(&[], trial)?.runs[0].metric_or_zero(id)))
+            }
+            _ => None,
+        };
+        let excess =
+            |run: &Run| damaged.map_or(0.0, |(id, old)| (run.metric_or_zero(id) - old).max(0.0));
+        let side_effect = side_effect.or(damaged.map(|(id, _)| Target::harm(id, &excess)));
         let problem = side_effect.as_ref().unwrap_or(target);
         let old_gap = problem.gap(&sample.runs[0]).max(f64::MIN_POSITIVE);
         let bottleneck = trials.goal.bottleneck.filter(|_| attempt.candidate.steps.is_empty());
@@ -196,7 +223,7 @@ impl Search<'_> {
             if is_more_of_harm || !self.is_worth_trying(climb, &addition) {
                 continue;
             }
-            let Some(candidate) = attempt.candidate.and(&addition) else {
+            let Some(candidate) = self.combine(attempt, &addition, climb.index) else {
                 continue;
             };
             let Some(probe) = self.probe(&candidate, climb.index, trial) else {
@@ -205,10 +232,10 @@ impl Search<'_> {
             let mut ratio = trials.gap(problem, &candidate, &probe, trial) / old_gap;
             let mut next = Attempt { candidate, trial };
             let is_guarantee = addition.class() == Class::Guarantee;
-            if trials
-                .broken_checks(&probe, trial)
-                .iter()
-                .any(|check| check.name != problem.check.name)
+            self.record(&next, climb.index);
+            let broken = trials.broken_checks(&probe, trial);
+            if trials.added_harm(&next.candidate, &probe, trial).is_some()
+                || broken.iter().any(|check| check.name != problem.check.name)
             {
                 // The side effect of a guarantee may have a cure of its own.
                 ratio = if is_guarantee && ratio <= 0.0 { PROGRESS_RATIO } else { ratio.max(1.0) };
@@ -234,9 +261,69 @@ impl Search<'_> {
         closest.map(|(_, attempt)| attempt)
     }
 
+    /// Adds as much of `addition` as the limit on nodes allows, nearest to the fault first. A guarantee may be needed anywhere, so reruns choose its nodes.
+    fn combine(
+        &mut self,
+        attempt: &Attempt,
+        addition: &Candidate,
+        index: usize,
+    ) -> Option<Candidate> {
+        let trials = self.trials;
+        let (base, target) = (&attempt.candidate, &trials.goal.targets[index]);
+        let fits = |candidate: &Candidate| candidate.nodes().len() <= trials.restraint.max_nodes;
+        let whole = base.and(addition);
+        if whole.as_ref().is_some_and(fits) {
+            return whole;
+        }
+        self.crowded.extend((!self.best.candidate.steps.is_empty()).then_some(index));
+        let whole = whole?;
+        let is_guarantee = addition.class() == Class::Guarantee;
+        if is_guarantee && !trials.meets(target, &whole, attempt.trial) {
+            return None;
+        }
+        let mut nodes = addition.nodes();
+        nodes.retain(|node| !base.nodes().contains(node));
+        nodes.sort_by_key(|node| trials.distances.of(node));
+        let mut kept = addition.clone();
+        for node in nodes.into_iter().rev() {
+            let fewer = kept.sparing(node);
+            let candidate = base.and(&fewer).filter(|_| !fewer.steps.is_empty())?;
+            if !is_guarantee || trials.meets(target, &candidate, attempt.trial) {
+                if fits(&candidate) {
+                    return Some(candidate);
+                }
+                kept = fewer;
+            }
+        }
+        None
+    }
+
+    /// Notes how close a candidate comes to the target at `index`, in case that gets no fix.
+    fn record(&mut self, attempt: &Attempt, index: usize) {
+        let trials = self.trials;
+        let (target, candidate) = (&trials.goal.targets[index], &attempt.candidate);
+        let trial = Trial::as_written(target.failing_seed(trials.failing));
+        let is_known = self.probes[index].iter().any(|(_, known)| known == candidate);
+        if attempt.trial != trial || is_known || self.best.marks[index].grade > Grade::Missed {
+            return;
+        }
+        let Some(after) = trials.run(candidate, trial) else { return };
+        let gap = target.gap(&after.runs[0]);
+        match trials.objection(target, candidate, &after, trial) {
+            Some(objection) => self.objections.extend((gap <= 0.0).then_some((index, objection))),
+            None => self.probes[index].push((gap, candidate.clone())),
+        }
+    }
+
     fn is_worth_trying(&self, climb: &Climb, addition: &Candidate) -> bool {
         let max_class = match self.best.marks[climb.index].grade {
             Grade::Robust => return false,
+            // A second instance would only dodge the fault that a free policy already contains.
+            Grade::AsWritten
+                if addition.moves_fault() && self.best.candidate.class() <= Class::Policy =>
+            {
+                return false;
+            }
             // Capacity that lasts may still grow, but is not traded for another kind.
             Grade::Lasting
                 if addition.class() == Class::Capacity
@@ -263,8 +350,7 @@ impl Search<'_> {
     }
 
     fn meets(&self, candidate: &Candidate, index: usize, trial: Trial) -> bool {
-        let target = &self.trials.goal.targets[index];
-        self.trials.run(candidate, trial).is_some_and(|sample| target.gap(&sample.runs[0]) <= 0.0)
+        self.trials.meets(&self.trials.goal.targets[index], candidate, trial)
     }
 
     /// Keeps a candidate that is better for the target at `index`, and returns its weakness; `None` if it gives up another target.

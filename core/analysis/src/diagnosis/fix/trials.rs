@@ -1,6 +1,5 @@
 //! Grades a candidate by its reruns: on every seed, and with harder triggers.
 
-use netsplit_base::params::Field;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Slo};
@@ -11,11 +10,17 @@ use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
 use super::Candidate;
+use super::cures::Cure;
+use super::faults::Distances;
 use super::harder::{Incident, Severity};
+use super::leads::needs_guarantee;
+use super::restraint::Restraint;
+use super::side_effects::{Objection, added_harm};
 use crate::diagnosis::check::Check;
 use crate::diagnosis::goal::{Goal, Target};
 use crate::diagnosis::reruns::Reruns;
 use crate::experiment;
+use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
 use crate::guidance::simulator::{Run, Sample};
 
@@ -45,7 +50,7 @@ pub(super) struct Trial {
 }
 
 impl Trial {
-    fn as_written(seed: u32) -> Self {
+    pub(super) fn as_written(seed: u32) -> Self {
         Self { severity: Severity::AsWritten, seed }
     }
 }
@@ -81,10 +86,12 @@ pub(crate) struct Trials<'a> {
     pub(super) goal: &'a Goal<'a>,
     pub(super) reruns: &'a Reruns<'a>,
     pub(super) incident: Incident,
+    pub(super) distances: Distances,
+    pub(super) restraint: Restraint,
     /// The unchanged design with its defaults.
     pub(super) original: Value,
     /// The unchanged design, on the seeds that are known to matter.
-    failing: &'a Sample,
+    pub(super) failing: &'a Sample,
     /// The harder forms of the triggers that the planner accepts.
     severities: Vec<Severity>,
 }
@@ -96,7 +103,8 @@ impl<'a> Trials<'a> {
         triggers: &[String],
         reruns: &'a Reruns<'a>,
     ) -> Option<Self> {
-        let incident = Incident::new(&*failing.document.scenario().ok()?, triggers);
+        let system = System::new(&failing.document).ok()?;
+        let incident = Incident::new(&system.scenario, triggers);
         let mut severities = vec![Severity::Stronger, Severity::Longer];
         severities.retain(|severity| {
             let settings = incident.settings(*severity);
@@ -104,8 +112,17 @@ impl<'a> Trials<'a> {
                 && with_settings(&failing.document, &settings)
                     .is_ok_and(|harder| experiment::plan(&harder).is_ok())
         });
-        let original = failing.document.scenario().ok()?.write();
-        Some(Self { goal, reruns, incident, original, failing, severities })
+        let removals = incident.removals();
+        let calm = (!removals.is_empty()).then(|| with_settings(&failing.document, &removals).ok());
+        let calm = calm.flatten().and_then(|calm| reruns.run(&calm, failing.runs[0].seed));
+        let is_healthy = calm.is_some_and(|calm| {
+            calm.runs[0].objectives.iter().all(|slo| slo.holds != CheckOutcome::No)
+        });
+        let distances = Distances::new(&system, &incident);
+        let restraint =
+            Restraint::new(&system, is_healthy, goal.triggers.as_ref().map(|_| &distances));
+        let original = system.expanded_json;
+        Some(Self { goal, reruns, incident, distances, restraint, original, failing, severities })
     }
 
     /// The design as the user wrote it.
@@ -125,6 +142,58 @@ impl<'a> Trials<'a> {
     /// True if a changed design meets a target, and not by trading the failure for a worse one.
     pub(super) fn truly_meets(target: &Target<'_>, [before, after]: [&Sample; 2]) -> bool {
         target.gap(&after.runs[0]) <= 0.0 && !hides_failure(&target.check, &before.runs[0], after)
+    }
+
+    pub(super) fn meets(&self, target: &Target<'_>, candidate: &Candidate, trial: Trial) -> bool {
+        self.run(candidate, trial).is_some_and(|sample| target.gap(&sample.runs[0]) <= 0.0)
+    }
+
+    /// The distance of a candidate from a target; `None` if it makes anything else worse.
+    pub(super) fn clean_gap(
+        &self,
+        target: &Target<'_>,
+        candidate: &Candidate,
+        trial: Trial,
+    ) -> Option<f64> {
+        let after = self.run(candidate, trial)?;
+        self.objection(target, candidate, &after, trial)
+            .is_none()
+            .then(|| target.gap(&after.runs[0]))
+    }
+
+    /// What a candidate's run makes worse, if anything.
+    pub(super) fn objection(
+        &self,
+        target: &Target<'_>,
+        candidate: &Candidate,
+        after: &Sample,
+        trial: Trial,
+    ) -> Option<Objection> {
+        let hides = || self.gap(target, candidate, after, trial).is_infinite();
+        self.added_harm(candidate, after, trial)
+            .or_else(|| hides().then_some(Objection::HidesFailure))
+            .or_else(|| {
+                (!self.broken_checks(after, trial).is_empty()).then_some(Objection::BreaksCheck)
+            })
+    }
+
+    /// The damaged work or the flood that a candidate adds to the design as written.
+    pub(super) fn added_harm(
+        &self,
+        candidate: &Candidate,
+        after: &Sample,
+        trial: Trial,
+    ) -> Option<Objection> {
+        let may_dead_letter =
+            candidate.steps.iter().any(|step| step.applies(Cure::DeadLetterQueue));
+        let before = (trial.severity == Severity::AsWritten)
+            .then(|| self.run(&Candidate::default(), trial))??;
+        added_harm(
+            &before.runs[0],
+            &after.runs[0],
+            may_dead_letter,
+            trial.seed == self.failing.runs[0].seed,
+        )
     }
 
     /// The design as it is.
@@ -156,12 +225,9 @@ impl<'a> Trials<'a> {
     ) -> f64 {
         let is_honest = trial.severity != Severity::AsWritten
             || candidate.steps.is_empty()
-            || self.run(&Candidate::default(), trial).is_some_and(|before| {
-                let [old, new] =
-                    [&before, after].map(|sample| sample.runs[0].metric_or_zero("duplicates"));
-                let repeats_writes = candidate.adds_retries() && new > old;
-                !repeats_writes && !hides_failure(&target.check, &before.runs[0], after)
-            });
+            || self
+                .run(&Candidate::default(), trial)
+                .is_some_and(|before| !hides_failure(&target.check, &before.runs[0], after));
         if is_honest { target.gap(&after.runs[0]) } else { f64::INFINITY }
     }
 
@@ -186,20 +252,37 @@ impl<'a> Trials<'a> {
         checks
     }
 
-    /// Marks the first `target_count` targets; `None` if the candidate is invalid, gives up a guarantee, or harms normal operation.
+    /// Marks the first `target_count` targets; `None` if the candidate is unsound, or passes without a margin.
     pub(super) fn test(&self, candidate: &Candidate, target_count: usize) -> Option<TestedFix> {
+        let [_, sample] = self.run_if_sound(candidate)?;
+        let targets = &self.goal.targets[..target_count];
+        let marks = targets.iter().map(|target| self.mark(target, candidate, &sample));
+        let marks = marks.collect::<Option<Vec<_>>>()?;
+        let [raised, _] = self.restraint.without_margins(candidate);
+        let has_margin = |target: &Target<'_>| {
+            let tight = with_settings(&sample.document, &raised).ok();
+            let run =
+                tight.and_then(|tight| self.reruns.run(&tight, target.failing_seed(self.failing)));
+            run.is_none_or(|run| target.gap(&run.runs[0]) <= 0.0)
+        };
+        let mut met = targets.iter().zip(&marks).filter(|(_, mark)| mark.grade > Grade::Missed);
+        (raised.is_empty() || met.all(|(target, _)| has_margin(target)))
+            .then(|| TestedFix { candidate: candidate.clone(), marks })
+    }
+
+    /// The runs without and with a candidate, on all seeds; `None` if it is invalid, gives up a guarantee, or comes close to harming normal operation.
+    pub(super) fn run_if_sound(&self, candidate: &Candidate) -> Option<[Sample; 2]> {
         let design = candidate.apply_to(&self.failing.document)?;
+        let [_, lowered] = self.restraint.without_margins(candidate);
+        let tight =
+            with_settings(&design, &lowered).ok().filter(|tight| experiment::plan(tight).is_ok());
         if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
-            || candidate.may_refuse() && self.harms_healthy_run(&design)
+            || candidate.may_refuse() && self.harms_healthy_run(tight.as_ref().unwrap_or(&design))
         {
             return None;
         }
-        self.reruns.simulator.run_all_seeds(&self.failing.document).ok()?;
-        let sample = self.reruns.simulator.run_all_seeds(&design).ok()?;
-        let marks = self.goal.targets[..target_count]
-            .iter()
-            .map(|target| self.mark(target, candidate, &sample));
-        Some(TestedFix { candidate: candidate.clone(), marks: marks.collect::<Option<_>>()? })
+        let run = |design| self.reruns.simulator.run_all_seeds(design).ok();
+        Some([run(&self.failing.document)?, run(&design)?])
     }
 
     /// True if a design serves fewer requests than the original when no trigger is active.
@@ -223,14 +306,14 @@ impl<'a> Trials<'a> {
         let seeds: Vec<_> = [first_seed].into_iter().chain(other_seeds).collect();
         for trial in seeds.iter().copied().map(Trial::as_written) {
             let after = sample.on_seed(trial.seed);
-            if self.gap(target, candidate, &after, trial) > 0.0
-                || !self.broken_checks(&after, trial).is_empty()
+            if target.gap(&after.runs[0]) > 0.0
+                || self.objection(target, candidate, &after, trial).is_some()
             {
                 return missed(trial);
             }
         }
         let first = Trial::as_written(first_seed);
-        let is_about_data = target.check.is_about_data();
+        let is_about_data = needs_guarantee(&target.check);
         let fails =
             |sample: &Sample| target.check.outcome(&sample.runs[0]) == Some(CheckOutcome::No);
         // Timing and capacity only make an anomaly rare.

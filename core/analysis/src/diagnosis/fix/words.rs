@@ -1,88 +1,234 @@
-//! States a tested fix: what it changes, what it achieves and what it costs.
+//! States the result of the search: what a change is, what it achieves and what it costs, or why nothing helps.
 
 use netsplit_base::params::Field;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_engine::plan::Slo;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
+use netsplit_scenario::internal::sentence::{Names, Piece, Sentence, sentence};
 use netsplit_scenario::internal::{input_text, standard_entry, standard_path, value_at};
 use netsplit_scenario::scenario::Document;
+use serde::Serializer;
 
 use super::Candidate;
 use super::candidate::Step;
+use super::faults::has_outage;
 use super::harder::Severity;
 use super::search::SearchResult;
-use super::statement::statement;
+use super::side_effects::costs;
 use super::trials::{Grade, Mark, TestedFix};
 use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
 use crate::experiment::seeds::Design;
 use crate::guidance::advisor::Advice;
+use crate::guidance::advisor::system::System;
 use crate::guidance::assessment::{Assessment, Rating, assess};
-use crate::guidance::effect::MeasuredEffect;
-use crate::guidance::simulator::{Sample, Simulator, without_lesson};
+use crate::guidance::simulator::{Run, Sample, Simulator, without_lesson};
 
 const MAX_NAME_LENGTH: usize = 40;
 
-/// A change that makes an SLO pass on three seeds, and worsens no other SLO or verdict. All SLOs of a run share one change.
+/// On the page, a longer description gives way to the change's name.
+const MAX_DESCRIPTION_LENGTH: usize = 140;
+
+/// A tested change of the design that worsens no other SLO or verdict. The SLOs of a run share one change where they can.
 #[derive(Clone, PartialEq, Debug, serde::Serialize)]
 pub struct Fix {
-    /// The change and its result, in sentences.
-    pub text: String,
-    /// A sentence on each metric whose mean over those seeds gets clearly worse.
-    pub cost: Option<String>,
+    /// The change and its result.
+    #[serde(serialize_with = "as_text")]
+    pub text: Sentence,
+    /// The added machines, and each result that gets clearly worse.
+    #[serde(serialize_with = "as_optional_text")]
+    pub cost: Option<Sentence>,
     /// The change as `PATH=VALUE` arguments of `--set`.
     pub set: Vec<String>,
-    /// The sentences of `text` that give the result.
+    /// The text for a reader who has just read the same change for another SLO.
     #[serde(skip)]
-    pub result: String,
-    /// A short name for the fixed design.
+    pub repeated_text: Sentence,
+    /// A short name for the changed design.
     #[serde(skip)]
     pub name: String,
-    /// The change, its result and its main cost, with the labels of the diagram.
+    /// The change, its result and its main cost, for the page.
     #[serde(skip)]
-    pub statement: String,
+    pub statement: Sentence,
     /// The path of a trigger's strength or length, or the name of its slider.
     #[serde(skip)]
     pub trigger_setting: Option<String>,
 }
 
-impl Fix {
-    /// Describes the fix of `check`, the target at `index`; `None` if there is none, or if `--set` would refuse it.
+fn as_text<S: Serializer>(sentence: &Sentence, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.collect_str(sentence)
+}
+
+#[expect(clippy::ref_option, reason = "Serde passes a reference to the field")]
+fn as_optional_text<S: Serializer>(
+    sentence: &Option<Sentence>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
+    serde::Serialize::serialize(&sentence.as_ref().map(Sentence::to_string), serializer)
+}
+
+/// What the search offers for one SLO.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub enum Remedy {
+    /// No search has run.
+    #[default]
+    Unknown,
+    /// A change that makes the SLO pass on three seeds.
+    Fix(Fix),
+    /// No change passes, and this one helps most.
+    Mitigation(Fix),
+    /// The statement that nothing helps, and why if the cause shows it.
+    Nothing(Sentence),
+}
+
+impl Remedy {
+    /// The change, if it makes the SLO pass.
+    pub fn fix(&self) -> Option<&Fix> {
+        if let Self::Fix(fix) = self { Some(fix) } else { None }
+    }
+
+    /// The change, if it only helps.
+    pub fn mitigation(&self) -> Option<&Fix> {
+        if let Self::Mitigation(change) = self { Some(change) } else { None }
+    }
+
+    /// The change that is offered, whether it passes or only helps.
+    pub fn change(&self) -> Option<&Fix> {
+        self.fix().or(self.mitigation())
+    }
+
+    /// The sentences after `Fix:`.
+    pub fn text(&self) -> Option<&Sentence> {
+        match self {
+            Self::Unknown => None,
+            Self::Fix(change) | Self::Mitigation(change) => Some(&change.text),
+            Self::Nothing(text) => Some(text),
+        }
+    }
+
+    /// Omits what the reader has just read for another SLO.
+    pub fn shorten(&mut self) {
+        if let Self::Fix(change) | Self::Mitigation(change) = self {
+            change.text = change.repeated_text.clone();
+            change.cost = None;
+            change.set.clear();
+        }
+    }
+
+    /// States the result of the search for `check`, the target at `index`, whose chain of causes is `causes`.
     pub(in crate::diagnosis) fn of(
         search: &SearchResult,
         (index, check): (usize, &Check),
+        causes: &[Cause],
+        document: &Document,
+        simulator: &Simulator<'_>,
+    ) -> Self {
+        let objection = search.objections.iter().find(|(target, _)| *target == index);
+        let harm = objection.map(|(_, objection)| sentence!["without", objection.words()]);
+        let failure = sentence!["nothing that was tried meets the SLO", harm].stop();
+        let state = |candidate, verdict| {
+            let change = Fix::of(candidate, check, verdict, document, simulator)?;
+            Some(Fix { trigger_setting: search.trigger_setting.clone(), ..change })
+        };
+        let fix = search.fix_of(index).and_then(|fix| state(&fix.candidate, Ok(fix.marks[index])));
+        let mitigation = || state(search.partial_fix_of(index)?, Err(&failure));
+        fix.map(Self::Fix)
+            .or_else(|| mitigation().map(Self::Mitigation))
+            .unwrap_or_else(|| Self::Nothing(sentence![failure, obstacle(document, causes)].stop()))
+    }
+}
+
+impl Fix {
+    /// Describes a change with its mark, or with the statement that nothing passes; `None` if `--set` would refuse it.
+    fn of(
+        candidate: &Candidate,
+        check: &Check,
+        verdict: Result<Mark, &Sentence>,
         document: &Document,
         simulator: &Simulator<'_>,
     ) -> Option<Self> {
-        let TestedFix { candidate, marks } = search.fix_of(index)?;
         let before = simulator.run_all_seeds(&without_lesson(document)).ok()?;
         let after = simulator.run_all_seeds(&candidate.apply_to(&before.document)?).ok()?;
         let settings = set_arguments(candidate, [&before.document, &after.document])?;
         Design::with(document, &settings).ok()?;
-        let clause = check.result_clause(&after.runs[0]).clause();
-        let passes =
-            if matches!(check.goal, Slo::Metric { .. }) { ", and the SLO passes" } else { "" };
-        let limit = limit_phrase(marks[index]).map(|phrase| format!(", but not {phrase}"));
-        let result = format!(
-            "Then {clause}{passes} {}{}.",
-            seeds_phrase(check, &before),
-            limit.unwrap_or_default()
-        );
-        let description = candidate.description();
+        let clause = sentence!["then", check.result_clause(&after.runs[0])];
         let name = short_name(candidate);
-        let costs = MeasuredEffect::from_samples(&before, &after, &[]).costs;
-        let runs = [&before, &after];
-        let statement =
-            statement(candidate, &name, &clause, costs.first().map(String::as_str), runs);
+        let costs = costs(&before, &after);
+        let change = sentence![candidate.description(), candidate.fault_note()];
+        let short_change = short_description(candidate, &name, Names(&after.plan.shape.topology));
+        let main_cost = costs
+            .first()
+            .cloned()
+            .unwrap_or_else(|| "no other main result gets clearly worse".into());
+        let [text, repeated_text, statement] = match verdict {
+            Ok(mark) => {
+                let result = sentence![clause, pass_clause(check, mark, &before)].stop();
+                [
+                    sentence![change, result],
+                    sentence!["the same change", Piece::Stop, result],
+                    sentence![short_change, clause.stop(), main_cost],
+                ]
+            }
+            Err(failure) => {
+                let result = sentence![clause, partial_pass_clause(check, &after)].stop();
+                let helps = "what helps most:";
+                [
+                    sentence![failure, helps, change, result],
+                    sentence![failure, "the same change helps most", Piece::Stop, result],
+                    sentence![failure, helps, short_change, result, costs.first()],
+                ]
+            }
+        };
         Some(Self {
-            text: format!("{description}. {result}"),
+            text,
             cost: cost(check, costs, &after),
             set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
-            result,
+            repeated_text,
             name,
-            statement,
-            trigger_setting: search.trigger_setting.clone(),
+            statement: statement.stop(),
+            trigger_setting: None,
         })
     }
+}
+
+/// The change for the page, which has room for about two lines.
+fn short_description(candidate: &Candidate, name: &str, names: Names<'_>) -> Sentence {
+    let mut description = candidate.description();
+    if description.nominal_length() > MAX_DESCRIPTION_LENGTH {
+        let nodes = candidate.nodes().into_iter().map(|node| sentence![names.node_with_key(node)]);
+        let nodes: Vec<_> = nodes.collect();
+        let place = (!nodes.is_empty()).then(|| sentence!["for", Sentence::list(&nodes, "and")]);
+        description = sentence![name.to_owned(), place].stop();
+    }
+    sentence![description, candidate.fault_note()]
+}
+
+/// Why no policy helps, if the root of the chain shows it.
+fn obstacle(document: &Document, causes: &[Cause]) -> Option<Sentence> {
+    let (root, system) = causes.first().zip(System::new(document).ok())?;
+    let index = root.place.node(&system.plan.shape);
+    let node = Names(&system.plan.shape.topology).node(index.into());
+    Some(match (root.mechanism, root.mechanism.delay()) {
+        (Mechanism::Failed(Outcome::TooManyRequests), _) => {
+            "a rate limit admits less than the load".into()
+        }
+        _ if system.parameters(index)["external"] == true => {
+            sentence!["the work cannot finish without", node, ", which someone else runs"]
+        }
+        (_, Some(Delay::Work)) => {
+            sentence!["the time goes into the work of", node, ", which no policy shortens"]
+        }
+        (_, Some(Delay::Network)) => {
+            sentence!["the time goes into the distance to", node, ", which no policy shortens"]
+        }
+        _ if has_outage(&system, index) && system.initial_replicas(index) > 1 => {
+            sentence!["the fault hits every replica of", node, ", so more replicas do not help"]
+        }
+        (Mechanism::Failed(Outcome::Error), _) => {
+            sentence!["the errors arise in", node, ", and the work cannot finish without it"]
+        }
+        _ => return None,
+    })
 }
 
 impl TestedFix {
@@ -118,25 +264,35 @@ fn limit_phrase(mark: Mark) -> Option<&'static str> {
     }
 }
 
-/// A pass is evidence only on a seed on which the check did not pass before.
-fn seeds_phrase(check: &Check, before: &Sample) -> String {
+/// The seeds on which a fix passes, and its limit. A pass is evidence only on a seed on which the check did not pass before.
+fn pass_clause(check: &Check, mark: Mark, before: &Sample) -> Sentence {
     let total = before.runs.len();
     let failed = before.runs.iter().filter(|run| check.outcome(run) == Some(CheckOutcome::No));
-    match failed.count() {
+    let seeds = match failed.count() {
         count if count == total => format!("on {total} of {total} seeds"),
         1 => format!("on this seed, the only one of {total} on which it failed"),
         count => format!("on the {count} of {total} seeds on which it failed"),
-    }
+    };
+    let passes = matches!(check.goal, Slo::Metric { .. }).then_some(", and the SLO passes");
+    sentence![passes, seeds, limit_phrase(mark).map(|phrase| sentence![", but not", phrase])]
 }
 
-fn cost(check: &Check, mut costs: Vec<String>, after: &Sample) -> Option<String> {
+/// Explains why a change is no fix although its first run passes.
+fn partial_pass_clause(check: &Check, after: &Sample) -> Option<String> {
+    let passes = |run: &Run| check.outcome(run) == Some(CheckOutcome::Yes);
+    let count = after.runs.iter().filter(|run| passes(run)).count();
+    passes(&after.runs[0])
+        .then(|| format!(", but the SLO passes on only {count} of {} seeds", after.runs.len()))
+}
+
+fn cost(check: &Check, mut costs: Vec<Sentence>, after: &Sample) -> Option<Sentence> {
     let mut slos = after.runs.iter().flat_map(|run| &run.objectives);
     let is_within_slos =
         after.plan.goals.len() > 1 && slos.all(|slo| slo.holds == CheckOutcome::Yes);
     if check.is_about_data() && is_within_slos && !costs.is_empty() {
-        costs.push("Every SLO still passes.".to_owned());
+        costs.push(sentence!["every SLO still passes"].stop());
     }
-    (!costs.is_empty()).then(|| costs.join(" "))
+    (!costs.is_empty()).then(|| costs.into_iter().collect())
 }
 
 fn short_name(candidate: &Candidate) -> String {

@@ -117,13 +117,18 @@ pub(super) fn find_unjittered_retries(system: &System<'_>) -> Vec<Finding> {
             retry.backoff.growth == Growth::None || retry.backoff.jitter == Jitter::None;
         (retry.attempts > 1 && is_synchronized).then(|| {
             let problem = "retries have no jitter: clients that fail together retry together (thundering herd)";
+            let with_jitter = |kind: &str| [("retry.backoff", json!("exponential")), ("retry.jitter", json!(kind))];
+            let alternative = |kind: &str| {
+                let settings = with_jitter(kind).map(|(key, value)| (call.policy_path(key), value));
+                Change::new(format!("Use exponential backoff with {kind} jitter"), settings.into())
+            };
             let remedy = "Use exponential backoff with jitter";
-            let fix = [
-                ("retry.backoff", json!("exponential")),
-                // Avoid full jitter: its shortest waits use up the attempts before the callee recovers.
-                ("retry.jitter", json!("decorrelated")),
-            ];
-            call_finding(call, problem, remedy, &fix, fault_on("crash", &system.node(call.to).name))
+            let fault = fault_on("crash", &system.node(call.to).name);
+            Finding {
+                // Full jitter comes last: its shortest waits use up the attempts before the callee recovers.
+                milder_alternatives: ["equal", "additive", "full"].map(alternative).into(),
+                ..call_finding(call, problem, remedy, &with_jitter("decorrelated"), fault)
+            }
         })
     })
 }
@@ -309,6 +314,7 @@ pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
             let fix = [("breaker.enabled", json!(true))];
             let mut finding = call_finding(call, problem, remedy, &fix, host_crash(callee));
             finding.milder_alternatives.push(short_open_breaker_fix(call));
+            finding.milder_alternatives.extend(breaker_with_fallback(system, call));
             finding
         })
     })
@@ -322,6 +328,17 @@ pub(crate) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
         (call.policy_path("breaker.open"), json!("2s")),
     ];
     Change::new(remedy, fix)
+}
+
+/// Returns the change that adds a circuit breaker and a fallback, if the caller can do without the response.
+pub(super) fn breaker_with_fallback(system: &System<'_>, call: &Call<'_>) -> Option<Change> {
+    let callee = system.node(call.to);
+    let is_optional = allows_fallback(system, call) && !words::guards_access(callee)
+        || words::suggests_subscriber(&callee.name);
+    let mut change = short_open_breaker_fix(call);
+    change.description += ", and a fallback response for the calls that it rejects";
+    change.settings.push((call.policy_path("fallback"), json!("static")));
+    (is_optional && system.handlers(call.from).is_some()).then_some(change)
 }
 
 /// Finds calls whose callee, if it hangs, would block all the threads that the caller also needs for other requests.

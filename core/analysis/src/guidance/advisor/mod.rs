@@ -52,7 +52,7 @@ pub struct Advice {
     pub lab: &'static str,
     /// A citation for the lint rule, such as a book chapter.
     pub source: &'static str,
-    /// Less restrictive alternatives, tried in order if `fix` causes a regression.
+    /// Other usual forms of the fix, tried in order if `fix` causes a regression.
     #[serde(skip)]
     pub(crate) milder: Vec<Change>,
     /// A fault that exposes the problem in an otherwise healthy run. It has no start time or duration.
@@ -95,6 +95,22 @@ struct Finding {
     fix: Vec<(String, Value)>,
     milder_alternatives: Vec<Change>,
     exposing_fault: Value,
+}
+
+impl Finding {
+    /// Leaves out each fix that changes an external node; `None` if none is left.
+    fn within_reach(mut self, system: &System<'_>) -> Option<Self> {
+        let is_own = |settings: &[(String, Value)]| {
+            !settings.iter().any(|(path, _)| system::is_external(&system.expanded_json, path))
+        };
+        self.milder_alternatives.retain(|change| is_own(&change.settings));
+        if !is_own(&self.fix) {
+            self.milder_alternatives.first()?;
+            Change { description: self.remedy, settings: self.fix } =
+                self.milder_alternatives.remove(0);
+        }
+        Some(self)
+    }
 }
 
 /// All rules, most severe first.
@@ -342,7 +358,7 @@ pub fn group_by_rule(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, 
 
 pub(crate) fn apply_rules(system: &System<'_>) -> Vec<Advice> {
     let apply_rule = |rule: &Rule| {
-        let findings = (rule.find)(system).into_iter();
+        let findings = (rule.find)(system).into_iter().filter_map(|it| it.within_reach(system));
         let to_advice = |finding: Finding| Advice {
             rule: rule.name,
             path: finding.path,

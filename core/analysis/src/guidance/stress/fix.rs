@@ -2,8 +2,8 @@
 
 use netsplit_scenario::internal::cause::Family;
 
+use super::Finding;
 use super::harm::{ComparisonMode, Degradation};
-use super::{Finding, Weakness};
 use crate::diagnosis::diagnose;
 use crate::diagnosis::failure::Failure;
 use crate::diagnosis::goal::{Goal, Target};
@@ -96,14 +96,10 @@ impl Finding {
         targets.push(Target::harm(harmed_metric(&baseline.runs[0], &sample.runs[0]), harm));
         let last_fault = self.document.scenario().ok()?.faults.len().checked_sub(1);
         let injected = last_fault.filter(|_| self.comparison != ComparisonMode::Load);
-        let is_only_instance =
-            matches!(self.weakness, Weakness::SinglePointOfFailure | Weakness::Degradation)
-                && self.comparison == ComparisonMode::Outage;
         let goal = Goal {
             targets,
             triggers: Some(injected.iter().map(|index| format!("faults.{index}")).collect()),
             bottleneck: self.resource,
-            instance_fault: injected.filter(|_| is_only_instance),
         };
         let events = (RUN_BUDGET * sample.runs[0].events as f64).max(MIN_EVENT_BUDGET);
         let reruns =

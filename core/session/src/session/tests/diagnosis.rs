@@ -67,7 +67,7 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
 fn an_applied_fix_passes_and_gets_the_first_control() {
     let rate = json!({ "name": "rate", "label": "Rate", "path": "workload.users.rate" });
     let document = design(&[("controls", json!([rate]))]);
-    let fixed = apply_fix(&document, &full_answer(&document, 1).fix.unwrap().set).unwrap();
+    let fixed = apply_fix(&document, &full_answer(&document, 1).remedy.fix().unwrap().set).unwrap();
     let summary = experiment::run(&fixed, 1).unwrap().summary;
     assert!(summary.objectives.iter().all(|slo| slo.holds == CheckOutcome::Yes));
     let path = fixed.value()["controls"][0]["path"].as_str().unwrap();

@@ -1,10 +1,16 @@
 //! Cures for stale entries and bursts of misses.
 
+use netsplit_scenario::internal::sentence::sentence;
+
 use super::part::{Alternatives, Node, only_if, together};
 
 pub(super) fn invalidation(node: &Node<'_>) -> Alternatives {
     together(node.descendants_with("cached").iter().map(|step| {
-        step.set("on_write", "invalidate", "Make {} invalidate the cached entry on each write")
+        step.set(
+            "on_write",
+            "invalidate",
+            &sentence!["make", node, "invalidate the cached entry on each write"],
+        )
     }))
 }
 
@@ -12,40 +18,55 @@ pub(super) fn shared_cache(node: &Node<'_>) -> Alternatives {
     [
         only_if(
             node.replicas() > 1,
-            node.switch("sharded", true, "Shard {}, so that each key has one cached copy"),
+            node.switch(
+                "sharded",
+                true,
+                &sentence!["shard", node, ", so that each key has one cached copy"],
+            ),
         ),
-        node.switch("in_process", false, "Make {} a shared cache instead of one per process"),
+        node.switch(
+            "in_process",
+            false,
+            &sentence!["make", node, "a shared cache instead of one per process"],
+        ),
     ]
     .concat()
 }
 
 pub(super) fn write_through(node: &Node<'_>) -> Alternatives {
-    node.replace("write", ["behind", "through"], "Make {} write through to its store")
+    node.replace(
+        "write",
+        ["behind", "through"],
+        &sentence!["make", node, "write through to its store"],
+    )
 }
 
 pub(super) fn coalescing(node: &Node<'_>) -> Alternatives {
     only_if(
         !node.has("hit_ratio"),
-        node.switch("coalesce", true, "Coalesce concurrent misses of a key at {}"),
+        node.switch("coalesce", true, &sentence!["coalesce concurrent misses of a key at", node]),
     )
 }
 
 pub(super) fn ttl_jitter(node: &Node<'_>) -> Alternatives {
     only_if(
         has_expiring_entries(node),
-        node.replace("jitter", ["0%", "30%"], "Add 30 % jitter to the TTL of {}"),
+        node.replace("jitter", ["0%", "30%"], &sentence!["add 30 % jitter to the TTL of", node]),
     )
 }
 
 pub(super) fn early_refresh(node: &Node<'_>) -> Alternatives {
     let applies = has_expiring_entries(node) && node.get("eagerness").as_f64() == Some(0.0);
-    only_if(applies, node.set("eagerness", 1, "Refresh the entries of {} before they expire"))
+    only_if(
+        applies,
+        node.set("eagerness", 1, &sentence!["refresh the entries of", node, "before they expire"]),
+    )
 }
 
 pub(super) fn longer_ttl(node: &Node<'_>) -> Alternatives {
     only_if(
         node.get("kind") == "cache" && has_expiring_entries(node),
-        node.scale("ttl", &[10.0, 60.0], "Raise the TTL of {} to #"),
+        node.scale("ttl", &[10.0, 60.0], &|new| sentence!["raise the TTL of", node, "to", new]),
     )
 }
 
@@ -54,7 +75,10 @@ pub(super) fn larger_cache(node: &Node<'_>) -> Alternatives {
     let key_count = workloads.filter_map(|(_, workload)| workload["mix"]["keys"].as_u64()).max();
     let evicts =
         node.get("kind") == "cache" && !node.has("hit_ratio") && node.count("capacity") < key_count;
-    only_if(evicts, node.scale("capacity", &[2.0, 10.0], "Let {} hold # entries"))
+    only_if(
+        evicts,
+        node.scale("capacity", &[2.0, 10.0], &|new| sentence!["let", node, "hold", new, "entries"]),
+    )
 }
 
 fn has_expiring_entries(node: &Node<'_>) -> bool {

@@ -1,35 +1,75 @@
 //! Cures that change an amount of a resource.
 
 use netsplit_base::params::Rate;
+use netsplit_base::unit::Unit;
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
 use serde_json::json;
 
-use super::events::for_topics;
-use super::part::{Alternatives, Node, Part, Route, only_if};
+use super::part::{Alternatives, Node, Part, Route, number, only_if, together};
 use crate::guidance::advisor::system::parse_parameter;
 
 pub(super) fn rate_limit(part: &Part<'_>) -> Alternatives {
-    const TEXT: &str = "Raise the rate limit of {} to #";
+    let words = |new| sentence!["raise the rate limit of", part, "to", new];
     let old =
         part.has("limit.rate").then(|| parse_parameter::<Rate>(part.get("limit.rate"))).flatten();
-    let rates =
-        old.into_iter().flat_map(|old| [2.0, 5.0].map(|factor| Rate(factor * old.0).to_string()));
-    let rates =
-        rates.flat_map(|rate| part.set("limit.rate", rate.as_str(), &TEXT.replace('#', &rate)));
-    rates.chain(part.scale("limit.limit", &[2.0, 5.0], TEXT)).collect()
+    let rates = old.into_iter().flat_map(|old| [2.0 * old.0, 5.0 * old.0]).flat_map(|rate| {
+        let new = Quantity::trimmed(Unit::PerSecond, rate);
+        part.set("limit.rate", Rate(rate).to_string(), &words(new))
+    });
+    rates.chain(part.scale("limit.limit", &[2.0, 5.0], &words)).collect()
 }
 
 pub(super) fn permits(route: &Route<'_>) -> Alternatives {
-    route.scale("bulkhead.permits", &[2.0, 4.0, 16.0], "Widen the bulkhead of {} to # calls")
+    route.scale("bulkhead.permits", &[2.0, 4.0, 16.0], &|new| {
+        sentence!["allow", new, "concurrent", route]
+    })
 }
 
 pub(super) fn connections(route: &Route<'_>) -> Alternatives {
-    route.scale("connections.size", &[2.0, 4.0, 16.0], "Raise the pool of {} to # connections")
+    route.scale("connections.size", &[2.0, 4.0, 16.0], &|new| {
+        sentence!["raise the pool for", route, "to", new, "connections"]
+    })
 }
 
+/// More partitions for the topics whose consumers a fault slows down, or else for all, and the threads that their consumers need for them.
 pub(super) fn partitions(node: &Node<'_>) -> Alternatives {
-    for_topics(node, |topic| {
-        topic.scale("parallel", &[4.0, 16.0], "Deliver up to # events of {} in parallel")
-    })
+    let system = node.system;
+    let deliveries = system.calls().filter(|call| system.traits(call.from).calls_later);
+    let mut routes: Vec<_> = deliveries.map(|call| node.context.route(call.route)).collect();
+    if routes.iter().any(Route::reaches_fault) {
+        routes.retain(Route::reaches_fault);
+    }
+    let widen = |topic: &Part<'_>| {
+        let names = topic.get("to").as_array().map_or(&[][..], Vec::as_slice);
+        let mut consumers: Vec<_> = routes.iter().map(Route::callee).collect();
+        consumers.retain(|consumer| names.iter().any(|name| name == consumer.name));
+        let noun =
+            if topic.get("delivery") == "log" { "partitions" } else { "parallel deliveries" };
+        let mut alternatives =
+            topic.scale("parallel", &[4.0, 16.0], &|new| sentence!["give", topic, new, noun]);
+        for changes in &mut alternatives {
+            let count = changes[0].settings[0].1.as_u64().unwrap_or_default();
+            changes.extend(
+                consumers.iter().flat_map(|consumer| threads_for(consumer, count)).flatten(),
+            );
+        }
+        only_if(!consumers.is_empty(), alternatives)
+    };
+    together(node.children("topics").iter().map(widen))
+}
+
+/// Lets the replicas of a node together handle this many events at a time.
+fn threads_for(node: &Node<'_>, total: u64) -> Alternatives {
+    let threads = total.div_ceil(node.replicas().max(1).into());
+    let is_short = node.count("concurrency").is_some_and(|old| old < threads);
+    only_if(
+        is_short && !node.has("strain"),
+        node.set("concurrency", threads, &thread_words(node, number(threads))),
+    )
+}
+
+fn thread_words(node: &Node<'_>, threads: Quantity) -> Sentence {
+    sentence!["give", (node.replicas() > 1).then_some("each replica of"), node, threads, "threads"]
 }
 
 pub(super) fn read_replicas(node: &Node<'_>) -> Alternatives {
@@ -37,16 +77,26 @@ pub(super) fn read_replicas(node: &Node<'_>) -> Alternatives {
         node.mode() == "leader-follower" && node.get("replication.reads") != "leader";
     only_if(
         followers_read,
-        node.scale("replication.replicas", &[2.0], "Spread the reads of {} over # replicas"),
+        node.scale("replication.replicas", &[2.0], &|new| {
+            sentence!["spread the reads of", node, "over", new, "replicas"]
+        }),
     )
 }
 
 pub(super) fn cores(node: &Node<'_>) -> Alternatives {
     let Some(limit) = node.get("cpu.limit").as_f64() else {
-        return node.scale("cpu.cores", &[2.0, 4.0], "Give each replica of {} # cores");
+        return node.scale("cpu.cores", &[2.0, 4.0], &|new| {
+            sentence!["give each replica of", node, new, "cores"]
+        });
     };
     [2.0 * limit, 4.0 * limit]
-        .map(|new| node.set("cpu.limit", new, &format!("Raise the CPU limit of {{}} to {new}")))
+        .map(|new| {
+            node.set(
+                "cpu.limit",
+                new,
+                &sentence!["raise the CPU limit of", node, "to", Quantity::number(new)],
+            )
+        })
         .concat()
 }
 
@@ -54,7 +104,7 @@ pub(super) fn cores(node: &Node<'_>) -> Alternatives {
 pub(super) fn threads(node: &Node<'_>) -> Alternatives {
     only_if(
         !node.has("strain"),
-        node.scale("concurrency", &[2.0, 4.0, 16.0], "Give each replica of {} # threads"),
+        node.scale("concurrency", &[2.0, 4.0, 16.0], &|new| thread_words(node, new)),
     )
 }
 
@@ -62,8 +112,9 @@ pub(super) fn replicas(node: &Node<'_>) -> Alternatives {
     let counts = scalable_replica_count(node)
         .into_iter()
         .flat_map(|old| [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old]);
-    let mut alternatives =
-        node.scale("autoscale.max", &[2.0], "Let the autoscaler run up to # replicas of {}");
+    let mut alternatives = node.scale("autoscale.max", &[2.0], &|new| {
+        sentence!["let the autoscaler run up to", new, "replicas of", node]
+    });
     alternatives.extend(counts.flat_map(|count| with_replicas(node, count)));
     alternatives
 }
@@ -79,7 +130,7 @@ pub(super) fn scale_in(node: &Node<'_>) -> Alternatives {
 /// Makes a node start with, and keep, this many replicas.
 pub(super) fn with_replicas(node: &Node<'_>, count: u64) -> Alternatives {
     let Some(max) = node.count("autoscale.max") else {
-        return node.set("replicas", count, &format!("Run {count} replicas of {{}}"));
+        return node.set("replicas", count, &sentence!["run", number(count), "replicas of", node]);
     };
     let bounds = if count > max { "minimum and maximum" } else { "minimum" };
     let settings = [
@@ -89,7 +140,7 @@ pub(super) fn with_replicas(node: &Node<'_>, count: u64) -> Alternatives {
     ];
     node.set_all(
         &settings,
-        &format!("Run {count} replicas of {{}}, and make that the autoscaler's {bounds}"),
+        &sentence!["run", number(count), "replicas of", node, "as the autoscaler's", bounds],
     )
 }
 

@@ -1,6 +1,8 @@
 //! Cures that give a store a guarantee of consistency or durability.
 
-use super::part::{Alternatives, Node, only_if, together};
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
+
+use super::part::{Alternatives, Node, number, only_if, together};
 use super::stores::majorities;
 
 pub(super) fn overlapping_quorums(node: &Node<'_>) -> Alternatives {
@@ -15,9 +17,17 @@ pub(super) fn overlapping_quorums(node: &Node<'_>) -> Alternatives {
     // A read quorum of all replicas would not survive a failure.
     let write = write.max(majority);
     let read = (replicas + 1).saturating_sub(write).max(size("replication.read"));
-    let text = format!(
-        "Make the quorums of {{}} overlap: read {read} and write {write} of {replicas} replicas"
-    );
+    let text = sentence![
+        "make the quorums of",
+        node,
+        "overlap: read",
+        number(read),
+        "and write",
+        number(write),
+        "of",
+        number(replicas),
+        "replicas"
+    ];
     only_if(
         is_disjoint,
         node.set_all(
@@ -29,8 +39,16 @@ pub(super) fn overlapping_quorums(node: &Node<'_>) -> Alternatives {
 
 pub(super) fn strict_quorum(node: &Node<'_>) -> Alternatives {
     together([
-        node.switch("replication.spares", 0, "Use strict quorums at {}, without spare nodes"),
-        node.switch("replication.local", false, "Count the quorums of {} across all regions"),
+        node.switch(
+            "replication.spares",
+            0,
+            &sentence!["use strict quorums at", node, ", without spare nodes"],
+        ),
+        node.switch(
+            "replication.local",
+            false,
+            &sentence!["count the quorums of", node, "across all regions"],
+        ),
     ])
 }
 
@@ -38,7 +56,7 @@ pub(super) fn write_back(node: &Node<'_>) -> Alternatives {
     node.switch(
         "replication.write_back",
         true,
-        "Make reads of {} repair a quorum before they return",
+        &sentence!["make reads of", node, "repair a quorum before they return"],
     )
 }
 
@@ -47,19 +65,19 @@ pub(super) fn ordered_writes(node: &Node<'_>) -> Alternatives {
         node.switch(
             "replication.read_before_write",
             true,
-            "Order the writes of {} by version instead of by clock",
+            &sentence!["order the writes of", node, "by version instead of by clock"],
         ),
         node.switch(
             "replication.hybrid_clock",
             true,
-            "Order the writes of {} with hybrid logical clocks",
+            &sentence!["order the writes of", node, "with hybrid logical clocks"],
         ),
     ])
 }
 
 /// Sessions help only the checks that concern one user's view.
 pub(super) fn session_reads(node: &Node<'_>) -> Alternatives {
-    let reads = |mode: &str, text: &str| {
+    let reads = |mode: &str, text: &Sentence| {
         ["any", "own-writes"]
             .map(|old| node.replace("replication.reads", [old, mode], text))
             .concat()
@@ -74,15 +92,26 @@ pub(super) fn session_reads(node: &Node<'_>) -> Alternatives {
     .contains(&node.context.result);
     let own_writes = reads(
         "read-your-writes",
-        "Serve each read of {} from a replica that has the user's own writes",
+        &sentence!["serve each read of", node, "from a replica that has the user's own writes"],
     );
     let alternatives = [
         only_if(
             node.mode() == "leader-follower" && node.context.result == "read-your-writes",
             own_writes,
         ),
-        reads("causal", "Serve each read of {} from a replica that has all that the user has seen"),
-        node.switch("replication.sessions", true, "Turn on session guarantees at {}"),
+        reads(
+            "causal",
+            &sentence![
+                "serve each read of",
+                node,
+                "from a replica that has all that the user has seen"
+            ],
+        ),
+        node.switch(
+            "replication.sessions",
+            true,
+            &sentence!["turn on session guarantees at", node],
+        ),
     ];
     only_if(is_about_sessions, alternatives.concat())
 }
@@ -92,26 +121,34 @@ pub(super) fn leader_reads(node: &Node<'_>) -> Alternatives {
         node.set(
             "replication.reads",
             "read-index",
-            "Confirm each read of {} with a quorum (ReadIndex)",
+            &sentence!["confirm each read of", node, "with a quorum (ReadIndex)"],
         )
     } else {
-        node.switch("replication.reads", "leader", "Read from the leader of {}")
+        node.switch("replication.reads", "leader", &sentence!["read from the leader of", node])
     }
 }
 
 pub(super) fn causal_order(node: &Node<'_>) -> Alternatives {
     together([
-        node.switch("replication.causal", true, "Deliver the writes of {} in causal order"),
+        node.switch(
+            "replication.causal",
+            true,
+            &sentence!["deliver the writes of", node, "in causal order"],
+        ),
         node.switch(
             "replication.dependencies",
             true,
-            "Track the causal dependencies of each write to {}",
+            &sentence!["track the causal dependencies of each write to", node],
         ),
     ])
 }
 
 pub(super) fn leader_lease(node: &Node<'_>) -> Alternatives {
-    node.switch("replication.fencing", true, "Fence the old leader of {} with a lease")
+    node.switch(
+        "replication.fencing",
+        true,
+        &sentence!["fence the old leader of", node, "with a lease"],
+    )
 }
 
 pub(super) fn replicated_acks(node: &Node<'_>) -> Alternatives {
@@ -119,29 +156,41 @@ pub(super) fn replicated_acks(node: &Node<'_>) -> Alternatives {
         node.replace(
             "replication.acknowledge",
             ["async", "semi-sync"],
-            "Acknowledge a write to {} only once a follower has it (semi-sync)",
+            &sentence!["acknowledge a write to", node, "only once a follower has it (semi-sync)"],
         ),
         node.switch(
             "replicated.acknowledge",
             "all",
-            "Acknowledge an event at {} only once all in-sync replicas have it",
+            &sentence!["acknowledge an event at", node, "only once all in-sync replicas have it"],
         ),
         only_if(
             node.count("replicated.minimum") == Some(1),
-            node.set("replicated.minimum", 2, "Require 2 in-sync replicas at {}"),
+            node.set("replicated.minimum", 2, &sentence!["require 2 in-sync replicas at", node]),
         ),
     ])
 }
 
 pub(super) fn sync_replication(node: &Node<'_>) -> Alternatives {
-    node.switch("replication.acknowledge", "sync", "Replicate the writes of {} synchronously")
+    node.switch(
+        "replication.acknowledge",
+        "sync",
+        &sentence!["replicate the writes of", node, "synchronously"],
+    )
 }
 
 pub(super) fn keep_conflicts(node: &Node<'_>) -> Alternatives {
     if node.get("replication.data") == "register" {
-        node.switch("replication.conflicts", "siblings", "Keep concurrent writes to {} as siblings")
+        node.switch(
+            "replication.conflicts",
+            "siblings",
+            &sentence!["keep concurrent writes to", node, "as siblings"],
+        )
     } else {
-        node.switch("replication.conflicts", "crdt", "Merge concurrent writes to {} with a CRDT")
+        node.switch(
+            "replication.conflicts",
+            "crdt",
+            &sentence!["merge concurrent writes to", node, "with a CRDT"],
+        )
     }
 }
 
@@ -150,9 +199,9 @@ pub(super) fn durability(node: &Node<'_>) -> Alternatives {
         node.switch(
             "replication.durability",
             "fsync",
-            "Make {} sync each write to disk before it acknowledges it",
+            &sentence!["make", node, "sync each write to disk before it acknowledges it"],
         ),
-        node.switch("keeps", "disk", "Keep the data of {} on disk"),
+        node.switch("keeps", "disk", &sentence!["keep the data of", node, "on disk"]),
     ])
 }
 
@@ -162,7 +211,7 @@ pub(super) fn anti_entropy(node: &Node<'_>) -> Alternatives {
         node.add(
             "replication.anti_entropy",
             "1s",
-            "Run anti-entropy between the replicas of {} once a second",
+            &sentence!["run anti-entropy between the replicas of", node, "once a second"],
         ),
     )
 }
@@ -171,10 +220,10 @@ pub(super) fn joint_consensus(node: &Node<'_>) -> Alternatives {
     node.replace(
         "replication.transition",
         ["direct", "joint"],
-        "Change the members of {} by joint consensus",
+        &sentence!["change the members of", node, "by joint consensus"],
     )
 }
 
 pub(super) fn geo_partitioning(node: &Node<'_>) -> Alternatives {
-    node.switch("by", "region", "Partition the keys of {} by region")
+    node.switch("by", "region", &sentence!["partition the keys of", node, "by region"])
 }

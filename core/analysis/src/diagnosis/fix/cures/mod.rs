@@ -13,7 +13,7 @@ mod services;
 mod stores;
 mod transactions;
 
-pub(super) use part::{Context, upstream_routes};
+pub(super) use part::{Context, part_noun, topic_noun, upstream_routes};
 use scope::Scope;
 pub(super) use scope::Site;
 
@@ -44,12 +44,12 @@ pub(super) struct Definition {
 }
 
 macro_rules! cures {
-    ($($cure:ident: $class:ident, $name:literal, $lab:literal, $scope:ident($build:expr);)*) => {
+    ($($cure:ident: $class:ident, $name:literal, $lab:literal, $scope:ident($($build:expr),+);)*) => {
         /// A pattern that removes or contains a mechanism.
         #[derive(Clone, Copy, PartialEq, Eq, Debug)]
         pub(super) enum Cure { $($cure),* }
 
-        static DEFINITIONS: &[Definition] = &[$(Definition { class: Class::$class, name: $name, lab: $lab, scope: Scope::$scope($build) }),*];
+        static DEFINITIONS: &[Definition] = &[$(Definition { class: Class::$class, name: $name, lab: $lab, scope: Scope::$scope($($build),+) }),*];
     };
 }
 
@@ -109,8 +109,8 @@ cures! {
     RetryBudget: Policy, "Retry budget", "metastable-retry", Call(retries::retry_budget);
     Jitter: Policy, "Jitter", "retry-jitter", Call(retries::jitter);
     Hedging: Policy, "Hedged requests", "hedged-requests", Call(retries::hedging);
-    TransientRetries: Policy, "No retry of client errors", "retry-rules", Rule("retry-client-errors");
-    OneRetryLayer: Policy, "Retry in one layer", "metastable-retry", Rule("retry-storm");
+    TransientRetries: Policy, "No retry of client errors", "retry-rules", Rule("retry-client-errors", "stop retrying client errors on");
+    OneRetryLayer: Policy, "Retry in one layer", "metastable-retry", Rule("retry-storm", "retry only in the layer below, and not on");
     LeastOutstanding: Policy, "Least outstanding requests", "load-balancing", Call(calls::least_outstanding);
     PerRequestBalancing: Policy, "Per-request balancing", "load-balancing", Call(calls::per_request_balancing);
     BoundedLoad: Policy, "Bounded loads", "load-balancing", Call(calls::bounded_load);
@@ -124,14 +124,14 @@ cures! {
     TolerantBreaker: Policy, "Failure-rate breaker", "circuit-breaker", Call(calls::tolerant_breaker);
     Cancellation: Policy, "Cancellation", "timeouts-and-deadlines", Call(calls::cancellation);
     Deadlines: Policy, "Deadline propagation", "timeouts-and-deadlines", Upstream(calls::deadlines);
-    PanicThreshold: Policy, "Panic threshold", "load-balancing", Rule("eject-all");
+    PanicThreshold: Policy, "Panic threshold", "load-balancing", Rule("eject-all", "set a panic threshold of 50 % for the outlier detection on");
     SmallerPools: Policy, "Smaller pools", "connection-stampede", Call(calls::smaller_pools);
-    ParallelCalls: Policy, "Parallel calls", "chatty-services", Rule("calls-in-a-row");
-    Events: Policy, "Events", "sync-or-events", Rule("calls-for-events");
-    ShallowLiveness: Policy, "TCP liveness probe", "liveness-cascade", Rule("fragile-liveness");
-    ShallowReadiness: Policy, "Shallow readiness probe", "liveness-cascade", Rule("deep-readiness");
-    Readiness: Policy, "Readiness probe", "rolling-deployment", Rule("no-readiness");
-    GracefulShutdown: Policy, "Graceful shutdown", "rolling-deployment", Rule("no-graceful-shutdown");
+    ParallelCalls: Policy, "Parallel calls", "chatty-services", Rule("calls-in-a-row", "make the independent calls in parallel at");
+    Events: Policy, "Events", "sync-or-events", Rule("calls-for-events", "publish an event instead of waiting for notifications at");
+    ShallowLiveness: Policy, "TCP liveness probe", "liveness-cascade", Rule("fragile-liveness", "use a TCP liveness probe for");
+    ShallowReadiness: Policy, "Shallow readiness probe", "liveness-cascade", Rule("deep-readiness", "use a readiness probe that calls no dependency for");
+    Readiness: Policy, "Readiness probe", "rolling-deployment", Rule("no-readiness", "add a readiness probe every 2 s to");
+    GracefulShutdown: Policy, "Graceful shutdown", "rolling-deployment", Rule("no-graceful-shutdown", "add a graceful shutdown with a delay of 5 s to");
     StartupProbe: Policy, "Startup probe", "", Node(services::startup_probe);
     SurgeRollout: Policy, "Rolling update", "rolling-deployment", Node(services::surge_rollout);
     Canary: Policy, "Canary release", "rolling-deployment", Node(services::canary);
@@ -172,6 +172,7 @@ cures! {
     FasterPolling: Policy, "Faster polling", "cqrs", AnyNode(events::faster_polling);
     Snapshots: Policy, "Snapshots", "event-sourcing", Node(events::snapshots);
     Spread: Policy, "Spread replicas", "multi-region", Node(placement::spread);
+    OwnFallback: Policy, "Fallback", "graceful-degradation", Call(calls::own_fallback);
     Voters: Redundancy, "More voters", "two-is-not-enough", Node(stores::voters);
     Redundancy: Redundancy, "Redundancy", "nines", Node(placement::redundancy);
     Fallback: Degradation, "Fallback", "graceful-degradation", Call(calls::fallback);

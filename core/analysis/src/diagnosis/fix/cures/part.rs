@@ -6,12 +6,15 @@ use std::ops::Deref;
 use netsplit_base::params::Kind;
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::sentence::{Fragment, Names, Piece, Quantity, Sentence, sentence};
 use netsplit_scenario::internal::value_at;
 use serde_json::Value;
 
-use crate::diagnosis::fix::retune::values::usual_range;
-use crate::guidance::advisor::system::{Call, System, parse_parameter};
-use crate::guidance::advisor::{Advice, Change};
+use crate::diagnosis::fix::candidate::Change;
+use crate::diagnosis::fix::faults::faults_on;
+use crate::diagnosis::fix::restraint::usual_range;
+use crate::guidance::advisor::Advice;
+use crate::guidance::advisor::system::{Call, System, is_external, parse_parameter};
 
 /// The ways to apply a cure, the mildest first. The search may drop any change of an alternative, but never a part of a change.
 pub(in crate::diagnosis::fix) type Alternatives = Vec<Vec<Change>>;
@@ -27,8 +30,6 @@ pub(in crate::diagnosis::fix) struct Context<'a> {
     pub(crate) latency_limit: Option<f64>,
     /// The error with which most failed attempts end, if they do not time out.
     pub(crate) error: Option<Outcome>,
-    /// The index of a fault that names a node, but means one instance of it.
-    pub(crate) instance_fault: Option<usize>,
     pub(crate) advice: OnceCell<Vec<Advice>>,
 }
 
@@ -39,6 +40,8 @@ pub(in crate::diagnosis::fix) struct Part<'a> {
     pub(super) name: &'a str,
     pub(super) path: String,
     values: &'a Value,
+    /// What a sentence calls the part. A step has the name of its node.
+    noun: Sentence,
 }
 
 pub(in crate::diagnosis::fix) struct Node<'a> {
@@ -61,13 +64,60 @@ impl Context<'_> {
         Route { part: self.part("calls", call.name), call }
     }
 
-    fn part<'s>(&'s self, section: &str, name: &'s str) -> Part<'s> {
+    pub(super) fn part<'s>(&'s self, section: &str, name: &'s str) -> Part<'s> {
         let values = &self.system.expanded_json[section][name];
-        Part { context: self, system: self.system, name, path: format!("{section}.{name}"), values }
+        let noun = part_noun(Names(&self.system.plan.shape.topology), name);
+        Part {
+            context: self,
+            system: self.system,
+            name,
+            path: format!("{section}.{name}"),
+            values,
+            noun,
+        }
+    }
+}
+
+/// The node with this key, or "calls from A to B".
+pub(in crate::diagnosis::fix) fn part_noun(names: Names<'_>, key: &str) -> Sentence {
+    match names.part(key) {
+        Piece::Call(from, to) => sentence!["calls from", from, "to", to],
+        _ => sentence![names.node_with_key(key)],
+    }
+}
+
+pub(in crate::diagnosis::fix) fn topic_noun(name: &str) -> Sentence {
+    sentence!["the topic", Piece::Topic(name.to_owned())]
+}
+
+impl Fragment for Part<'_> {
+    fn append_to(&self, sentence: &mut Sentence) {
+        sentence.push(&self.noun);
+    }
+}
+
+impl Fragment for Node<'_> {
+    fn append_to(&self, sentence: &mut Sentence) {
+        sentence.push(&self.part);
+    }
+}
+
+impl Fragment for Route<'_> {
+    fn append_to(&self, sentence: &mut Sentence) {
+        sentence.push(&self.part);
     }
 }
 
 impl<'a> Part<'a> {
+    pub(super) fn names(&self) -> Names<'a> {
+        Names(&self.system.plan.shape.topology)
+    }
+
+    /// The range in which engineers choose the value of a key.
+    pub(super) fn usual_range(&self, key: &str, kind: Kind) -> [f64; 2] {
+        usual_range(&self.system.expanded_json, &format!("{}.{key}", self.path), kind)
+    }
+
     pub(super) fn get(&self, key: &str) -> &'a Value {
         value_at(self.values, key).unwrap_or(&Value::Null)
     }
@@ -84,22 +134,24 @@ impl<'a> Part<'a> {
         self.get(key).is_string().then(|| parse_parameter(self.get(key)))?
     }
 
-    /// Offers these settings as one change, unless all are in place. `{}` in the description stands for the part's name.
-    pub(super) fn set_all(&self, settings: &[(&str, Value)], description: &str) -> Alternatives {
+    /// Offers these settings as one change, unless all are in place, or someone else runs the part.
+    pub(super) fn set_all(
+        &self,
+        settings: &[(&str, Value)],
+        description: &Sentence,
+    ) -> Alternatives {
         let with_path =
             |(key, value): &(&str, Value)| (format!("{}.{key}", self.path), value.clone());
-        let change = Change::new(
-            description.replace("{}", self.name),
-            settings.iter().map(with_path).collect(),
-        );
-        only_if(settings.iter().any(|(key, value)| self.get(key) != value), vec![vec![change]])
+        let change = Change::new(description.clone(), settings.iter().map(with_path).collect());
+        let is_new = settings.iter().any(|(key, value)| self.get(key) != value);
+        only_if(is_new && !is_external(&self.system.expanded_json, &self.path), vec![vec![change]])
     }
 
     pub(super) fn set(
         &self,
         key: &str,
         value: impl Into<Value>,
-        description: &str,
+        description: &Sentence,
     ) -> Alternatives {
         self.set_all(&[(key, value.into())], description)
     }
@@ -109,7 +161,7 @@ impl<'a> Part<'a> {
         &self,
         key: &str,
         value: impl Into<Value>,
-        description: &str,
+        description: &Sentence,
     ) -> Alternatives {
         only_if(self.has(key), self.set(key, value, description))
     }
@@ -119,7 +171,7 @@ impl<'a> Part<'a> {
         &self,
         key: &str,
         value: impl Into<Value>,
-        description: &str,
+        description: &Sentence,
     ) -> Alternatives {
         only_if(!self.has(key), self.set(key, value, description))
     }
@@ -129,39 +181,48 @@ impl<'a> Part<'a> {
         &self,
         key: &str,
         [old, new]: [&str; 2],
-        description: &str,
+        description: &Sentence,
     ) -> Alternatives {
         only_if(self.get(key) == old, self.set(key, new, description))
     }
 
-    /// Offers each multiple of a count or a duration, within its usual range. `#` in the description stands for the new value.
+    /// Offers each multiple of a count or a duration, within its usual range.
     ///
     /// The factors apply to the user's value, so those of several rounds do not compound.
-    pub(super) fn scale(&self, key: &str, factors: &[f64], description: &str) -> Alternatives {
+    pub(super) fn scale(
+        &self,
+        key: &str,
+        factors: &[f64],
+        describe: &dyn Fn(Quantity) -> Sentence,
+    ) -> Alternatives {
         let path = format!("{}.{key}", self.path);
         let kind = if self.get(key).is_u64() { Kind::Count } else { Kind::Time };
         let Some(current) = kind.magnitude(self.get(key)) else {
             return Vec::new();
         };
         let original = value_at(self.context.original, &path).and_then(|old| kind.magnitude(old));
-        let [min, max] = usual_range(&path, kind);
+        let [min, max] = self.usual_range(key, kind);
         let multiply = |factor: &f64| {
             let new = (original.unwrap_or(current) * factor).clamp(min, max);
             let (value, text) = if kind == Kind::Count {
-                (Value::from(new.ceil() as u64), new.ceil().to_string())
+                (Value::from(new.ceil() as u64), Quantity::number(new.ceil()))
             } else {
                 let span = Span::from_secs(new);
-                (span.to_string().into(), span_text(span))
+                (span.to_string().into(), Quantity::exact(span))
             };
             let goes_further = if *factor > 1.0 { new > current } else { new < current };
-            only_if(goes_further, self.set(key, value, &description.replace('#', &text)))
+            only_if(goes_further, self.set(key, value, &describe(text)))
         };
         factors.iter().flat_map(multiply).collect()
     }
 
     /// The entries of the map, or the items of the list, at `key`. An item keeps this part's name.
     pub(super) fn children(&self, key: &str) -> Vec<Self> {
-        self.child(key, self.name, self.get(key)).entries()
+        let mut children = self.child(key, self.name, self.get(key)).entries();
+        for topic in children.iter_mut().filter(|_| key == "topics") {
+            topic.noun = topic_noun(topic.name);
+        }
+        children
     }
 
     fn entries(&self) -> Vec<Self> {
@@ -174,7 +235,13 @@ impl<'a> Part<'a> {
     }
 
     fn child(&self, key: &str, name: &'a str, values: &'a Value) -> Self {
-        Self { name, path: format!("{}.{key}", self.path), values, ..*self }
+        Self {
+            name,
+            path: format!("{}.{key}", self.path),
+            values,
+            noun: self.noun.clone(),
+            ..*self
+        }
     }
 
     /// The objects at any depth that have `key`, such as the `publish` steps of a handler.
@@ -205,22 +272,7 @@ impl<'a> Node<'a> {
 
     /// The faults that act on the node, each with its index.
     pub(crate) fn faults(&self) -> Vec<(usize, &'a Value)> {
-        let processes = self.system.node(self.index).processes();
-        let leader = format!("leader:{}", self.name);
-        let prefix = format!("{}.", self.path);
-        let faults = self.system.plan.faults.iter().filter(|fault| fault.does_something());
-        let faults = faults.filter_map(|planned| {
-            let index = planned.origin as usize;
-            let fault = &self.system.expanded_json["faults"][index];
-            let sides = ["from", "to"].into_iter().filter_map(|side| fault[side].as_array());
-            let mut targets = sides.flatten().chain([&fault["target"]]).filter_map(Value::as_str);
-            let is_hit = planned.processes.iter().any(|process| processes.contains(process))
-                || targets
-                    .any(|target| target == leader || target.split('/').next() == Some(self.name))
-                || fault["path"].as_str().is_some_and(|path| path.starts_with(&prefix));
-            is_hit.then_some((index, fault))
-        });
-        faults.collect()
+        faults_on(self.system, self.index)
     }
 }
 
@@ -323,9 +375,6 @@ pub(super) fn round_up(seconds: f64) -> Span {
     spans.find(|span| span.as_secs() >= 0.999 * seconds).unwrap_or(Span::from_millis(1_000_000))
 }
 
-/// The exact duration with a space before its unit, such as `150 ms`.
-pub(super) fn span_text(span: Span) -> String {
-    let mut text = span.to_string();
-    text.insert(text.find(char::is_alphabetic).unwrap_or(text.len()), ' ');
-    text
+pub(super) fn number(count: u64) -> Quantity {
+    Quantity::number(count as f64)
 }

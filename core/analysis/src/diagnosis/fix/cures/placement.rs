@@ -1,11 +1,14 @@
 //! Cures that let a node survive a fault: more replicas, or other zones or regions.
 
-use netsplit_scenario::internal::region_title;
+use netsplit_base::time::Span;
+use netsplit_scenario::internal::sentence::{Quantity, sentence};
+use netsplit_scenario::internal::{Instance, region_title, stops_only_instance};
 use serde_json::{Value, json};
 
 use super::capacity::{has_replicated_log, scalable_replica_count, with_replicas};
 use super::part::{Alternatives, Node, Route, only_if, together};
-use super::retries::retry_once;
+use super::retries::{failover_retry, retry_once, shorter_timeouts};
+
 use crate::distinct::distinct;
 use crate::guidance::advisor::UNTRACED_CONSUMERS;
 use crate::guidance::advisor::system::System;
@@ -13,43 +16,97 @@ use crate::guidance::advisor::system::System;
 /// A majority survives the loss of one of this many zones or regions.
 const FAILURE_DOMAINS: usize = 3;
 
+/// The failover timeouts of a new standby or broker group.
+const FAILOVER_SECONDS: [u64; 2] = [3, 1];
+
 pub(super) fn spread(node: &Node<'_>) -> Alternatives {
     only_if(node.replicas() > 1, across_domains(node))
 }
 
 pub(super) fn replicated_log(node: &Node<'_>) -> Alternatives {
-    let replicas = node.set("replicas", 3, "Replicate {} with Raft on 3 replicas");
+    let replicas =
+        node.set("replicas", 3, &sentence!["replicate", node, "with Raft on 3 replicas"]);
     only_if(
         has_replicated_log(node) && node.replicas() < 3,
-        replicate(node, replicas, &format!("leader:{}", node.name)),
+        replicate(node, replicas, Instance::Leader),
     )
 }
 
+/// Gives a node with one instance a second replica, a standby or a replicated log.
 pub(super) fn redundancy(node: &Node<'_>) -> Alternatives {
-    let leader = format!("leader:{}", node.name);
-    let replicas = if node.replicas() > 1 || node.name == UNTRACED_CONSUMERS {
+    if node.replicas() > 1 || node.name == UNTRACED_CONSUMERS {
         Vec::new()
     } else if scalable_replica_count(node).is_some() {
         let count = if across_domains(node).is_empty() { 2 } else { FAILURE_DOMAINS as u64 };
-        replicate(node, with_replicas(node, count), &format!("{}/1", node.name))
-    } else if node.has("topics") {
-        replicate(
-            node,
-            node.add("replicated", json!({}), "Replicate the log of {} on 3 brokers"),
-            &leader,
-        )
+        let replicas = replicate(node, with_replicas(node, count), Instance::Replica);
+        only_if(!replicas.is_empty(), together([replicas, avoid_dead_replica(node)]))
     } else {
-        let raft = json!({ "mode": "raft", "replicas": 3 });
-        replicate(
-            node,
-            node.switch("replication", raft, "Replicate {} with Raft on 3 replicas"),
-            &leader,
-        )
+        FAILOVER_SECONDS
+            .into_iter()
+            .flat_map(|seconds| replicate(node, failover_group(node, seconds), Instance::Leader))
+            .collect()
+    }
+}
+
+/// Replicates a broker, or gives a store a standby.
+fn failover_group(node: &Node<'_>, seconds: u64) -> Alternatives {
+    let delay = Span::from_millis(1000 * seconds);
+    let (timeout, after) = (delay.to_string(), Quantity::exact(delay));
+    if node.has("topics") {
+        let group = json!({ "timeout": timeout, "heartbeat": "200ms" });
+        return node.add(
+            "replicated",
+            group,
+            &sentence!["replicate", node, "on 3 brokers that fail over after", after],
+        );
+    }
+    // Semi-synchronous replication keeps the acknowledged writes that the single instance would have kept.
+    let standby = json!({ "mode": "leader-follower", "replicas": 2, "acknowledge": "semi-sync", "fencing": true, "timeout": timeout });
+    node.switch(
+        "replication",
+        standby,
+        &sentence!["give", node, "a standby that takes over after", after],
+    )
+}
+
+/// What the callers of a node need so that they reach its other replica. A replica that hangs refuses nothing, so it takes more to avoid it.
+fn avoid_dead_replica(node: &Node<'_>) -> Alternatives {
+    let routes: Vec<_> =
+        node.system.calls_to(node.index).map(|call| node.context.route(call.route)).collect();
+    let hangs = node
+        .faults()
+        .iter()
+        .any(|(_, fault)| fault["fault"] == "pause" || fault["scope"] == "host");
+    let avoid = |route: &Route<'_>| {
+        if !hangs {
+            return [failover_retry(route), retry_once(route)].concat();
+        }
+        let balancing = route.set(
+            "balance",
+            "least-outstanding",
+            &sentence!["balance", route, "by least outstanding requests"],
+        );
+        let check = json!({ "check": "http", "interval": "1s", "fall": 2, "panic": "50%", "shutdown_sessions": true });
+        let check = route.add(
+            "health_check",
+            check,
+            &sentence![
+                "add an HTTP health check every second to",
+                route,
+                ", which also ends the calls in flight"
+            ],
+        );
+        // The last way to retry is the one that covers writes too.
+        let retry = Vec::from_iter(retry_once(route).pop());
+        let timeout = shorter_timeouts(route).into_iter().take(1).collect();
+        [
+            together([balancing.clone(), retry.clone()]),
+            together([balancing.clone(), retry.clone(), timeout]),
+            together([balancing, retry, check]),
+        ]
+        .concat()
     };
-    // Callers need a second attempt to reach the second replica of a service.
-    let calls = node.system.calls_to(node.index).filter(|_| node.is_service());
-    let retries = together(calls.map(|call| retry_once(&node.context.route(call.route))));
-    only_if(!replicas.is_empty(), together([replicas, retries]))
+    only_if(node.get("kind") != "cache", together(routes.iter().map(avoid)))
 }
 
 /// Moves a service out of one of its regions, from which a quorum of its store is far away. It stays in two regions or more.
@@ -59,11 +116,14 @@ pub(super) fn drain_region(route: &Route<'_>) -> Alternatives {
     let drain = |drained: &String| {
         let mut zones = zones_of(&caller);
         zones.retain(|zone| region(zone) != *drained);
-        let text = format!(
-            "Move {{}} out of {}, which is too far from a quorum of {}",
-            region_title(drained),
-            store.name
-        );
+        let text = sentence![
+            "move",
+            caller,
+            "out of",
+            region_title(drained).to_owned(),
+            ", which is too far from a quorum of",
+            store
+        ];
         caller.set("zones", zones, &text)
     };
     let applies = caller.is_service()
@@ -90,16 +150,18 @@ fn region(zone: &str) -> String {
     zone.split('/').next().unwrap_or(zone).to_owned()
 }
 
-/// Completes a change that adds replicas. It offers nothing if each fault would hit the new replicas too.
-fn replicate(node: &Node<'_>, mut replicas: Alternatives, instance: &str) -> Alternatives {
+/// Completes a change that adds replicas. A fault that stopped the only instance then stops `instance`. It offers nothing if each fault would hit the new
+/// replicas too.
+fn replicate(node: &Node<'_>, mut replicas: Alternatives, instance: Instance) -> Alternatives {
     let mut spares_a_replica = false;
     for (index, fault) in node.faults() {
-        if node.context.instance_fault == Some(index) {
+        if node.replicas() == 1 && stops_only_instance(fault, node.name) {
             spares_a_replica = true;
             for change in replicas.iter_mut().flatten() {
-                change.settings.push((format!("faults.{index}.target"), json!(instance)));
-                change.description =
-                    format!("{} (the fault then hits only {instance})", change.description);
+                change
+                    .settings
+                    .push((format!("faults.{index}.target"), json!(instance.target(node.name))));
+                change.faulty_instance = Some(instance);
             }
         }
         spares_a_replica |= fault["target"] != node.name && fault["fault"] != "set"
@@ -119,7 +181,7 @@ fn across_domains(node: &Node<'_>) -> Alternatives {
     };
     let count = if zones.len() == FAILURE_DOMAINS { "three" } else { "two" };
     let key = if node.has("topics") { "replicated.zones" } else { "zones" };
-    node.set(key, zones, &format!("Spread {{}} across {count} {domains}"))
+    node.set(key, zones, &sentence!["spread", node, "across", count, domains])
 }
 
 /// One zone in each of up to three failure domains, and the plural name of those domains; `None` unless a fault hits a zone or region of the node.

@@ -2,9 +2,10 @@
 
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
 use serde_json::{Value, json};
 
-use super::part::{Alternatives, Route, only_if, round_up, span_text, together};
+use super::part::{Alternatives, Route, number, only_if, round_up, together};
 use super::transactions::idempotency_keys;
 
 /// True if a second attempt may apply a write twice.
@@ -29,13 +30,13 @@ pub(super) fn is_server_error(outcome: Outcome) -> bool {
 }
 
 /// The ways to repeat attempts with these settings that cannot apply a write twice.
-fn safely(route: &Route<'_>, settings: &[(&str, Value)], text: &str) -> Alternatives {
+fn safely(route: &Route<'_>, settings: &[(&str, Value)], text: &Sentence) -> Alternatives {
     let repeat = route.set_all(settings, text);
     if !may_duplicate(route) || repeat.is_empty() {
         return repeat;
     }
     let settings = [settings, &[("retry.idempotent_only", json!(true))]].concat();
-    let reads_only = route.set_all(&settings, &format!("{text}, for idempotent requests only"));
+    let reads_only = route.set_all(&settings, &sentence![text, "if they are idempotent"]);
     let writes =
         route.system.call_tree(&route.call).filter(|call| route.system.has_side_effects(call));
     let last_writes = writes.filter(|call| {
@@ -50,26 +51,35 @@ fn safely(route: &Route<'_>, settings: &[(&str, Value)], text: &str) -> Alternat
 }
 
 /// The settings and the words for this many attempts with jittered backoff.
-fn with_backoff(attempts: u32, base: Span) -> (Vec<(&'static str, Value)>, String) {
+fn with_backoff(attempts: u32, base: Span) -> (Vec<(&'static str, Value)>, Sentence) {
     let settings = vec![
         ("retry.attempts", json!(attempts)),
         ("retry.backoff", json!("exponential")),
         ("retry.base", json!(base.to_string())),
         ("retry.jitter", json!("equal")),
     ];
-    (settings, format!("up to {attempts} attempts, with jittered backoff from {}", span_text(base)))
+    (
+        settings,
+        sentence![
+            "with up to",
+            number(attempts.into()),
+            "attempts and jittered backoff from",
+            Quantity::exact(base)
+        ],
+    )
 }
 
 const SHORT_BACKOFF: Span = Span::from_millis(10);
-
-/// The most attempts that a fix proposes.
-const MAX_ATTEMPTS: u32 = 10;
 
 pub(super) fn safe_retries(route: &Route<'_>) -> Alternatives {
     let repeats = route.attempts() > 1 || route.has("hedge");
     only_if(
         repeats && may_duplicate(route),
-        route.set("retry.idempotent_only", true, "Retry only idempotent requests on {}"),
+        route.set(
+            "retry.idempotent_only",
+            true,
+            &sentence!["retry", route, "only if they are idempotent"],
+        ),
     )
 }
 
@@ -77,8 +87,26 @@ pub(super) fn second_attempt(route: &Route<'_>) -> Alternatives {
     only_if(route.has_choice(), retry_once(route))
 }
 
+/// One more attempt, which reaches another replica. Where that could repeat a write, it follows only a refused connection.
+pub(super) fn failover_retry(route: &Route<'_>) -> Alternatives {
+    if !may_duplicate(route) {
+        return retry_once(route);
+    }
+    let settings = [
+        ("retry.attempts", json!(2)),
+        ("retry.on", json!(["refused"])),
+        ("retry.after_reset", json!(false)),
+    ];
+    let refused =
+        route.set_all(&settings, &sentence!["retry", route, "once if the connection is refused"]);
+    only_if(route.attempts() == 1, refused)
+}
+
 pub(super) fn retry_once(route: &Route<'_>) -> Alternatives {
-    only_if(route.attempts() == 1, safely(route, &[("retry.attempts", json!(2))], "Retry {} once"))
+    only_if(
+        route.attempts() == 1,
+        safely(route, &[("retry.attempts", json!(2))], &sentence!["retry", route, "once"]),
+    )
 }
 
 pub(super) fn retry(route: &Route<'_>) -> Alternatives {
@@ -88,10 +116,10 @@ pub(super) fn retry(route: &Route<'_>) -> Alternatives {
     }
     let mut alternatives = Vec::new();
     // Many attempts beat independent errors. Against an outage they would only wait.
-    let counts: &[u32] = if error.is_some_and(is_server_error) { &[4, 8] } else { &[4] };
+    let counts: &[u32] = if error.is_some_and(is_server_error) { &[4, 5] } else { &[4] };
     for attempts in counts.iter().copied().filter(|attempts| *attempts > route.attempts()) {
         let (settings, policy) = with_backoff(attempts, SHORT_BACKOFF);
-        alternatives.extend(safely(route, &settings, &format!("Retry {{}}: {policy}")));
+        alternatives.extend(safely(route, &settings, &sentence!["retry", route, policy]));
         // The trials reject this if the error can follow the write.
         if let Some(error) = error.filter(|_| may_duplicate(route) && route.attempts() == 1) {
             alternatives.extend(retry_outcome(route, error, attempts));
@@ -102,11 +130,11 @@ pub(super) fn retry(route: &Route<'_>) -> Alternatives {
 
 pub(super) fn patient_retry(route: &Route<'_>) -> Alternatives {
     let (settings, policy) = with_backoff(route.attempts().max(5), Span::from_millis(200));
-    only_if(route.has_choice(), safely(route, &settings, &format!("Retry {{}}: {policy}")))
+    only_if(route.has_choice(), safely(route, &settings, &sentence!["retry", route, policy]))
 }
 
 pub(super) fn retry_conflicts(route: &Route<'_>) -> Alternatives {
-    [5, MAX_ATTEMPTS].map(|attempts| retry_outcome(route, Outcome::Conflict, attempts)).concat()
+    retry_outcome(route, Outcome::Conflict, 5)
 }
 
 /// Retries one outcome, in addition to those that the call already retries.
@@ -119,7 +147,13 @@ fn retry_outcome(route: &Route<'_>, outcome: Outcome, attempts: u32) -> Alternat
     let (mut settings, policy) = with_backoff(attempts.max(route.attempts()), SHORT_BACKOFF);
     settings.push(("retry.on", outcomes.into()));
     let applies = (is_new || attempts > route.attempts()) && !has_unmodelled_writes(route);
-    only_if(applies, route.set_all(&settings, &format!("Retry {{}} on \"{word}\": {policy}")))
+    only_if(
+        applies,
+        route.set_all(
+            &settings,
+            &sentence!["retry", route, "on", format!("\u{201c}{word}\u{201d}"), policy],
+        ),
+    )
 }
 
 /// Timeouts that leave time for another attempt or a fallback.
@@ -129,7 +163,7 @@ pub(super) fn shorter_timeouts(route: &Route<'_>) -> Alternatives {
         route.set(
             "timeout",
             timeout.to_string(),
-            &format!("Time out each attempt on {{}} after {}", span_text(timeout)),
+            &sentence!["time out", route, "after", Quantity::exact(timeout)],
         )
     };
     only_if(!route.is_background(), [5.0, 20.0].map(timeout).concat())
@@ -142,13 +176,16 @@ pub(super) fn attempt_timeout(route: &Route<'_>) -> Alternatives {
 }
 
 pub(super) fn longer_timeout(route: &Route<'_>) -> Alternatives {
-    let raise =
-        |key: &str| route.scale(key, &[2.0, 5.0, 20.0], &format!("Raise the {key} of {{}} to #"));
+    let raise = |key: &'static str| {
+        route.scale(key, &[2.0, 4.0, 20.0], &|new| {
+            sentence!["raise the", key, "of", route, "to", new]
+        })
+    };
     together(["timeout", "deadline"].map(raise))
 }
 
 pub(super) fn untried_host(route: &Route<'_>) -> Alternatives {
-    let text = "Send each retry of {} to a replica that it has not tried";
+    let text = &sentence!["retry", route, "only on a replica that they have not tried"];
     let may_revisit = route.attempts() > if route.get("retry.host") == "other" { 2 } else { 1 };
     only_if(may_revisit && route.has_choice(), route.set("retry.host", "untried", text))
 }
@@ -157,16 +194,16 @@ pub(super) fn retry_budget(route: &Route<'_>) -> Alternatives {
     let settings = [("retry.budget.ratio", json!("10%")), ("retry.budget.minimum", json!(0))];
     only_if(
         route.attempts() > 1,
-        route.set_all(&settings, "Give {} a retry budget of 10 % of its requests"),
+        route.set_all(&settings, &sentence!["give", route, "a retry budget of 10 %"]),
     )
 }
 
 pub(super) fn jitter(route: &Route<'_>) -> Alternatives {
-    let add = |kind: &str| {
+    let add = |kind: &'static str| {
         let settings = [("retry.backoff", json!("exponential")), ("retry.jitter", json!(kind))];
         let change =
-            if route.get("retry.backoff") == "none" { "exponential backoff with " } else { "" };
-        route.set_all(&settings, &format!("Add {change}{kind} jitter to the retries of {{}}"))
+            if route.get("retry.backoff") == "none" { "exponential backoff with" } else { "" };
+        route.set_all(&settings, &sentence!["add", change, kind, "jitter to the retries of", route])
     };
     only_if(
         route.attempts() > 1 && route.get("retry.jitter") == "none",
@@ -177,7 +214,7 @@ pub(super) fn jitter(route: &Route<'_>) -> Alternatives {
 pub(super) fn hedging(route: &Route<'_>) -> Alternatives {
     let hedge = |divisor: f64| {
         let delay = round_up(route.time_budget() / divisor);
-        let text = format!("Hedge {{}}: send a second attempt after {}", span_text(delay));
+        let text = sentence!["hedge", route, "with a second attempt after", Quantity::exact(delay)];
         route.set("hedge.after", delay.to_string(), &text)
     };
     let mut alternatives = [5.0, 20.0].map(hedge).concat();
@@ -185,10 +222,12 @@ pub(super) fn hedging(route: &Route<'_>) -> Alternatives {
     if !route.callee().faults().is_empty() {
         let delay = round_up(route.time_budget() / 5.0);
         let settings = [("hedge.after", json!(delay.to_string())), ("hedge.budget", json!("50%"))];
-        let text = format!(
-            "Hedge up to half of the calls of {{}}: send a second attempt after {}",
-            span_text(delay)
-        );
+        let text = sentence![
+            "hedge up to half of the",
+            route,
+            "with a second attempt after",
+            Quantity::exact(delay)
+        ];
         alternatives.extend(route.set_all(&settings, &text));
     }
     let is_lossy = route.callee().faults().iter().any(|(_, fault)| fault["fault"] == "loss");

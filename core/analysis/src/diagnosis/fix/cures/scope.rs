@@ -1,12 +1,14 @@
 //! Finds the parts of a design that a cure changes, from the place of its mechanism.
 
 use netsplit_scenario::internal::cause::Place;
+use netsplit_scenario::internal::sentence::sentence;
 
 use super::part::{Alternatives, Context, Node, Part, Route, together, upstream_routes};
 use super::services::has_noisy_neighbour;
+use crate::diagnosis::fix::candidate::Change;
 use crate::distinct::distinct;
 use crate::guidance::advisor::system::System;
-use crate::guidance::advisor::{Advice, Change, apply_rules};
+use crate::guidance::advisor::{Advice, apply_rules};
 
 /// The nodes and calls at which a mechanism acts.
 #[derive(Clone)]
@@ -65,8 +67,8 @@ pub(in crate::diagnosis::fix) enum Scope {
     Limit(fn(&Part<'_>) -> Alternatives),
     /// Every node and call.
     AnyLimit(fn(&Part<'_>) -> Alternatives),
-    /// The findings of the lint rule with this name.
-    Rule(&'static str),
+    /// The findings of the lint rule with this name, and the words that precede the node or call of each.
+    Rule(&'static str, &'static str),
 }
 
 impl Scope {
@@ -105,21 +107,22 @@ impl Scope {
             Self::AnyLimit(build) => {
                 Self::Limit(build).alternatives(context, &Site::everywhere(system))
             }
-            Self::Rule(rule) => {
+            Self::Rule(rule, words) => {
                 let advice = context.advice.get_or_init(|| apply_rules(system)).iter();
-                together(advice.filter(|advice| advice.rule == rule).map(from_advice))
+                together(
+                    advice
+                        .filter(|advice| advice.rule == rule)
+                        .map(|advice| from_advice(context, advice, words)),
+                )
             }
         }
     }
 }
 
-fn from_advice(advice: &Advice) -> Alternatives {
-    let owner = advice.path.split('.').nth(1).unwrap_or_default();
-    let mut remedy = advice.remedy.clone();
-    if let Some(initial) = remedy.get_mut(..1) {
-        initial.make_ascii_lowercase();
-    }
+fn from_advice(context: &Context<'_>, advice: &Advice, words: &'static str) -> Alternatives {
+    let mut keys = advice.path.split('.');
+    let owner = context.part(keys.next().unwrap_or_default(), keys.next().unwrap_or_default());
     // A rule gives each new call a timeout so that no other rule objects. The cure does not need it.
     let settings = advice.fix.iter().filter(|(path, _)| path.rsplit('.').next() != Some("timeout"));
-    vec![vec![Change::new(format!("At {owner}, {remedy}"), settings.cloned().collect())]]
+    vec![vec![Change::new(sentence![words, owner], settings.cloned().collect())]]
 }

@@ -2,9 +2,10 @@
 
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
+use netsplit_scenario::internal::sentence::sentence;
 use serde_json::{Value, json};
 
-use super::part::{Alternatives, Node, Part, Route, only_if, together};
+use super::part::{Alternatives, Node, Part, Route, number, only_if, together};
 use crate::guidance::advisor::system::parse_parameter;
 
 /// A fan-out floods its callee if one request makes this many calls for each thread.
@@ -13,7 +14,7 @@ const FLOOD_CALLS_PER_THREAD: u64 = 20;
 pub(super) fn authentication(node: &Node<'_>) -> Alternatives {
     only_if(
         node.is_service(),
-        node.add("authenticate", json!({}), "Authenticate each request at {}"),
+        node.add("authenticate", json!({}), &sentence!["authenticate each request at", node]),
     )
 }
 
@@ -29,7 +30,10 @@ pub(super) fn surge_rollout(node: &Node<'_>) -> Alternatives {
     ];
     only_if(
         is_rolled_out(node),
-        node.set_all(&settings, "Roll out {} by starting each new replica before an old one stops"),
+        node.set_all(
+            &settings,
+            &sentence!["roll out", node, "by starting each new replica before an old one stops"],
+        ),
     )
 }
 
@@ -43,22 +47,30 @@ pub(super) fn startup_probe(node: &Node<'_>) -> Alternatives {
     let periods = boot / period.as_secs();
     let is_tight = node.count("startup.failures").is_some_and(|old| (old as f64) < 1.5 * periods);
     let failures = (3.0 * periods).ceil() as u64;
-    let text = format!("Give {{}} time to boot: let its startup probe fail {failures} times");
+    let text = sentence![
+        "give",
+        node,
+        "time to boot: let its startup probe fail",
+        number(failures),
+        "times"
+    ];
     together([
-        node.switch("startup.probe", true, "Add a startup probe to {}"),
+        node.switch("startup.probe", true, &sentence!["add a startup probe to", node]),
         only_if(is_tight, node.set("startup.failures", failures, &text)),
     ])
 }
 
 pub(super) fn canary(node: &Node<'_>) -> Alternatives {
     let changes = [
-        node.set("rollout.strategy", "canary", "Release {} to a canary first"),
+        node.set("rollout.strategy", "canary", &sentence!["release", node, "to a canary first"]),
         node.add(
             "rollout.analysis",
             json!({}),
-            "Roll {} back if the new version's error rate is high",
+            &sentence!["roll", node, "back if the new version's error rate is high"],
         ),
-        node.scale("rollout.analysis.interval", &[0.2], "Check a new version of {} after #"),
+        node.scale("rollout.analysis.interval", &[0.2], &|new| {
+            sentence!["check a new version of", node, "after", new]
+        }),
     ];
     only_if(is_rolled_out(node), together(changes))
 }
@@ -66,18 +78,28 @@ pub(super) fn canary(node: &Node<'_>) -> Alternatives {
 pub(super) fn smaller_burst(part: &Part<'_>) -> Alternatives {
     only_if(
         part.count("limit.burst") > Some(10),
-        part.scale("limit.burst", &[0.125, 0.025], "Limit bursts at {} to # requests"),
+        part.scale("limit.burst", &[0.125, 0.025], &|new| {
+            sentence!["limit bursts at", part, "to", new, "requests"]
+        }),
     )
 }
 
 pub(super) fn per_user_limit(part: &Part<'_>) -> Alternatives {
-    part.switch("limit.per_user", true, "Apply the rate limit of {} to each user separately")
+    part.switch(
+        "limit.per_user",
+        true,
+        &sentence!["apply the rate limit of", part, "to each user separately"],
+    )
 }
 
 pub(super) fn priorities(node: &Node<'_>) -> Alternatives {
     let requests = node.system.expanded_json["requests"].as_object().into_iter().flatten();
     let priorities: Vec<_> = requests.map(|(_, request)| &request["priority"]).collect();
-    let order = node.set("queueing.order", "priority", "Serve the queue of {} by priority");
+    let order = node.set(
+        "queueing.order",
+        "priority",
+        &sentence!["serve the queue of", node, "by priority"],
+    );
     let applies = node.has("concurrency") && priorities.windows(2).any(|pair| pair[0] != pair[1]);
     only_if(applies, together([order, load_shedding(node)]))
 }
@@ -90,7 +112,11 @@ pub(super) fn load_shedding(node: &Node<'_>) -> Alternatives {
     let limits = limits.filter(|limit| node.count("queue").is_none_or(|old| old > *limit));
     limits
         .flat_map(|limit| {
-            node.set("queue", limit, &format!("Shed load at {{}}: limit its queue to {limit}"))
+            node.set(
+                "queue",
+                limit,
+                &sentence!["shed load at", node, ": limit its queue to", number(limit)],
+            )
         })
         .collect()
 }
@@ -124,7 +150,7 @@ pub(super) fn newest_first(node: &Node<'_>) -> Alternatives {
     let order = node.set(
         "queueing.order",
         "adaptive-lifo",
-        "Make {} serve the newest requests first under overload (adaptive LIFO)",
+        &sentence!["make", node, "serve the newest requests first under overload (adaptive LIFO)"],
     );
     only_if(is_fifo && node.has("concurrency") && !node.has("queue"), order)
 }
@@ -145,10 +171,14 @@ pub(super) fn late_scale_down(node: &Node<'_>) -> Alternatives {
     const KEY: &str = "autoscale.behavior.down.window";
     only_if(
         node.span(KEY) < Some(Span::from_millis(300_000)),
-        node.switch(KEY, "300s", "Make the autoscaler of {} wait 5 minutes before it scales down"),
+        node.switch(
+            KEY,
+            "300s",
+            &sentence!["make the autoscaler of", node, "wait 5 minutes before it scales down"],
+        ),
     )
 }
 
 pub(super) fn no_cpu_limit(node: &Node<'_>) -> Alternatives {
-    node.set("cpu.limit", Value::Null, "Remove the CPU limit of {}")
+    node.set("cpu.limit", Value::Null, &sentence!["remove the CPU limit of", node])
 }

@@ -1,23 +1,21 @@
 //! Cures for slow or unavailable replicated stores.
 
+use netsplit_base::params::Kind;
 use netsplit_base::time::Span;
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
 use serde_json::json;
 
-use super::part::{Alternatives, Node, only_if, round_up, span_text, together};
-use crate::diagnosis::fix::candidate::list;
-
-/// The lowest election timeout that the Raft paper recommends.
-const MIN_ELECTION_TIMEOUT: Span = Span::from_millis(150);
+use super::part::{Alternatives, Node, number, only_if, round_up, together};
 
 pub(super) fn pre_vote(node: &Node<'_>) -> Alternatives {
-    node.switch("replication.pre_vote", true, "Turn on pre-vote at {}")
+    node.switch("replication.pre_vote", true, &sentence!["turn on pre-vote at", node])
 }
 
 pub(super) fn sticky_leader(node: &Node<'_>) -> Alternatives {
     let stickiness = node.switch(
         "replication.ignore_candidates",
         true,
-        "Make the replicas of {} ignore candidates while their leader is alive",
+        &sentence!["make the replicas of", node, "ignore candidates while their leader is alive"],
     );
     together([pre_vote(node), check_quorum(node), stickiness])
 }
@@ -26,14 +24,15 @@ pub(super) fn check_quorum(node: &Node<'_>) -> Alternatives {
     node.switch(
         "replication.check_quorum",
         true,
-        "Make the leader of {} step down when it loses its quorum (check-quorum)",
+        &sentence!["make the leader of", node, "step down when it loses its quorum (check-quorum)"],
     )
 }
 
 pub(super) fn election_jitter(node: &Node<'_>) -> Alternatives {
     let timeout = node.span("replication.election_timeout").unwrap_or(Span(0));
     let spread = |spread: Span| {
-        let text = format!("Randomize the election timeouts of {{}} over {}", span_text(spread));
+        let text =
+            sentence!["randomize the election timeouts of", node, "over", Quantity::exact(spread)];
         let is_wider = node.span("replication.election_spread").is_some_and(|old| old < spread);
         only_if(is_wider, node.set("replication.election_spread", spread.to_string(), &text))
     };
@@ -50,9 +49,10 @@ pub(super) fn fast_failover(node: &Node<'_>) -> Alternatives {
         return Vec::new();
     };
     let shorten = |factor: f64| {
-        let timeout = round_up(factor * old.as_secs()).max(MIN_ELECTION_TIMEOUT);
+        let timeout = round_up(factor * old.as_secs())
+            .max(Span::from_secs(node.usual_range(key, Kind::Time)[0]));
         let mut settings = vec![(key, json!(timeout.to_string()))];
-        let mut clauses = vec![format!("the {label} of {{}} to {}", span_text(timeout))];
+        let mut clauses = vec![sentence!["the", label, "of", node, "to", Quantity::exact(timeout)]];
         let heartbeat = round_up(timeout.as_secs() / 5.0);
         for (key, label, max) in [
             ("replication.election_spread", "spread", timeout),
@@ -61,52 +61,52 @@ pub(super) fn fast_failover(node: &Node<'_>) -> Alternatives {
         ] {
             if node.span(key) > Some(max) {
                 settings.push((key, json!(max.to_string())));
-                clauses.push(format!("its {label} to {}", span_text(max)));
+                clauses.push(sentence!["its", label, "to", Quantity::exact(max)]);
             }
         }
         only_if(
             timeout < old,
-            node.set_all(
-                &settings,
-                &format!("Lower {}", list(&clauses.iter().map(String::as_str).collect::<Vec<_>>())),
-            ),
+            node.set_all(&settings, &sentence!["lower", Sentence::list(&clauses, "and")]),
         )
     };
     [0.15, 0.04].map(shorten).concat()
 }
 
 pub(super) fn slower_elections(node: &Node<'_>) -> Alternatives {
-    let failover =
-        node.scale("replication.timeout", &[4.0], "Raise the failover timeout of {} to #");
+    let failover = node.scale("replication.timeout", &[4.0], &|new| {
+        sentence!["raise the failover timeout of", node, "to", new]
+    });
     together([
-        node.scale(
-            "replication.election_timeout",
-            &[4.0, 10.0],
-            "Raise the election timeout of {} to #",
-        ),
-        node.scale(
-            "replication.election_spread",
-            &[4.0, 10.0],
-            "Randomize the election timeouts of {} over #",
-        ),
+        node.scale("replication.election_timeout", &[4.0, 10.0], &|new| {
+            sentence!["raise the election timeout of", node, "to", new]
+        }),
+        node.scale("replication.election_spread", &[4.0, 10.0], &|new| {
+            sentence!["randomize the election timeouts of", node, "over", new]
+        }),
         only_if(node.mode() == "leader-follower", failover),
     ])
 }
 
 pub(super) fn heartbeats(node: &Node<'_>) -> Alternatives {
-    node.scale("replication.heartbeat", &[0.25, 0.1], "Send the heartbeats of {} every #")
+    node.scale("replication.heartbeat", &[0.25, 0.1], &|new| {
+        sentence!["send the heartbeats of", node, "every", new]
+    })
 }
 
 pub(super) fn announce_commits(node: &Node<'_>) -> Alternatives {
     node.switch(
         "replication.announce_commits",
         true,
-        "Make the leader of {} announce each commit at once",
+        &sentence!["make the leader of", node, "announce each commit at once"],
     )
 }
 
 pub(super) fn single_proposer(node: &Node<'_>) -> Alternatives {
-    node.switch("replication.proposers", 1, "Send all writes to {} through one proposer")
+    node.switch(
+        "replication.proposers",
+        1,
+        &sentence!["send all writes to", node, "through one proposer"],
+    )
 }
 
 pub(super) fn majority_quorums(node: &Node<'_>) -> Alternatives {
@@ -117,11 +117,15 @@ pub(super) fn majority_quorums(node: &Node<'_>) -> Alternatives {
         node.replace(
             "replication.acknowledge",
             ["sync", "semi-sync"],
-            "Make {} wait for one follower instead of all (semi-sync)",
+            &sentence!["make", node, "wait for one follower instead of all (semi-sync)"],
         ),
         only_if(
             node.count("replicated.minimum") > Some(2),
-            node.set("replicated.minimum", 2, "Require only 2 in-sync replicas at {}"),
+            node.set(
+                "replicated.minimum",
+                2,
+                &sentence!["require only 2 in-sync replicas at", node],
+            ),
         ),
     ]
     .concat()
@@ -135,7 +139,11 @@ pub(super) fn voters(node: &Node<'_>) -> Alternatives {
             node.has("replication.replicas"),
             majorities(node, next_odd("replication.replicas")),
         ),
-        node.switch("replicated.replicas", brokers, &format!("Run {brokers} replicas of {{}}")),
+        node.switch(
+            "replicated.replicas",
+            brokers,
+            &sentence!["run", number(brokers), "replicas of", node],
+        ),
     ]
     .concat()
 }
@@ -156,18 +164,26 @@ pub(super) fn majorities(node: &Node<'_>, replicas: u64) -> Alternatives {
     if node.count("replication.replicas") == Some(replicas) {
         return node.set_all(
             &settings,
-            &format!("Use majority quorums at {{}}: {majority} of {replicas} replicas"),
+            &sentence![
+                "use majority quorums at",
+                node,
+                ":",
+                number(majority),
+                "of",
+                number(replicas),
+                "replicas"
+            ],
         );
     }
-    let suffix =
-        if settings.is_empty() { String::new() } else { format!(", with quorums of {majority}") };
+    let suffix = (!settings.is_empty()).then(|| sentence![", with quorums of", number(majority)]);
     settings.insert(0, ("replication.replicas", json!(replicas)));
-    node.set_all(&settings, &format!("Run {replicas} replicas of {{}}{suffix}"))
+    node.set_all(&settings, &sentence!["run", number(replicas), "replicas of", node, suffix])
 }
 
 pub(super) fn speculative_reads(node: &Node<'_>) -> Alternatives {
     let delay = round_up(node.context.latency_limit.unwrap_or(0.1) / 5.0);
-    let text = format!("Send a slow read of {{}} to one more replica after {}", span_text(delay));
+    let text =
+        sentence!["send a slow read of", node, "to one more replica after", Quantity::exact(delay)];
     only_if(
         node.get("replication.read_all_replicas") == false,
         node.set("replication.speculate_after", delay.to_string(), &text),
@@ -175,11 +191,18 @@ pub(super) fn speculative_reads(node: &Node<'_>) -> Alternatives {
 }
 
 pub(super) fn pipelining(node: &Node<'_>) -> Alternatives {
-    let raise =
-        |key: &str, text: &str| only_if(node.count(key) < Some(64), node.switch(key, 64, text));
+    let raise = |key: &str, text: &Sentence| {
+        only_if(node.count(key) < Some(64), node.switch(key, 64, text))
+    };
     together([
-        raise("replication.batch", "Replicate the log of {} in batches of up to 64 entries"),
-        raise("replication.in_flight", "Pipeline up to 64 batches to each follower of {}"),
+        raise(
+            "replication.batch",
+            &sentence!["replicate the log of", node, "in batches of up to 64 entries"],
+        ),
+        raise(
+            "replication.in_flight",
+            &sentence!["pipeline up to 64 batches to each follower of", node],
+        ),
     ])
 }
 
@@ -187,17 +210,29 @@ pub(super) fn lease_reads(node: &Node<'_>) -> Alternatives {
     node.replace(
         "replication.reads",
         ["read-index", "lease"],
-        "Serve the reads of {} under a leader lease, which relies on bounded clock drift",
+        &sentence![
+            "serve the reads of",
+            node,
+            "under a leader lease, which relies on bounded clock drift"
+        ],
     )
 }
 
 pub(super) fn consistent_hashing(node: &Node<'_>) -> Alternatives {
     let has_few_points = node.get("by") == "ring" && node.count("points") < Some(100);
-    let hashing = ["modulo", "range"]
-        .map(|old| node.replace("by", [old, "ring"], "Place the keys of {} by consistent hashing"));
+    let hashing = ["modulo", "range"].map(|old| {
+        node.replace(
+            "by",
+            [old, "ring"],
+            &sentence!["place the keys of", node, "by consistent hashing"],
+        )
+    });
     [
         hashing.concat(),
-        only_if(has_few_points, node.set("points", 100, "Give each shard of {} 100 virtual nodes")),
+        only_if(
+            has_few_points,
+            node.set("points", 100, &sentence!["give each shard of", node, "100 virtual nodes"]),
+        ),
     ]
     .concat()
 }

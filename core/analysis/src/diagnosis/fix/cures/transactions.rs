@@ -1,14 +1,15 @@
 //! Cures for repeated writes, sagas, atomic commits and locks.
 
 use netsplit_base::time::Span;
+use netsplit_scenario::internal::sentence::sentence;
 use serde_json::{Value, json};
 
 use super::part::{Alternatives, Node, only_if, together};
 use super::retries::retry_conflicts;
-use crate::guidance::advisor::Change;
+use crate::diagnosis::fix::candidate::Change;
 
 pub(super) fn idempotency_keys(node: &Node<'_>) -> Alternatives {
-    const TEXT: &str = "Deduplicate writes at {} with idempotency keys";
+    let text = &sentence!["deduplicate writes at", node, "with idempotency keys"];
     let mut groups = ["idempotency", "replication.idempotency"].into_iter();
     if let Some(group) = groups.find(|group| node.has(group)) {
         let key = |name: &str| format!("{group}.{name}");
@@ -17,28 +18,36 @@ pub(super) fn idempotency_keys(node: &Node<'_>) -> Alternatives {
             node.switch(
                 &key("durable"),
                 true,
-                "Store the idempotency keys of {} atomically with their writes",
+                &sentence!["store the idempotency keys of", node, "atomically with their writes"],
             ),
             node.replace(
                 &key("overlap"),
                 ["ignore", "wait"],
-                "Make a retry at {} wait for the attempt with the same idempotency key",
+                &sentence![
+                    "make a retry at",
+                    node,
+                    "wait for the attempt with the same idempotency key"
+                ],
             ),
             only_if(
                 expires_soon,
-                node.switch(&key("lasts"), "86400s", "Keep the idempotency keys of {} for a day"),
+                node.switch(
+                    &key("lasts"),
+                    "86400s",
+                    &sentence!["keep the idempotency keys of", node, "for a day"],
+                ),
             ),
         ])
     } else if node.get("kind") == "database" {
-        node.set("idempotency", json!({}), TEXT)
+        node.set("idempotency", json!({}), text)
     } else if node.mode() != "single" {
-        node.switch("idempotent", true, "Make the producers of {} idempotent")
+        node.switch("idempotent", true, &sentence!["make the producers of", node, "idempotent"])
     } else if node.system.document.get(&format!("{}.replication", node.path)).is_some() {
-        node.set("replication.idempotency", json!({}), TEXT)
+        node.set("replication.idempotency", json!({}), text)
     } else {
         node.set_all(
             &[("replication.mode", json!("single")), ("replication.idempotency", json!({}))],
-            TEXT,
+            text,
         )
     }
 }
@@ -48,7 +57,17 @@ pub(super) fn idempotent_steps(node: &Node<'_>) -> Alternatives {
         let name = |keys: [&str; 2]| keys.into_iter().find_map(|key| step.get(key).as_str());
         let action = name(["endpoint", "transaction"]).unwrap_or("saga");
         let callee = name(["call", "at"]).unwrap_or(node.name);
-        step.switch("idempotent", true, &format!("Make the {action} step at {callee} idempotent"))
+        step.switch(
+            "idempotent",
+            true,
+            &sentence![
+                "make the",
+                action.to_owned(),
+                "step at",
+                node.names().node_with_key(callee),
+                "idempotent"
+            ],
+        )
     }))
 }
 
@@ -67,7 +86,7 @@ pub(super) fn missing_compensations(node: &Node<'_>) -> Alternatives {
             settings.push((format!("{}.compensate_endpoint", step.path), json!(undo)));
         }
         Some(vec![vec![Change::new(
-            format!("Add a compensation to the step at {callee}"),
+            sentence!["add a compensation to the step at", node.names().node_with_key(callee)],
             settings,
         )]])
     }))
@@ -77,7 +96,7 @@ pub(super) fn compensate_unknown(node: &Node<'_>) -> Alternatives {
     node.switch(
         "compensate_unknown",
         true,
-        "Make {} also compensate a step whose outcome is unknown",
+        &sentence!["make", node, "also compensate a step whose outcome is unknown"],
     )
 }
 
@@ -88,25 +107,34 @@ pub(super) fn await_steps(node: &Node<'_>) -> Alternatives {
         node.switch(
             "wait_for_running_steps",
             true,
-            "Make {} wait for its running steps before it compensates",
+            &sentence!["make", node, "wait for its running steps before it compensates"],
         ),
     )
 }
 
 pub(super) fn persistent_compensation(node: &Node<'_>) -> Alternatives {
-    node.set("compensations", Value::Null, "Make {} retry each compensation until it succeeds")
+    node.set(
+        "compensations",
+        Value::Null,
+        &sentence!["make", node, "retry each compensation until it succeeds"],
+    )
 }
 
 pub(super) fn blocking_commit(node: &Node<'_>) -> Alternatives {
     node.replace(
         "protocol",
         ["three-phase", "two-phase"],
-        "Use two-phase commit at {}, so that no participant decides alone",
+        &sentence!["use two-phase commit at", node, ", so that no participant decides alone"],
     )
 }
 
 pub(super) fn step_timeout(node: &Node<'_>) -> Alternatives {
-    only_if(node.has("steps"), node.scale("timeout", &[0.25], "Lower the step timeout of {} to #"))
+    only_if(
+        node.has("steps"),
+        node.scale("timeout", &[0.25], &|new| {
+            sentence!["lower the step timeout of", node, "to", new]
+        }),
+    )
 }
 
 pub(super) fn isolation(node: &Node<'_>) -> Alternatives {
@@ -115,9 +143,13 @@ pub(super) fn isolation(node: &Node<'_>) -> Alternatives {
         node.replace(
             "isolation",
             ["read-committed", "snapshot"],
-            "Run the transactions of {} under snapshot isolation",
+            &sentence!["run the transactions of", node, "under snapshot isolation"],
         ),
-        node.set("isolation", "serializable", "Make the transactions of {} serializable"),
+        node.set(
+            "isolation",
+            "serializable",
+            &sentence!["make the transactions of", node, "serializable"],
+        ),
         serializable_snapshots(node),
     ];
     only_if(is_weak, with_conflict_retries(node, levels.concat()))
@@ -134,7 +166,7 @@ fn serializable_snapshots(node: &Node<'_>) -> Alternatives {
     node.set(
         "isolation",
         "serializable-snapshot",
-        "Run the transactions of {} under serializable snapshot isolation",
+        &sentence!["run the transactions of", node, "under serializable snapshot isolation"],
     )
 }
 
@@ -148,21 +180,29 @@ fn with_conflict_retries(node: &Node<'_>, levels: Alternatives) -> Alternatives 
 }
 
 pub(super) fn deadlock_detection(node: &Node<'_>) -> Alternatives {
-    node.switch("deadlock_timeout", "0s", "Make {} detect deadlocks at once")
+    node.switch("deadlock_timeout", "0s", &sentence!["make", node, "detect deadlocks at once"])
 }
 
 pub(super) fn fencing(node: &Node<'_>) -> Alternatives {
     let has_locks = node.system.plan.shape.traits.iter().any(|traits| traits.grants_locks);
-    only_if(has_locks, node.switch("fencing", true, "Make {} check fencing tokens"))
+    only_if(
+        has_locks,
+        node.switch("fencing", true, &sentence!["make", node, "check fencing tokens"]),
+    )
 }
 
 pub(super) fn shorter_lease(node: &Node<'_>) -> Alternatives {
     only_if(
         node.get("kind") == "locks",
-        node.scale("lease", &[0.25, 0.1], "Shorten the lease of {} to #"),
+        node.scale("lease", &[0.25, 0.1], &|new| {
+            sentence!["shorten the lease of", node, "to", new]
+        }),
     )
 }
 
 pub(super) fn longer_lease(node: &Node<'_>) -> Alternatives {
-    only_if(node.get("kind") == "locks", node.scale("lease", &[5.0], "Raise the lease of {} to #"))
+    only_if(
+        node.get("kind") == "locks",
+        node.scale("lease", &[5.0], &|new| sentence!["raise the lease of", node, "to", new]),
+    )
 }

@@ -1,45 +1,42 @@
 //! Finds a policy without which a check passes. That shows a cause, but is no fix, because the policy guards against something else.
 
+use netsplit_scenario::internal::sentence::{Names, Sentence, sentence};
+use netsplit_scenario::internal::settings::{Setting, Tuning};
 use serde_json::Value;
 
 use super::settings::way;
-use super::words::owner_and_key;
+use super::words::setting_noun;
 use crate::diagnosis::fix::leads::causes;
 use crate::diagnosis::fix::trials::{Trial, Trials};
 use crate::diagnosis::goal::Target;
 use crate::guidance::advisor::system::System;
-
-/// The policies of a call that can be removed, the least usual first.
-#[rustfmt::skip]
-const POLICIES: [&str; 10] = [
-    "hedge", "breaker", "eject", "health_check", "limit", "bulkhead", "retry.backoff", "retry", "deadline", "timeout",
-];
 
 /// The sentence on the first policy on the way to the cause whose removal meets the target in `trial`.
 pub(in crate::diagnosis::fix) fn blame(
     trials: &Trials<'_>,
     target: &Target<'_>,
     trial: Trial,
-) -> Option<String> {
+) -> Option<Sentence> {
     let failing = trials.run_with(&[], trial)?;
     let system = System::new(&failing.document).ok()?;
     let (routes, _) = way(&system, &causes(trials, &target.check, &failing));
-    let paths = POLICIES.iter().flat_map(|policy| {
-        routes
-            .iter()
-            .map(|route| system.call(*route).name)
-            .map(move |call| format!("calls.{call}.{policy}"))
-    });
+    let policies = Setting::all()
+        .iter()
+        .filter(|it| matches!(it.tuning, Tuning::Optional | Tuning::OnFailure | Tuning::Timeout));
+    let paths =
+        policies.filter_map(|policy| policy.pattern.strip_prefix("calls.*.")).flat_map(|key| {
+            routes
+                .iter()
+                .map(|route| system.call(*route).name)
+                .map(move |call| format!("calls.{call}.{key}"))
+        });
     let mut written = paths.filter(|path| failing.document.get(path).is_some());
     written.find_map(|path| {
         trials.reruns.can_afford(1, 1.0).then_some(())?;
         let after = trials.run_with(&[(path.clone(), Value::Null)], trial)?;
-        let (owner, key) = owner_and_key(&path);
+        let policy = setting_noun(Names(&system.plan.shape.topology), Setting::at(&path)?, &path);
         Trials::truly_meets(target, [&failing, &after]).then(|| {
-            format!(
-                "Without the `{key}` of {owner}, {}.",
-                target.check.result_clause(&after.runs[0]).clause()
-            )
+            sentence!["without", policy, ",", target.check.result_clause(&after.runs[0])].stop()
         })
     })
 }

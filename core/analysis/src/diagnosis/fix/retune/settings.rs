@@ -1,9 +1,10 @@
-//! Finds the settings of the policies that lie between the users and a cause.
+//! Finds the settings of the policies of the failing flow.
 
 use netsplit_base::params::{Field, Param};
 use netsplit_base::summary::RouteSummary;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Cause, Place};
+use netsplit_scenario::internal::settings::{Role, Setting as Facts, Tuning};
 use netsplit_scenario::internal::{inactive_parameters_in, value_at};
 use serde_json::Value;
 
@@ -14,37 +15,21 @@ use crate::distinct::distinct;
 use crate::guidance::advisor::system::System;
 use crate::guidance::simulator::Run;
 
-/// The keys of a node that hold policies. The others describe its work, its size or its guarantees.
-#[rustfmt::skip]
-const NODE_POLICIES: &[&str] = &[
-    "queue", "queueing", "limit", "readiness", "liveness", "startup.delay", "startup.period", "startup.failures", "shutdown", "rollout",
-    "autoscale.period", "autoscale.behavior", "registers.every", "timeout", "longest", "attempts", "ttl", "jitter", "lease", "poll", "batch",
-    "outbox.poll", "tells.poll", "deadlock_timeout", "interval", "detector",
-    "replication.election_timeout", "replication.election_spread", "replication.heartbeat", "replication.timeout", "replication.patience",
-    "replication.batch", "replication.in_flight", "replication.wait", "replication.speculate_after", "replication.down_after",
-    "replicated.timeout", "replicated.heartbeat", "replicated.lag",
-];
-
-const TOPIC_POLICIES: [&str; 2] = ["pause", "group"];
-
-/// The keys that are left alone in any policy: a limit's mean rate, security, and what a failed call returns.
-const FIXED_KEYS: [&str; 5] =
-    ["limit.limit", "limit.rate", "connections.tls", "fallback", "weights"];
-
-/// The policies that only act on failed attempts.
-const FAILURE_POLICIES: [&str; 3] = ["retry", "breaker", "eject"];
-
 /// One value of a node's or call's policy.
 pub(super) struct Setting<'a> {
-    /// The name of the node or call.
-    pub(super) owner: &'a str,
     pub(super) path: String,
     /// The path within the owner.
     pub(super) key: String,
+    /// The user's value.
     pub(super) value: &'a Value,
+    /// The value that the search has given it, if that differs.
+    pub(super) changed_value: Option<&'a Value>,
     /// The object that holds the value.
     pub(super) siblings: &'a Value,
     pub(super) param: Param,
+    pub(super) facts: &'static Facts,
+    /// The node that the call reaches; `None` for a node.
+    pub(super) callee: Option<u16>,
     /// True if it is a setting of a mechanism in the chain of causes.
     pub(super) is_relevant: bool,
     /// The results of the call; `None` for a node.
@@ -55,10 +40,6 @@ impl Setting<'_> {
     /// The first key, such as `retry`.
     pub(super) fn policy(&self) -> &str {
         self.key.split('.').next().unwrap_or_default()
-    }
-
-    pub(super) fn is_timeout(&self) -> bool {
-        self.key == "timeout" || self.key == "deadline"
     }
 
     /// False if no attempt of the call has timed out.
@@ -100,9 +81,9 @@ pub(super) fn way(system: &System<'_>, causes: &[Cause]) -> (Vec<u16>, Vec<u16>)
     (distinct(routes), distinct(nodes))
 }
 
-/// The settings that the user wrote, and the defaults in the user's policies that the causes rest on. Those that a fix has changed are left out.
+/// The settings that the user wrote, and the defaults in the user's policies that the causes rest on.
 pub(super) fn on_the_way<'a>(
-    trials: &Trials<'_>,
+    trials: &'a Trials<'_>,
     system: &'a System<'_>,
     run: &'a Run,
     causes: &[Cause],
@@ -114,7 +95,9 @@ pub(super) fn on_the_way<'a>(
     let mut settings = Vec::new();
     for (section, owner, route, key) in keys(system, run, causes) {
         let path = format!("{section}.{owner}.{key}");
-        let Some((parent, _)) = path.rsplit_once('.') else { continue };
+        let facts = Facts::in_design(json, &path);
+        let facts = facts.filter(|it| it.role == Role::Policy && it.tuning != Tuning::Fixed);
+        let Some(((parent, _), facts)) = path.rsplit_once('.').zip(facts) else { continue };
         let (Some(value), Some(siblings)) = (value_at(json, &path), value_at(json, parent)) else {
             continue;
         };
@@ -123,15 +106,30 @@ pub(super) fn on_the_way<'a>(
             && (route.is_some() || key.starts_with("limit."))
             && is_written(parent);
         if (is_written(&path) || is_relevant && is_in_written_policy)
-            && value_at(&trials.original, &path) == Some(value)
+            && let Some(own_value) = value_at(&trials.original, &path)
             && inactive.iter().all(|(idle, _)| !is_within(&path, idle))
             && let Some(param) = system.scenario.find(&path.split('.').collect::<Vec<_>>())
         {
-            settings.push(Setting { owner, path, key, value, siblings, param, is_relevant, route });
+            let callee = system.calls().find(|call| call.name == owner).map(|call| call.to);
+            let changed_value = (value != own_value).then_some(value);
+            settings.push(Setting {
+                path,
+                key,
+                value: own_value,
+                changed_value,
+                siblings,
+                param,
+                facts,
+                callee,
+                is_relevant,
+                route,
+            });
         }
     }
     settings.retain(|setting| {
-        !FAILURE_POLICIES.contains(&setting.policy())
+        let policy =
+            setting.route.map(|route| format!("calls.{}.{}", route.route, setting.policy()));
+        policy.and_then(|path| Facts::at(&path)).is_none_or(|it| it.tuning != Tuning::OnFailure)
             || setting.key.ends_with("slow")
             || !setting.failures().is_empty()
     });
@@ -142,31 +140,62 @@ pub(super) fn on_the_way<'a>(
 type Key<'a> = (&'static str, &'a str, Option<&'a RouteSummary>, String);
 
 fn keys<'a>(system: &'a System<'_>, run: &'a Run, causes: &[Cause]) -> Vec<Key<'a>> {
-    let (routes, nodes) = way(system, causes);
+    let (mut routes, nodes) = way(system, causes);
+    let nodes = flow(system, nodes);
+    let results = |name: &str| run.routes.iter().find(|route| route.route == name);
+    // Beside the way, only a call that fails can be at fault.
+    let fails = |route: &RouteSummary| {
+        route
+            .outcomes
+            .iter()
+            .zip(Outcome::ALL)
+            .any(|(count, outcome)| *count > 0 && outcome.is_failure())
+    };
+    let beside = system
+        .calls()
+        .filter(|call| nodes.contains(&call.from) && results(call.name).is_some_and(fails));
+    routes.extend(beside.map(|call| call.route));
     let mut keys = Vec::new();
-    for call in routes.into_iter().map(|route| system.call(route)) {
-        let results = run.routes.iter().find(|route| route.route == call.name);
+    for call in distinct(routes).into_iter().map(|route| system.call(route)) {
         let leaves = leaves(&system.expanded_json["calls"][call.name]).into_iter();
-        keys.extend(leaves.map(|key| ("calls", call.name, results, key)));
+        keys.extend(leaves.map(|key| ("calls", call.name, results(call.name), key)));
     }
     for name in nodes.into_iter().map(|node| system.node(node).name.as_str()) {
-        let mut leaves = leaves(&system.expanded_json["nodes"][name]);
-        leaves.retain(|key| match key.strip_prefix("topics.").and_then(|it| it.split_once('.')) {
-            Some((_, key)) => TOPIC_POLICIES.iter().any(|policy| is_within(key, policy)),
-            None => NODE_POLICIES.iter().any(|policy| is_within(key, policy)),
-        });
-        keys.extend(leaves.into_iter().map(|key| ("nodes", name, None, key)));
+        let leaves = leaves(&system.expanded_json["nodes"][name]).into_iter();
+        keys.extend(leaves.map(|key| ("nodes", name, None, key)));
     }
-    keys.retain(|(.., key)| !FIXED_KEYS.contains(&key.as_str()));
     keys
 }
 
-/// The paths of the values in an object, at any depth. A list is one value.
-fn leaves(object: &Value) -> Vec<String> {
+/// These nodes, the nodes from which work reaches them, and then all that any of them uses.
+fn flow(system: &System<'_>, mut nodes: Vec<u16>) -> Vec<u16> {
+    for is_upstream in [true, false] {
+        let mut next = 0;
+        while let Some(node) = nodes.get(next).copied() {
+            for route in &system.plan.shape.routes {
+                let (near, far) =
+                    if is_upstream { (route.to, route.from) } else { (route.from, route.to) };
+                if near == node && !nodes.contains(&far) {
+                    nodes.push(far);
+                }
+            }
+            next += 1;
+        }
+    }
+    nodes
+}
+
+/// The paths of the values in an object, at any depth. A list is one value, unless it holds objects such as steps.
+fn leaves(parent: &Value) -> Vec<String> {
+    let entries = parent.as_object().into_iter().flatten().map(|(key, value)| (key.clone(), value));
+    let items = parent.as_array().into_iter().flatten().enumerate();
+    let items =
+        items.filter(|(_, item)| item.is_object()).map(|(index, item)| (index.to_string(), item));
     let mut paths = Vec::new();
-    for (key, value) in object.as_object().into_iter().flatten() {
-        paths.extend((!value.is_object()).then(|| key.clone()));
-        paths.extend(leaves(value).iter().map(|inner| format!("{key}.{inner}")));
+    for (key, value) in entries.chain(items) {
+        let inner = leaves(value);
+        paths.extend(inner.iter().map(|inner| format!("{key}.{inner}")));
+        paths.extend((inner.is_empty() && !value.is_object()).then_some(key));
     }
     paths
 }

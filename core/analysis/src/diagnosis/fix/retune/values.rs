@@ -2,31 +2,18 @@
 
 use netsplit_base::params::Kind;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_scenario::internal::settings::Tuning;
 use serde_json::Value;
 
 use super::settings::Setting;
+use crate::diagnosis::fix::restraint::usual_range;
+use crate::diagnosis::fix::trials::Trials;
 
 /// The factors of a step, and of a far step.
 const STEPS: [(Reach, f64); 2] = [(Reach::Near, 4.0), (Reach::Far, 20.0)];
 
 /// A choice with more options than this gets only its default.
 const MAX_OPTIONS: usize = 4;
-
-/// The flags that turn a policy on although they are off by default. Turning off any other flag removes a safeguard.
-const HAZARDOUS_FLAGS: [&str; 3] = ["hold", "sticky", "retried_only"];
-
-/// The usual range of a setting in its base unit, by the end of its path. The first match wins.
-#[rustfmt::skip]
-const USUAL_RANGES: &[(&str, [f64; 2])] = &[
-    (".breaker.open", [0.5, 60.0]), (".breaker.failures", [2.0, 20.0]), (".breaker.rate.failures", [0.05, 0.5]), (".breaker.rate.minimum", [5.0, 200.0]),
-    (".breaker.rate.window", [1.0, 120.0]), (".probes", [1.0, 20.0]), (".successes", [1.0, 10.0]),
-    (".attempts", [2.0, 5.0]), (".retry.base", [0.01, 10.0]), (".retry.cap", [0.1, 60.0]), (".retry.budget.ratio", [0.05, 1.0]), (".retry.active.share", [0.05, 1.0]),
-    (".eject.lasts", [1.0, 300.0]), (".eject.failures", [2.0, 20.0]), (".hedge.quantile", [0.9, 0.99]),
-    (".health_check.interval", [0.5, 60.0]), (".check_timeout", [0.1, 5.0]), (".fall", [1.0, 10.0]), (".rise", [1.0, 10.0]),
-    (".readiness.timeout", [0.1, 10.0]), (".liveness.timeout", [0.1, 10.0]), (".readiness.failures", [1.0, 10.0]), (".liveness.failures", [2.0, 10.0]),
-    (".period", [0.2, 60.0]), (".dns.ttl", [0.5, 300.0]), (".discovery.refresh", [0.2, 60.0]), (".election_timeout", [0.15, 20.0]),
-    (".heartbeat", [0.01, 10.0]), (".deadline", [0.005, 60.0]), (".timeout", [0.005, 60.0]), (".group.session", [0.5, 300.0]), (".ttl", [0.1, 86_400.0]),
-];
 
 /// How far a variation is from the written value, in the order of the trials.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -69,11 +56,11 @@ pub(super) struct Variation {
     pub(super) direction: Direction,
 }
 
-pub(super) fn variations(setting: &Setting<'_>) -> Vec<Variation> {
+pub(super) fn variations(trials: &Trials<'_>, setting: &Setting<'_>) -> Vec<Variation> {
     let param = &setting.param;
     let values = match param.kind {
-        Kind::Time | Kind::Count | Kind::Share => numbers(setting),
-        Kind::Flag if param.default == true || HAZARDOUS_FLAGS.contains(&param.name) => {
+        Kind::Time | Kind::Count | Kind::Share => numbers(trials, setting),
+        Kind::Flag if param.default == true || setting.facts.tuning == Tuning::Hazard => {
             vec![(Reach::Default, param.default.clone())]
         }
         Kind::Factor if !param.default.is_null() => vec![(Reach::Default, param.default.clone())],
@@ -98,23 +85,19 @@ pub(super) fn variations(setting: &Setting<'_>) -> Vec<Variation> {
     variations
 }
 
-/// The range in which engineers choose the value at `path`, in its base unit.
-pub(in crate::diagnosis::fix) fn usual_range(path: &str, kind: Kind) -> [f64; 2] {
-    let general = match kind {
-        Kind::Time => [0.001, 3600.0],
-        Kind::Share => [0.01, 0.5],
-        _ => [1.0, 1e6],
-    };
-    USUAL_RANGES.iter().find(|(end, _)| path.ends_with(end)).map_or(general, |(_, range)| *range)
-}
-
-fn numbers(setting: &Setting<'_>) -> Vec<(Reach, Value)> {
+fn numbers(trials: &Trials<'_>, setting: &Setting<'_>) -> Vec<(Reach, Value)> {
     let param = &setting.param;
     let kind = param.kind;
     let Some(old) = kind.magnitude(setting.value) else {
         return Vec::new();
     };
-    let [min, max] = usual_range(&setting.path, kind).map(|end| end.clamp(param.min, param.max));
+    let usual = usual_range(&trials.original, &setting.path, kind);
+    let allowed = trials.restraint.range(&setting.path);
+    let lowest = if allowed[0] > usual[0] { round(allowed[0], Direction::Up) } else { usual[0] };
+    let [min, max] = [lowest, usual[1].min(allowed[1])].map(|end| end.clamp(param.min, param.max));
+    if min > max {
+        return Vec::new();
+    }
     let mut numbers = match kind.magnitude(&param.default) {
         // A smaller value keeps more of the user's intent than none.
         Some(0.0) if param.name != "jitter" => vec![(Reach::Far, 0.0)],

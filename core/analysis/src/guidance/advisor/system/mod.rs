@@ -218,6 +218,27 @@ impl<'a> System<'a> {
         self.calls().filter(move |below| Some(below.from) == callee)
     }
 
+    /// The other calls of the handlers that make this one.
+    pub(crate) fn calls_beside(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
+        let (from, to) = (call.from, call.to);
+        let calls_node = move |steps: &[Step], node| {
+            steps::all_calls(steps).iter().any(|(name, _)| *name == self.node(node).name)
+        };
+        self.calls().filter(move |other| {
+            let mut handlers = self.handlers(from).into_iter().flat_map(BTreeMap::values);
+            other.from == from
+                && other.to != to
+                && handlers.any(|steps| calls_node(steps, to) && calls_node(steps, other.to))
+        })
+    }
+
+    /// True if some handler has a `poison` step.
+    pub(crate) fn has_poison(&self) -> bool {
+        let handlers = self.nodes().filter_map(|(.., kind)| kind.handlers()).flatten();
+        let blocks = handlers.flat_map(|(_, steps)| steps::step_blocks(String::new(), steps));
+        blocks.flat_map(|block| block.steps).any(|step| matches!(step, Step::Poison(_)))
+    }
+
     /// True if repeating a call may repeat its effect.
     pub(crate) fn has_side_effects(&self, call: &Call<'_>) -> bool {
         let callee = &self.node(call.to).name;
@@ -449,6 +470,14 @@ pub(crate) fn parameter_path(section: &str, name: &str, field: &str) -> String {
         "" => base_path.as_str().to_owned(),
         field => format!("{}.{field}", base_path.as_str()),
     }
+}
+
+/// True if someone else decides the setting at `path`: it belongs to an external node, or to a call that such a node makes.
+pub(crate) fn is_external(design: &Value, path: &str) -> bool {
+    let mut keys = path.split('.');
+    let is_part = matches!(keys.next(), Some("nodes" | "calls"));
+    let owner = keys.next().and_then(|part| part.split("->").next()).unwrap_or_default();
+    is_part && design["nodes"][owner]["external"] == true
 }
 
 /// The typed value of a parameter; `None` if it is not set.

@@ -1,0 +1,55 @@
+//! Chooses the change that helps most with a target that no fix meets.
+
+use super::Candidate;
+use super::trials::{Trial, Trials};
+use crate::diagnosis::goal::Target;
+
+/// A change helps if it leaves at most this fraction of the gap.
+const MAX_REMAINING_RATIO: f64 = 0.8;
+
+/// An earlier or smaller change is as good if it leaves no more than this further fraction of the gap.
+const TOLERANCE: f64 = 0.1;
+
+/// The most changes that are rerun on the other seeds.
+const MAX_CONFIRMATIONS: usize = 3;
+
+/// The best of `probes` that also helps on the other seeds, and does no harm. Each comes with its gap in `trial`, in the order of the search.
+pub(super) fn best(
+    trials: &Trials<'_>,
+    target: &Target<'_>,
+    trial: Trial,
+    mut probes: Vec<(f64, Candidate)>,
+) -> Option<Candidate> {
+    let whole_gap = target.gap(&trials.run(&Candidate::default(), trial)?.runs[0]);
+    probes.retain(|(gap, _)| *gap <= MAX_REMAINING_RATIO * whole_gap);
+    for _ in 0..MAX_CONFIRMATIONS {
+        let least = probes.iter().map(|(gap, _)| *gap).reduce(f64::min)?;
+        let limit = (least + TOLERANCE * whole_gap).min(MAX_REMAINING_RATIO * whole_gap);
+        let (_, mut candidate) = probes.remove(probes.iter().position(|(gap, _)| *gap <= limit)?);
+        for index in (0..candidate.steps.len()).rev() {
+            let is_as_good = |fewer: &Candidate| {
+                trials.clean_gap(target, fewer, trial).is_some_and(|gap| gap <= limit)
+            };
+            candidate = candidate.without(index).filter(is_as_good).unwrap_or(candidate);
+        }
+        if helps_on_every_seed(trials, target, &candidate) {
+            return Some(candidate);
+        }
+        probes.retain(|(_, other)| !candidate.steps.iter().all(|step| other.steps.contains(step)));
+    }
+    None
+}
+
+/// False also for a change that passes on every seed: the search has rejected it for another reason.
+fn helps_on_every_seed(trials: &Trials<'_>, target: &Target<'_>, candidate: &Candidate) -> bool {
+    let Some([before, _]) = trials.run_if_sound(candidate) else {
+        return false;
+    };
+    let mut still_fails = false;
+    let helps = before.runs.iter().all(|run| {
+        let gap = trials.clean_gap(target, candidate, Trial::as_written(run.seed));
+        still_fails |= gap > Some(0.0);
+        gap.is_some_and(|gap| gap <= 0.0 || gap < target.gap(run))
+    });
+    helps && still_fails
+}
