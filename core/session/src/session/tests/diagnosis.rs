@@ -2,7 +2,7 @@
 
 use netsplit_analysis::experiment;
 use netsplit_analysis::guidance::Job;
-use netsplit_analysis::internal::{Answer, Diagnosis};
+use netsplit_analysis::internal::{Answer, Diagnosis, Remedy};
 use netsplit_base::summary::CheckOutcome;
 use netsplit_scenario::scenario::Document;
 use serde_json::{Value, json};
@@ -59,7 +59,10 @@ fn a_design_opens_with_the_trigger_and_cause_of_the_command_line() {
         let parts = finding.diagnosis.map(|diagnosis| diagnosis.parts).unwrap_or_default();
         let parts: Vec<_> = parts.iter().map(|(label, text)| (&**label, text.clone())).collect();
         assert_eq!(parts.iter().map(|(label, _)| *label).collect::<Vec<_>>(), labels);
-        assert_eq!(parts, Answer { fix: None, ..full_answer(&document, seed) }.parts());
+        assert_eq!(
+            parts,
+            Answer { remedy: Remedy::Unknown, ..full_answer(&document, seed) }.parts()
+        );
     }
 }
 
