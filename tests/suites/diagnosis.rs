@@ -162,7 +162,7 @@ fn a_raised_slider_is_a_trigger_with_its_label_and_the_fix_reuses_it() {
         statement.contains("calls from users to Orders") && !statement.contains("api"),
         "{statement}"
     );
-    assert!(statement.ends_with("% more calls from users to Orders."), "{statement}");
+    assert!(statement.contains("The p99 latency rises from"), "{statement}");
     // The fix also survives three times the error rate.
     let mut settings: Vec<_> =
         fix.set.iter().filter_map(|setting| setting.split_once('=')).collect();

@@ -194,6 +194,13 @@ fn a_short_ttl_is_raised_instead_of_the_threads_behind_it() {
 }
 
 #[test]
+fn the_cost_of_a_retry_is_on_the_call_that_retries() {
+    let nodes = service("app", "replicas: 2,", "{ call: db }") + ", db: { kind: store }";
+    let cost = answer(&design(&nodes, &fault("crash", "app/1")))["fix"]["cost"].to_string();
+    assert!(cost.contains("% more calls from users to app."), "{cost}");
+}
+
+#[test]
 fn the_cost_names_the_request_type_that_pays() {
     let nodes = "app: { kind: service, threads: 10, handlers: { login: [{ call: back }], status: [{ work: 5ms }] } }, \
                  back: { kind: service, external: true, threads: 500, handlers: { any: [{ wait: 20ms }] } }";

@@ -37,7 +37,7 @@ export const tests = {
     await failure.getByText(/"availability >= 95%" failed/).waitFor();
     await failure.getByText(/^Trigger: .* Without that, availability is/).waitFor();
     await failure.getByText(/^Cause: /).waitFor();
-    await afterRun(page, () => failure.getByRole("button", { name: /^Retry lb->app/ }).click());
+    await afterRun(page, () => failure.getByRole("button", { name: /^Retry calls from Load balancer to App/ }).click());
     await page.locator(".c-design").nth(1).waitFor();
   },
 

@@ -196,14 +196,12 @@ fn is_clearly_worse(metric: &Metric, values: &[[f64; 2]]) -> bool {
 
 /// The retries or hedges that a change adds to the call that gets the most.
 fn extra_load(before: &Sample, after: &Sample) -> Option<Sentence> {
-    let per_original = |run: &Run, call: &str| {
-        let route = run.routes.iter().find(|route| route.route == call && route.originals > 0)?;
-        Some(route.attempts as f64 / route.originals as f64)
-    };
-    let (old, new) = (&before.runs[0], &after.runs[0]);
-    let growths = new.routes.iter().filter_map(|route| {
-        let call = &*route.route;
-        Some((call, per_original(new, call)? / per_original(old, call)? - 1.0))
+    let growths = after.runs[0].routes.iter().filter_map(|new| {
+        let old = before.runs[0].routes.iter().find(|old| old.route == new.route)?;
+        // More requests that get this far are no cost.
+        let originals = new.originals.max(old.originals) as f64 / old.originals as f64;
+        let growth = new.attempts as f64 / old.attempts as f64 / originals - 1.0;
+        growth.is_finite().then_some((&*new.route, growth))
     });
     let (call, growth) = growths.reduce(|most, next| if next.1 > most.1 { next } else { most })?;
     let calls = part_noun(Names(&after.plan.shape.topology), call);

@@ -54,8 +54,15 @@ pub(super) fn candidates(
     // A longer timeout would only wait for a stall or a queue to end.
     let is_held_up =
         causes.iter().any(|cause| cause.mechanism.is_queueing() || cause.mechanism.is_stall());
+    // No timeout matters to requests that fail at once.
+    let fails_fast = !causes.is_empty()
+        && causes.iter().all(|cause| cause.mechanism.delay().is_none())
+        && !is_held_up;
     let mut ranked = Vec::new();
     for setting in settings::on_the_way(trials, system, run, causes) {
+        if fails_fast && setting.facts.tuning == Tuning::Timeout && !setting.may_expire() {
+            continue;
+        }
         for variation in values::variations(trials, &setting) {
             let is_wanted = match (setting.changed_value, variation.reach) {
                 (Some(changed), _) => {
