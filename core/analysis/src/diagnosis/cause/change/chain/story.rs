@@ -27,8 +27,8 @@ pub(super) enum Role {
 pub(super) struct Story {
     pub(super) causes: Vec<(Role, Sentence)>,
     pub(super) effect: Sentence,
-    /// The effect if it directly follows a clause on the threads for which the victims queue.
-    pub(super) queued_effect: Option<Sentence>,
+    /// The effect if it directly follows a clause on the threads for which the victims queue, in ever shorter forms.
+    pub(super) queued_effects: Vec<Sentence>,
     /// A sentence on the other causes of the result.
     pub(super) remark: Option<Sentence>,
 }
@@ -59,15 +59,18 @@ impl Story {
         }
         let last_with =
             |wanted| (1..self.causes.len()).rfind(|index| self.causes[*index].0 == wanted);
-        let index =
-            [Role::Result, Role::Condition, Role::Threads].into_iter().find_map(last_with)?;
-        self.causes.remove(index);
+        let index = [Role::Result, Role::Condition].into_iter().find_map(last_with);
+        if index.is_none() && self.queued_effects.len() > 1 {
+            self.queued_effects.remove(0);
+            return Some(());
+        }
+        self.causes.remove(index.or_else(|| last_with(Role::Threads))?);
         Some(())
     }
 
     fn join(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
         let is_queued = self.causes.last().is_some_and(|(role, _)| *role == Role::Threads);
-        let effect = self.queued_effect.as_ref().filter(|_| is_queued).unwrap_or(&self.effect);
+        let effect = self.queued_effects.first().filter(|_| is_queued).unwrap_or(&self.effect);
         let opening = occasion.map(|occasion| sentence![occasion, ","]);
         let (first, rest) = self.causes.split_at(self.causes.len().min(2));
         let causes = sentence![opening, join_clauses(first)];

@@ -32,6 +32,8 @@ enum Reference {
     Cause,
     /// The threads for which the victims queue.
     Threads,
+    /// Those threads, in a cause that has no room for the time in their queue.
+    ThreadsBriefly,
 }
 
 impl Profile {
@@ -84,12 +86,13 @@ impl Profile {
         };
         let is_bystander = split_metric_id(id).1.is_some()
             && chain.iter().any(|(cause, _)| cause.mechanism == Mechanism::HeldThreads);
+        let is_queued =
+            mechanism.delay() == Some(Delay::Queue) && (main.harm.is_some() || is_bystander);
+        let queued_effects = [Reference::Threads, Reference::ThreadsBriefly].map(effect);
         Story {
             causes,
             effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),
-            queued_effect: (mechanism.delay() == Some(Delay::Queue)
-                && (main.harm.is_some() || is_bystander))
-                .then(|| effect(Reference::Threads)),
+            queued_effects: queued_effects.into_iter().filter(|_| is_queued).collect(),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
         }
     }
@@ -296,7 +299,8 @@ impl Profile {
     /// The harmed requests, by their types if those are few and others are spared.
     fn victim_types(&self, scope: Option<&str>, main: &MainCause) -> Sentence {
         let parts = main.harm.iter().flat_map(|harm| self.located_parts(*harm, scope));
-        let at_root = parts.filter(|(part, _)| part.cause.mechanism == main.part.cause.mechanism);
+        let key = |cause: Cause| (cause.mechanism, cause.place.node(&self.plan.shape));
+        let at_root = parts.filter(|(part, _)| key(part.cause) == key(main.part.cause));
         let harmed: Vec<_> =
             at_root.filter_map(|(part, _)| self.request_type(part.witness.request?)).collect();
         let types = self.plan.request_types.iter().filter(|name| harmed.contains(&name.as_str()));
@@ -380,6 +384,10 @@ impl Profile {
         let amount = main.part.high_amount;
         let Some(harm) = main.harm else {
             let requests = LatencyBand::of(base, kind)?.requests_phrase(&[self]);
+            if reference == Reference::ThreadsBriefly {
+                let victims = Sentence::of_request_type("requests", kind);
+                return Some(sentence![victims, "wait for those threads"]);
+            }
             let total = time(main.equals.iter().fold(amount, |sum, (_, amount)| sum + amount));
             let activity = match (mechanism.delay()?, main.equals.len() + 1) {
                 (Delay::Work | Delay::Network, _) if reference == Reference::Cause => {
