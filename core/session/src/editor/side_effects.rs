@@ -62,8 +62,14 @@ impl DraftDesign {
         for old in removed.into_iter().filter(|(from, _)| self.has_node(from)) {
             let call = before.node_label(&name(old));
             if let Some(index) = added.iter().position(|(from, _)| *from == old.0) {
-                let callee = self.node_label(&added.remove(index).1);
-                sentences.push(format!("The call {call} now goes to {callee}."));
+                let callee = &added.remove(index).1;
+                sentences.push(format!("The call {call} now goes to {}.", self.node_label(callee)));
+                let bypassed = format!("{}->{callee}", old.1);
+                let policies = before.value["calls"][&bypassed].as_object();
+                if !self.has_node(&old.1) && policies.is_some_and(|policies| !policies.is_empty()) {
+                    let bypassed = self.node_label(&bypassed);
+                    sentences.push(format!("It does not take over the policies of {bypassed}."));
+                }
             } else if self.has_node(&old.1) && asked != Some(&Edit::Remove(name(old))) {
                 sentences.push(format!("Also removed: the call {call}."));
             }

@@ -485,7 +485,7 @@ fn an_edit_says_what_else_it_did() {
     for (change, expected) in [
         (
             Edit::Remove("service".to_owned()),
-            "The call Users \u{2192} Service now goes to Database.",
+            "The call Users \u{2192} Service now goes to Database. It does not take over the policies of Service \u{2192} Database.",
         ),
         (Edit::Remove("service->store".to_owned()), "No node calls Database now."),
         (Edit::Duplicate("store".to_owned()), "Also added: the call Service \u{2192} Database 2."),
