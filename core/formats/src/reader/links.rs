@@ -32,9 +32,13 @@ pub(super) fn link_of_saved_page(page: &str) -> Result<String, String> {
 /// The different links of a text, in order.
 pub(super) fn links_in(text: &str) -> Vec<String> {
     let text = text.trim();
-    let is_alone =
-        !text.contains(char::is_whitespace) && !text.starts_with(['[', '<', '`', '"', '\'', '(']);
-    let mut candidates = Vec::from_iter(is_alone.then(|| text.to_owned()));
+    // A value may have a space, as in `name-a=No retries&seed=7`.
+    let is_whole = |(first, rest): (&str, &str)| {
+        own_link(first).is_some() && rest.contains('=') && !rest.contains(['?', '\n'])
+    };
+    let is_alone = text.split_once([' ', '\n']).is_none_or(is_whole)
+        && !text.starts_with(['[', '<', '`', '"', '\'', '(']);
+    let mut candidates = Vec::from_iter(is_alone.then(|| text.replace('\n', "")));
     if !is_alone {
         candidates.extend(Parser::new(text).filter_map(|event| match event {
             Event::Start(Tag::Link { dest_url, .. }) => Some(dest_url.to_string()),

@@ -122,6 +122,7 @@ fn a_link_is_found_in_everything_that_share_writes() {
     let page = serde_json::json!({ "query": format!("{link}&embed=1"), "fragment": "" });
     for text in [
         format!("{link}\n"),
+        link.replace('&', "\n&"),
         format!("See https://example.org/{link}."),
         format!("See this (https://example.org/{link})"),
         format!("[A title](https://example.org/{link})"),

@@ -65,10 +65,12 @@ pub fn resolve_run(
 /// True if `netsplit.js` must give a string for [`run`] to the reader first: it is no lab id, bare link or plain JSON.
 #[wasm_bindgen(js_name = needsReader, skip_typescript)]
 pub fn needs_reader(text: &str) -> bool {
-    // Lab ids and links are one line, but may end with a line break.
-    let has_markup =
-        text.trim_start().starts_with(['{', '[', '<', '`']) || text.trim().starts_with("lab: ");
-    (text.trim().contains('\n') || has_markup) && !is_plain_json(text)
+    // Lab ids and links are one line, but may end with a line break. Only a link may have a space.
+    let line = text.trim();
+    let (first_word, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
+    let is_prose = !rest.is_empty() && !Link::is_meant(first_word) && line.contains([':', '=']);
+    (line.contains('\n') || line.starts_with(['{', '[', '<', '`']) || is_prose)
+        && !is_plain_json(text)
 }
 
 /// The link of a Markdown block. `labs` and `revisions` are as for [`run`].
