@@ -108,7 +108,7 @@ fn a_change_that_only_helps_is_no_fix() {
             statement: "It helps.".to_owned(),
             trigger: String::new(),
         })));
-        state.race.is_fix()
+        settle(state).race.is_fix()
     };
     assert!(offer("retry.attempts=2") && !offer("timeout=900ms"));
 }
