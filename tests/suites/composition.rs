@@ -207,10 +207,10 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
     assert_eq!(keys(&matrix.data["kinds"]), kinds);
     let policies = &matrix.schema["properties"]["calls"]["additionalProperties"]["properties"];
     assert_eq!(keys(&matrix.data["policies"]), keys(policies));
-    // A service has every shared and lifecycle option except `zone`.
+    // A service has every shared and lifecycle option except `zone`. Like a label, `external` is meant to change no result.
     let (_, service) = matrix.kinds().find(|(name, _)| *name == "service").expect("a kind");
     let mut options = keys(service);
-    options.retain(|key| !["kind", "label", "place", "handlers"].contains(key));
+    options.retain(|key| !["kind", "label", "place", "external", "handlers"].contains(key));
     options.insert("zone");
     assert_eq!(keys(&matrix.data["options"]), options);
 }

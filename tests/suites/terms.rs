@@ -74,7 +74,7 @@ fn an_unknown_key_gets_the_nearest_key_or_alias() {
         ("slo", "slos"),
         ("nodes.app.treads", "threads"),
         ("nodes.app.replcias", "replicas"),
-        ("calls.users->lb.retries", "retry"),
+        ("calls.users->lb.retyr", "retry"),
         ("calls.users->lb.outlierDetection", "outlier_detection"),
     ] {
         let suggestion = format!("did you mean `{key}`?");

@@ -94,7 +94,10 @@ fn a_notice_blames_no_cleared_fault() {
     design["calls"]["users->app"]["timeout"] = json!("4ms");
     let text = run_with_stdin(&["run", "-"], design.to_string().as_bytes()).stdout;
     let notice = text.lines().find(|line| line.ends_with("[unset-default]"));
-    assert!(notice.is_some_and(|notice| notice.contains("app is too slow")), "{text}");
+    assert!(
+        notice.is_some_and(|notice| notice.contains("app does not finish its work in time")),
+        "{text}"
+    );
 }
 
 #[test]
@@ -137,10 +140,7 @@ fn a_cause_counts_the_replicas_that_are_down_or_saturated() {
     let mut slow =
         design(&json!([{ "fault": "slow", "target": "app/2", "at": "0s", "factor": 9 }]));
     slow["nodes"]["app"]["threads"] = json!(1);
-    assert_cause(
-        &slow,
-        "All threads of app/2 are busy. app/2's queue is too long. Round-robin balancing sends",
-    );
+    assert_cause(&slow, "all threads of app/2 are busy. Round-robin balancing sends");
     assert_cause(
         &design(&json!([crash("app/1", 2, 2000), crash("app/3", 2, 2000)])),
         "2 replicas of app are down",
@@ -156,7 +156,10 @@ fn a_cause_blames_no_cleared_fault() {
     // Every request fails anyway, although most of them meet the crash first.
     let mut design = design(&json!([crash("app", 1, 5000)]));
     design["calls"]["users->app"]["timeout"] = json!("9ms");
-    assert_eq!(assert_cause(&design, "app is too slow")["triggers"], json!([]));
+    assert_eq!(
+        assert_cause(&design, "app does not finish its work in time")["triggers"],
+        json!([])
+    );
 }
 
 #[test]
@@ -167,7 +170,8 @@ fn a_cause_names_the_policy_that_makes_it_matter() {
     assert_cause(&errors, "app/2 returns errors");
     errors["calls"]["users->app"]["balance"] = json!("least-outstanding");
     assert_cause(&errors, "of the calls to app/2, because it fails fast");
-    for (rate, expected) in [("120/s", "too small a burst"), ("30/s", "The load exceeds the limit")]
+    for (rate, expected) in
+        [("120/s", "too small a burst"), ("30/s", "The load exceeds the rate limit")]
     {
         let mut limited = design(&json!([]));
         limited["calls"]["users->app"]["limit"] =
@@ -186,7 +190,7 @@ fn a_lost_message_is_no_partition() {
     design["calls"]["users->app"]["timeout"] = json!("100ms");
     let answer = assert_cause(&design, "A message between users and app is lost");
     assert!(
-        answer["trigger"].as_str().unwrap().contains("a message from users to app is lost"),
+        answer["trigger"].as_str().unwrap().contains("A message from users to app is lost"),
         "{answer}"
     );
 }

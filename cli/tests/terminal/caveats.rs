@@ -339,7 +339,7 @@ fn a_line_that_changes_nothing_is_not_recommended() {
     );
     let output = run(&text, &["--verbose"]).stdout;
     assert!(
-        output.contains("hold all threads of app") && !output.contains("unset-default"),
+        output.contains("hold all 16 threads of app") && !output.contains("unset-default"),
         "{output}"
     );
 }

@@ -33,8 +33,9 @@ fn a_failed_slo_gets_a_short_answer_whose_flags_fix_it() {
     let text = design(&[HARMLESS, CRASH]);
     let output = netsplit_on(&text, &["run"]).stdout;
     assert!(output.lines().count() <= 20 && !output.contains('\x1b'), "{output}");
-    let trigger = "Trigger: At 3 s app/1 crashes and refuses connections for 4 s. Without that, availability is 100 %.";
-    let (answer, notices) = output.split_once("notice:").expect(&output);
+    let trigger = "Trigger: app/1 is down from 3 to 7 s. Without that, availability is 100 %.";
+    let (_, slos) = output.split_once("  failed  ").expect(&output);
+    let (answer, notices) = slos.split_once("notice:").expect(&output);
     assert!(answer.contains(trigger) && !answer.contains("idle"), "{output}");
     assert!(notices.starts_with(" No call leads from a client to idle"), "{output}");
     assert!(output.lines().last().unwrap().starts_with("1 of 1 SLO failed."), "{output}");

@@ -122,7 +122,8 @@ fn a_stall_in_a_closed_loop_has_no_cost_and_needs_no_longer_run() {
         "v: 1\nduration: 20s\nwarm_up: 2s\nnodes: {{ users: {{ kind: client }}, app: {SERVICE} }}\nworkload: {{ users: {{ loop: closed, to: app, users: 2, think_time: 100ms }} }}\nslos: [availability >= 99.9%]\n{}",
         fault("pause", "app")
     );
-    let output = run_with_stdin(&["run", "-", "--verbose"], yaml.as_bytes()).stdout;
+    let output =
+        run_with_stdin(&["run", "-", "--verbose", "--no-diagnosis"], yaml.as_bytes()).stdout;
     assert!(
         output.contains("cost is unknown")
             && output.contains("seeds, because")

@@ -215,7 +215,7 @@ fn an_oversized_scenario_is_refused_early() {
         "expected a file of at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {
-        assert_refused(&netsplit(&["run", "/dev/zero"]), "too large: at most 2000000 bytes");
+        assert_refused(&netsplit(&["run", "/dev/zero"]), "at most 2000000 bytes, found more");
     }
 }
 

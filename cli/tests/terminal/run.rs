@@ -83,6 +83,7 @@ fn json_output_has_named_fields() {
             "digest",
             "engine",
             "events",
+            "impact",
             "nodes",
             "notices",
             "objectives",

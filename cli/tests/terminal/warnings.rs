@@ -19,14 +19,17 @@ fn run_small_sample(arguments: &[&str]) -> CliOutput {
 #[test]
 fn a_warning_follows_its_slo_and_does_not_change_the_exit_code() {
     let [junit, markdown] = ["warning.xml", "warning.md"].map(|name| write_temp_file(name, b""));
-    let text = run_small_sample(&["run", "-", "--junit", &junit, "--markdown", &markdown]);
+    // Further seeds would confirm the pass.
+    assert!(!run_small_sample(&["run", "-"]).stdout.contains("warning:"));
+    let run = |flags: &[&str]| run_small_sample(&[&["run", "-", "--no-diagnosis"], flags].concat());
+    let text = run(&["--junit", &junit, "--markdown", &markdown]);
     assert_eq!(text.exit_code, 0, "{}", text.stderr);
     let mut lines = text.stdout.lines();
     lines.find(|line| line.contains("passed  availability >= 99%"));
     let next_line = lines.next().expect("a line follows").trim_start();
     assert!(next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")), "{}", text.stdout);
 
-    let slo = &run_small_sample(&["run", "-", "--json"]).json()["objectives"][0];
+    let slo = &run(&["--json"]).json()["objectives"][0];
     assert_eq!(slo["holds"], "yes");
     assert!(slo["warnings"][0].as_str().unwrap().starts_with(SAMPLE_WARNING));
 

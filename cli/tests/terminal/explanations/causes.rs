@@ -45,7 +45,7 @@ fn a_queue_is_followed_to_what_holds_its_threads() {
     ] {
         let cause = cause(&nodes, yaml, &[]);
         assert_eq!(cause.matches(root).count(), 1, "{cause}");
-        assert!(cause.find(root) < cause.find("Calls to db hold the threads of app"), "{cause}");
+        assert!(cause.find(root) < cause.find("hold all 16 threads of app"), "{cause}");
     }
 }
 
@@ -65,7 +65,7 @@ fn a_store_without_progress_names_its_mechanism() {
     let slow_votes =
         cause("app: { kind: store, fsync: 350ms, replication: { mode: raft } }", "", &[]);
     assert!(
-        slow_votes.contains("Votes for app's leader take longer than the election timeout"),
+        slow_votes.contains("Votes for the leader of app take longer than the election timeout"),
         "{slow_votes}"
     );
     let yaml = "network: { links: { app->app: { latency: 40ms } } }\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }";

@@ -84,9 +84,9 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
         let attempts =
             super::typed::input_text(value).parse::<u32>().map_or(3, |n| u64::from(n) + 1);
         return Some(format!(
-            "found the unknown key \"{}\"; `attempts` includes the first attempt, so for {} retries write only `retry: {{ attempts: {attempts} }}`",
+            "found the unknown key \"{}\"; `attempts` includes the first attempt, so for {} write only `retry: {{ attempts: {attempts} }}`",
             shorten(key),
-            attempts - 1
+            netsplit_base::params::counted(attempts - 1, "retry")
         ));
     }
     let aliases = aliases::aliases_at(scenario, &parts);

@@ -194,7 +194,7 @@ fn a_drag_that_misses_the_example_shows_another_on_release() {
 fn a_gain_is_stated_with_its_price() {
     let state = drag(visit("?lab=challenge-fresh-reads"), "r", "3");
     let text = statement(&state);
-    assert!(text.ends_with("But \u{201c}Availability\u{201d} falls."), "{text}");
+    assert!(text.ends_with("But availability falls."), "{text}");
     assert!(
         state.screen.numbers.iter().any(|id| id == "availability"),
         "{:?}",

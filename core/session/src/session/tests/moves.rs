@@ -144,7 +144,9 @@ fn show_rate(
         run: (text(rate), 1),
         before: before.map(|rate| (text(rate), 1)),
     }));
-    let Some(Update::Found(found)) = drain_updates(session).pop() else {
+    let mut updates = drain_updates(session);
+    updates.retain(|update| !matches!(update, Update::Reviewed(..)));
+    let Some(Update::Found(found)) = updates.pop() else {
         panic!("expected a finding");
     };
     let until_finding = session.simulation_count() - first_count;

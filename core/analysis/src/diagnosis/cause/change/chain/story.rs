@@ -29,6 +29,8 @@ pub(super) struct Story {
     pub(super) effect: Sentence,
     /// The effect if it directly follows a clause on the threads for which the victims queue, in ever shorter forms.
     pub(super) queued_effects: Vec<Sentence>,
+    /// The words that end the effect with the client's timeout. A sentence on a setting replaces them.
+    pub(super) timeout: Option<Sentence>,
     /// A sentence on the other causes of the result.
     pub(super) remark: Option<Sentence>,
 }
@@ -71,6 +73,7 @@ impl Story {
     fn join(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
         let is_queued = self.causes.last().is_some_and(|(role, _)| *role == Role::Threads);
         let effect = self.queued_effects.first().filter(|_| is_queued).unwrap_or(&self.effect);
+        let effect = sentence![effect, self.timeout.as_ref().filter(|_| setting.is_none())];
         let opening = occasion.map(|occasion| sentence![occasion, ","]);
         let (first, rest) = self.causes.split_at(self.causes.len().min(2));
         let causes = sentence![opening, join_clauses(first)];

@@ -80,9 +80,8 @@ impl Profile {
         let ending = if is_plain { Mechanism::Unknown } else { mechanism };
         let timeout = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
         let effect = |reference| {
-            self.duration_clause(id, main, reference).unwrap_or_else(|| {
-                sentence![self.harm_clause(id, main, links, (ending, reference)), timeout]
-            })
+            self.duration_clause(id, main, reference)
+                .unwrap_or_else(|| self.harm_clause(id, main, links, (ending, reference)))
         };
         let is_bystander = split_metric_id(id).1.is_some()
             && chain.iter().any(|(cause, _)| cause.mechanism == Mechanism::HeldThreads);
@@ -93,6 +92,7 @@ impl Profile {
             causes,
             effect: effect(if is_own_root { Reference::Cause } else { Reference::Nothing }),
             queued_effects: queued_effects.into_iter().filter(|_| is_queued).collect(),
+            timeout: timeout.filter(|_| !is_duration),
             remark: self.remark(main, &chain).filter(|_| !is_duration),
         }
     }
