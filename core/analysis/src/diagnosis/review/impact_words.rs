@@ -23,6 +23,9 @@ const ALIKE_RATIO: f64 = 0.75;
 /// Two ends that are less than this many seconds apart are not told apart.
 const MIN_RECOVERY: f64 = 1.25;
 
+/// Beside failed requests, events that are late by fewer seconds are not worth a clause.
+const MIN_LAG_BESIDE_FAILURES: f64 = 1.0;
+
 /// The incidents and the work that an Impact is about.
 pub(super) struct Subjects<'a> {
     pub(super) harmful: Vec<&'a Suspect>,
@@ -136,7 +139,9 @@ fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<(Sentence, 
     slow.retain(|harm| {
         failed.iter().all(|other| other.victim != harm.victim || value(other) < 0.5)
     });
-    let (degraded, late) = (worst_first(Damage::Fallback, true), worst_first(Damage::Slow, false));
+    let degraded = worst_first(Damage::Fallback, true);
+    let mut late = worst_first(Damage::Slow, false);
+    late.retain(|harm| failed.is_empty() || value(harm) >= MIN_LAG_BESIDE_FAILURES);
     let clauses = [
         (ratio_clause(&failed, type_count, ["fails", "fail"]), &failed),
         (ratio_clause(&degraded, type_count, ["gets a fallback", "get a fallback"]), &degraded),

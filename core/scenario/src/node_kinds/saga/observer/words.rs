@@ -62,7 +62,7 @@ fn problem(plan: &Plan, saga: &Saga, step: u32, anomaly: Anomaly) -> String {
             } else if saga.outcome() == Some(SagaOutcome::Completed) {
                 format!("made a call to {label} that ran more than once")
             } else {
-                format!("made a call to {label} that may have had an effect that remains")
+                format!("called {label}, whose effect is unknown")
             };
         }
         Anomaly::Unknown(UnknownReason::SkippedWrite) => {

@@ -213,11 +213,11 @@ impl CalledStep<'_> {
         let undo = self.possible_undo(node).or(shared.map(|handler| handler.name));
         let effect = effect.map_or("any", |handler| handler.name);
         let otherwise = match undo {
-            Some(undo) => format!("add `effects: {{ {effect}: {undo} }}`"),
-            None => format!("give it a handler `undo`, and add `effects: {{ {effect}: undo }}`"),
+            Some(undo) => format!("`effects: {{ {effect}: {undo} }}`"),
+            None => format!("a handler `undo` and `effects: {{ {effect}: undo }}`"),
         };
         format!(
-            "If that is only a lookup or a notification, add `effects: {{}}` to `nodes.{}`. If it has an effect, {otherwise}.",
+            "For a lookup, add `effects: {{}}` to `nodes.{}`; otherwise add {otherwise}.",
             plan.shape.topology.nodes[usize::from(node)].name
         )
     }
