@@ -151,6 +151,16 @@ fn a_cause_is_reported_as_gone_only_if_it_is() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_stronger_fault_buys_no_latency_with_its_failures() {
+    let lab = netsplit_core::presets::find("circuit-breaker").expect("a lab").document();
+    for finding in drag(&lab, "slow", "50") {
+        let text = finding.says.to_string();
+        assert!(text.contains("requests fail") && !text.contains("latency"), "{text}");
+    }
+}
+
+#[test]
 fn a_fault_of_both_runs_is_stated_by_its_change() {
     let mut design = super::document(&super::design(
         &json!([{ "call": "target" }]),

@@ -95,19 +95,23 @@ pub(super) fn peer_link_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Optio
     })
 }
 
-/// True if a change has only made the surroundings worse: slower or lossier links, or more errors.
+/// True if a change has only made the surroundings worse: slower or lossier links, more errors, or a stronger slowdown.
 pub(super) fn is_degraded(before: &Plan, after: &Plan) -> bool {
     let adversity = |plan: &Plan| {
         let links = (0..plan.shape.routes.len()).filter_map(|route| LinkTotals::of(plan, route));
         let (latency, loss) =
             links.fold((0.0, 0.0), |sum, link| (sum.0 + link.latency_secs, sum.1 + link.loss));
         let faults = plan.faults.iter().filter(|fault| fault.from < fault.to);
+        let slowdowns = faults.clone().filter_map(|fault| match fault.effect {
+            Some(Effect::Slow(factor)) => Some(factor),
+            _ => None,
+        });
         let errors = faults.filter_map(|fault| match fault.effect {
             Some(Effect::Errors(ratio)) => Some(ratio),
             _ => None,
         });
         let rates = plan.settings[0].nodes.iter().map(|node| node.error_rate);
-        [latency, loss, errors.chain(rates).sum::<f64>()]
+        [latency, loss, errors.chain(rates).sum::<f64>(), slowdowns.sum::<f64>()]
     };
     let (old, new) = (adversity(before), adversity(after));
     before.shape.topology.links == after.shape.topology.links
