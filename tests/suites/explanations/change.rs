@@ -79,7 +79,7 @@ fn duplicates_are_attributed_to_broker_redelivery() {
 #[ignore = "slow: cargo xtask test"]
 fn saga_latency_is_attributed_to_the_slow_network() {
     let sentences = explain_both_ways("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
-    assert_each_contains(&sentences, ["longer on the network", "less time on the network"]);
+    assert_each_contains(&sentences, ["the delays add up", "the savings add up"]);
 }
 
 #[test]
@@ -125,7 +125,10 @@ fn the_largest_effect_is_reported_before_the_displayed_metric() {
         explain_both_ways("rolling-deployment", ("global.latency", "150ms"), "availability");
     assert_each_contains(
         &sentences,
-        ["spend longer on the network", "spend less time on the network"],
+        [
+            "network several times, so the delays add up",
+            "network several times, so the savings add up",
+        ],
     );
 }
 
@@ -360,7 +363,7 @@ fn a_second_large_effect_is_stated() {
             ("hedged-requests", "leaves=5", "p50"),
             ("flash-sale", "acknowledge=sync", "Reprice"),
             ("cap", "third=east", "ast-read"),
-            ("multi-paxos", "rate=15/s", "But \u{201c}Messages"),
+            ("multi-paxos", "rate=15/s", "But the number of messages"),
         ],
     );
 }

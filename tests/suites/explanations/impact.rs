@@ -172,7 +172,7 @@ fn an_slo_can_name_a_topic() {
         Diagnosis::of(&run, 1).answers[0].cause_text.clone().expect("it is known").to_string();
     assert!(cause.contains("the topic billed has 1 partition"), "{cause}");
     scenario["slos"] = json!(["event_p99 of biled <= 1s"]);
-    let problem = experiment::plan(&document(&scenario)).err().expect("no such topic").to_string();
+    let problem = experiment::plan(&document(&scenario)).expect_err("no such topic").to_string();
     assert!(problem.contains("topic") && problem.contains("billed"), "{problem}");
 }
 

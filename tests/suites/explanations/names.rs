@@ -59,7 +59,11 @@ fn sentences(scenario: &Value) -> Vec<Sentence> {
     let mut diagnosis = Diagnosis::of(&run, 1);
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     diagnosis.review_and_experiment(&document, (&run, 1), &run_jobs, &|| false);
-    let parts = diagnosis.answers.iter().flat_map(|answer| answer.parts()).map(|(_, text)| text);
+    let parts = diagnosis
+        .answers
+        .iter()
+        .flat_map(netsplit_core::internal::analysis::Answer::parts)
+        .map(|(_, text)| text);
     parts.chain(diagnosis.review.impact.clone().map(|impact| impact.text)).collect()
 }
 

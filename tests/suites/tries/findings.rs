@@ -441,7 +441,7 @@ fn a_stale_or_timed_out_request_has_no_green_mark() {
 fn the_sentence_explains_the_request_type_of_the_first_number() {
     let Finding { metrics, says, .. } = Screen::of_lab("bulkhead", 1).finding;
     assert!(
-        metrics[0].ends_with('b') && says.to_string().contains("equests for B"),
+        metrics[0].ends_with('b') && says.to_string().contains("equests of type B"),
         "{metrics:?}: {says}"
     );
 }

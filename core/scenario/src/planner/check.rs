@@ -29,7 +29,10 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
     check_workload(scenario, issues);
     check_network(scenario, issues);
     super::policies::check(scenario, issues);
-    check_controls(scenario, issues);
+    // Looking up the target of a control takes quadratic time in the number of nodes.
+    if scenario.nodes.len() <= MAX_NODES {
+        check_controls(scenario, issues);
+    }
     if issues.is_empty() {
         crate::node_kinds::endpoints::check_cycles(scenario, issues);
     }

@@ -158,7 +158,7 @@ fn targets(texts: &[String], names: Names<'_>) -> Sentence {
 /// The name for a target such as `db/2`, `leader:db` or `region:us`.
 fn target(text: &str, names: Names<'_>) -> Sentence {
     match text.split_once(':') {
-        Some(("region", region)) => sentence![format!("the region {}", region_title(region))],
+        Some(("region", region)) => sentence![format!("the {} region", region_title(region))],
         Some(("zone", zone)) => sentence![format!("the zone {zone}")],
         Some((_, store)) => match store.split_once('+') {
             Some((store, count)) => {

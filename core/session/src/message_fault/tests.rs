@@ -261,8 +261,9 @@ fn a_later_drag_reports_the_same_operation() {
         let run = experiment::run(&document, 1).unwrap();
         let dragged =
             Finder::default().find(&document, &run, Some(&acted.document), &acted.brief).unwrap();
-        let before = acted.finding.topic.operation.expect(&acted.finding.says.to_string());
-        let after = dragged.topic.operation.expect(&dragged.says.to_string());
+        let before =
+            acted.finding.topic.operation.unwrap_or_else(|| panic!("{}", acted.finding.says));
+        let after = dragged.topic.operation.unwrap_or_else(|| panic!("{}", dragged.says));
         assert_eq!((&*after.noun, after.durations.0), (noun, before.durations.1));
         assert_ne!(after.durations.0, after.durations.1);
         let duration = Unit::Seconds.print(after.durations.1.unwrap());

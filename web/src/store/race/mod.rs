@@ -337,10 +337,12 @@ impl Race {
     /// False if the offered change only helps: its side passes no SLO that the reader's design fails.
     pub(crate) fn is_fix(&self) -> bool {
         let slos = |side: usize| Some(&self.variants.get(side)?.run()?.summary.objectives);
-        slos(0).zip(slos(1)).is_none_or(|(own, changed)| {
-            let mut outcomes =
-                own.iter().zip(changed).map(|(own, changed)| [own.holds, changed.holds]);
-            own.iter().all(|slo| slo.holds != CheckOutcome::No)
+        slos(0).zip(slos(1)).is_none_or(|(original, changed)| {
+            let mut outcomes = original
+                .iter()
+                .zip(changed)
+                .map(|(original, changed)| [original.holds, changed.holds]);
+            original.iter().all(|slo| slo.holds != CheckOutcome::No)
                 || outcomes.any(|pair| pair == [CheckOutcome::No, CheckOutcome::Yes])
         })
     }

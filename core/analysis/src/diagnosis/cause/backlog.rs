@@ -131,7 +131,7 @@ impl TracedRun<'_> {
         let count = u64::from(settings.parallel);
         let reason = match settings.order {
             DeliveryOrder::ByKey => sentence![HAS, Quantity::count(count, "partition")],
-            _ => "allows no more in flight".into(),
+            DeliveryOrder::Free => "allows no more in flight".into(),
         };
         let subscriber = words::Site::new(shape, Place::Call(route), false).node();
         let name = Piece::Topic(shape.topic_name(topic).to_string());

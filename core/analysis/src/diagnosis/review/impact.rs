@@ -27,6 +27,9 @@ use crate::guidance::simulator::check_results;
 const SLOW_FACTOR: f64 = 1.5;
 const MIN_DELAY: Span = Span(SECOND / 20);
 
+/// Work whose p99 latency has grown by this factor is not called unaffected.
+const DELAY_FACTOR: f64 = 1.2;
+
 /// A count has risen if it exceeds the expected count by this many standard deviations.
 const MIN_DEVIATIONS: f64 = 2.0;
 
@@ -156,7 +159,10 @@ impl Impact {
             |flow: &Flow| flow.work.iter().any(|work| whole.overlaps(work.from, work.to));
         let active =
             harms.flows.iter().filter(|(_, flow)| is_active(flow)).map(|(victim, _)| victim);
-        let subjects = Subjects { harmful, harmless, active: active.collect(), breaks_check };
+        let active: Vec<_> = active.collect();
+        let delayed = active.iter().copied().filter(|victim| pair.is_delayed(victim, &whole));
+        let subjects =
+            Subjects { harmful, harmless, delayed: delayed.collect(), active, breaks_check };
         Some(Self {
             text: describe(&measured, &subjects, (run, harms)),
             incidents: incidents.iter().map(|incident| incident.path.clone()).collect(),
@@ -344,9 +350,16 @@ impl Pair<'_> {
         })
     }
 
+    /// True if the p99 latency of a victim has noticeably grown, even if that is no harm.
+    fn is_delayed(&self, victim: &Victim, periods: &Periods) -> bool {
+        let [latency, usual] =
+            self.lists.map(|list| Some(p99(list.flows.get(victim)?, Some(periods), list.end)?.0));
+        latency.zip(usual).is_some_and(|(latency, usual)| latency > usual.scaled(DELAY_FACTOR))
+    }
+
     /// True if no harm falls into the periods of one incident, and they overlap no others among `all`.
-    fn is_harmless(&self, own: &[Periods; 3], all: &Periods) -> bool {
-        Periods::union(own).0.iter().all(|range| all.0.contains(range))
-            && self.measure(own).iter().all(|harm| harm.values.is_none())
+    fn is_harmless(&self, periods: &[Periods; 3], all: &Periods) -> bool {
+        Periods::union(periods).0.iter().all(|range| all.0.contains(range))
+            && self.measure(periods).iter().all(|harm| harm.values.is_none())
     }
 }

@@ -33,6 +33,8 @@ pub(super) struct Subjects<'a> {
     pub(super) harmless: Vec<&'a Suspect>,
     /// The victims that have work during the incidents.
     pub(super) active: Vec<&'a Victim>,
+    /// Those among them that are at least a little slower.
+    pub(super) delayed: Vec<&'a Victim>,
     /// True if a check fails only with the incidents.
     pub(super) breaks_check: bool,
 }
@@ -43,7 +45,7 @@ pub(super) fn describe(
     subjects: &Subjects<'_>,
     (run, list): (&Run, &HarmList),
 ) -> Sentence {
-    let Subjects { harmful, harmless, active, breaks_check } = subjects;
+    let Subjects { harmful, harmless, active, delayed, breaks_check } = subjects;
     let has_incident = !harmful.is_empty() || !harmless.is_empty();
     let counts = count_clauses(harms, Names(&run.plan.shape.topology), list, has_incident);
     let counts = (!counts.is_empty()).then(|| Sentence::list(&counts, ", and"));
@@ -75,7 +77,7 @@ pub(super) fn describe(
     let middle = sentence![contrast, timed];
     let is_harmed =
         |victim: &Victim| harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated);
-    let spared = spared_clause(active, &is_harmed);
+    let spared = spared_clause(active, delayed, &is_harmed);
     match counts {
         None => sentence![opening.stop(), middle.stop(), spared].stop(),
         Some(counts) => {
@@ -159,7 +161,7 @@ fn value(harm: &MeasuredHarm) -> f64 {
 fn ratio_clause(
     harms: &[&MeasuredHarm],
     type_count: usize,
-    [one, many]: [&'static str; 2],
+    [singular, plural]: [&'static str; 2],
 ) -> Option<Sentence> {
     let (highest, lowest) = (value(harms.first()?), value(harms.last()?));
     let is_alike = harms.len() == type_count && lowest >= ALIKE_RATIO * highest;
@@ -167,19 +169,19 @@ fn ratio_clause(
         let name = request_type(&harms[0].victim).filter(|_| harms.len() == 1);
         let [high, low] = [highest, lowest].map(Quantity::percent);
         return Some(match lowest {
-            1.0 => sentence!["every", Sentence::of_request_type("request", name), one],
+            1.0 => sentence!["every", Sentence::of_request_type("request", name), singular],
             NEARLY_ALL.. => {
-                sentence!["nearly every", Sentence::of_request_type("request", name), one]
+                sentence!["nearly every", Sentence::of_request_type("request", name), singular]
             }
             _ if harms.len() == 1 => sentence![
                 high,
                 "of",
                 Sentence::of_request_type("requests", name),
-                many,
+                plural,
                 usual_phrase(harms[0])
             ],
-            _ if high == low => sentence![high, "of the requests of every type", many],
-            _ => sentence![low, "to", high, "of the requests of every type", many],
+            _ if high == low => sentence![high, "of the requests of every type", plural],
+            _ => sentence![low, "to", high, "of the requests of every type", plural],
         });
     }
     let name = |harm: &MeasuredHarm| {
@@ -198,7 +200,7 @@ fn ratio_clause(
         is_total.then_some("all"),
         Sentence::list(&named, "and"),
         "requests",
-        many,
+        plural,
         others
     ])
 }
@@ -254,17 +256,23 @@ fn victim_phrase(victim: &Victim) -> Sentence {
 }
 
 /// The clause for the request types without a harm, if others have one.
-fn spared_clause(active: &[&Victim], is_harmed: &dyn Fn(&Victim) -> bool) -> Option<Sentence> {
+fn spared_clause(
+    active: &[&Victim],
+    delayed: &[&Victim],
+    is_harmed: &dyn Fn(&Victim) -> bool,
+) -> Option<Sentence> {
     let spared =
         active.iter().filter(|victim| !is_harmed(victim)).filter_map(|victim| request_type(victim));
     let names: Vec<_> = spared.map(|name| sentence![Piece::RequestType(name.to_owned())]).collect();
     let has_harmed_type = active.iter().any(|victim| is_requests(victim) && is_harmed(victim));
+    let is_delayed = delayed.iter().any(|victim| is_requests(victim) && !is_harmed(victim));
+    let fate = if is_delayed { "are at most a little slower" } else { "are unaffected" };
     match names.len() {
         count if count == 0 || !has_harmed_type => None,
         count if count > MAX_NAMED => {
-            Some(sentence![Quantity::count(count as u64, "request type"), "are unaffected"])
+            Some(sentence![Quantity::count(count as u64, "request type"), fate])
         }
-        _ => Some(sentence![Sentence::list(&names, "and"), "requests are unaffected"]),
+        _ => Some(sentence![Sentence::list(&names, "and"), "requests", fate]),
     }
 }
 

@@ -76,7 +76,7 @@ impl Review {
 
     fn with_runner(
         (run, seed): (&Run, u32),
-        own: &Baseline,
+        baseline: &Baseline,
         runner: Runner<'_>,
         checks_seeds: bool,
     ) -> Self {
@@ -85,11 +85,11 @@ impl Review {
             return Self::default();
         };
         let mut review = Self {
-            impact: Impact::of((document, seed), run, &own.harms, runner),
+            impact: Impact::of((document, seed), run, &baseline.harms, runner),
             ..Self::default()
         };
         if checks_seeds {
-            seeds::confirm(&mut review, (document, seed), (run, &own.samples), runner);
+            seeds::confirm(&mut review, (document, seed), (run, &baseline.samples), runner);
         }
         review
     }

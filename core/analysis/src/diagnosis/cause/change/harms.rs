@@ -173,7 +173,9 @@ pub(super) fn describe_time(
         Some((Vacancy::Failover, _)) => occasion(", until failover promotes a follower"),
         Some((Vacancy::Voting, _)) => occasion(", while a candidate collects votes"),
         Some((_, state)) if pair.is_worse => leading_to(state, effect),
-        Some((Vacancy::SplitVote, _)) => occasion("after split votes"),
+        Some((Vacancy::SplitVote, _)) => {
+            sentence!["split votes delay the elections less, so", effect]
+        }
         Some((_, state)) => sentence![effect.clone().stop(), "that time is lost when", state],
     };
     with_reason(pair, growth, effect, explained)

@@ -160,7 +160,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     let reason = reason.map(|reason| sentence![reason, ", so"]);
     let longer = pair.pick_by_direction("longer", "less time");
     let effect = if delay == Delay::Network && is_spread && is_degraded(&good.plan, &bad.plan) {
-        let sum = pair.pick_by_direction("the added latency adds up", "the savings add up");
+        let sum = pair.pick_by_direction("the delays add up", "the savings add up");
         sentence!["each request crosses the network several times, so", sum]
     } else {
         sentence![reason, band.requests_phrase(&[good, bad]), "spend", longer, activity]

@@ -64,11 +64,11 @@ fn threads_for(node: &Node<'_>, total: u64) -> Alternatives {
     let is_short = node.count("concurrency").is_some_and(|old| old < threads);
     only_if(
         is_short && !node.has("strain"),
-        node.set("concurrency", threads, &thread_words(node, number(threads))),
+        node.set("concurrency", threads, &thread_words(node, &number(threads))),
     )
 }
 
-fn thread_words(node: &Node<'_>, threads: Quantity) -> Sentence {
+fn thread_words(node: &Node<'_>, threads: &Quantity) -> Sentence {
     sentence!["give", (node.replicas() > 1).then_some("each replica of"), node, threads, "threads"]
 }
 
@@ -104,7 +104,7 @@ pub(super) fn cores(node: &Node<'_>) -> Alternatives {
 pub(super) fn threads(node: &Node<'_>) -> Alternatives {
     only_if(
         !node.has("strain"),
-        node.scale("concurrency", &[2.0, 4.0, 16.0], &|new| thread_words(node, new)),
+        node.scale("concurrency", &[2.0, 4.0, 16.0], &|new| thread_words(node, &new)),
     )
 }
 

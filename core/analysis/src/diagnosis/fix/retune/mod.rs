@@ -25,6 +25,7 @@ use values::{Direction, Reach, Variation};
 
 /// A new value for a setting of the user's own policy.
 #[derive(Clone, PartialEq, Debug)]
+#[expect(clippy::struct_excessive_bools, reason = "independent properties")]
 pub(super) struct Retuning {
     pub(super) class: Class,
     /// The name of a design with this value.
