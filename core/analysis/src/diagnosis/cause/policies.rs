@@ -80,10 +80,10 @@ impl TracedRun<'_> {
                 ("per-connection", Mechanism::SkewedBalancing, "")
             }
             (None, Policy::RoundRobin) if is_slow => {
-                ("round-robin", Mechanism::BlindBalancing, ", whatever its load")
+                ("round-robin", Mechanism::BlindBalancing, "regardless")
             }
             (None, Policy::Random) if is_slow => {
-                ("random", Mechanism::BlindBalancing, ", whatever its load")
+                ("random", Mechanism::BlindBalancing, "regardless")
             }
             _ => return None,
         };
