@@ -111,7 +111,7 @@ export const tests = {
     const page = await world.open();
     const yaml = Object.entries(OUTAGE).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join("");
     const [answer] = await diagnose(page, yaml);
-    assert.deepEqual(Object.keys(answer).sort(), ["cause", "fix", "slo", "stopped_early", "trigger", "triggers"]);
+    assert.deepEqual(Object.keys(answer).sort(), ["cause", "fix", "mitigation", "no_fix", "slo", "stopped_early", "trigger", "triggers"]);
     assert.deepEqual(await diagnose(page, yaml, { set: { "faults.outage.enabled": false } }), []);
     await assert.rejects(diagnose(page, "start", { seed: -1 }), /options\.seed/);
   },

@@ -50,7 +50,7 @@ export const tests = {
     const tools = readdirSync(SITE).find((name) => /^netsplit-tools-\w+_bg\.wasm$/.test(name));
     const binaries = [MAIN, tools].map((name) => readFileSync(path.join(SITE, name)));
     // A cure's name, a cure's sentence, a lint rule and the result of a trial.
-    for (const text of ["Replicate before acknowledging", "Coalesce concurrent misses", "fragile-liveness", "lasts three times as long"]) {
+    for (const text of ["Replicate before acknowledging", "coalesce concurrent misses", "fragile-liveness", "lasts three times as long"]) {
       assert.deepEqual(binaries.map((binary) => binary.includes(text)), [false, true], text);
     }
   },
