@@ -216,7 +216,7 @@ export const tests = {
     };
     const page = await world.open(`#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`);
     const figure = page.locator('[data-figure="replicas:db"]');
-    await shows(sentence(page), /does not overlap/);
+    await shows(sentence(page), /quorums.* do not overlap/);
     await shows(figure, /stale v\d/);
     await enter(page, "nodes.db.replication.read", "3");
     assert.match(await explained(page), /no longer return stale data/);
