@@ -148,7 +148,7 @@ fn a_cause_counts_the_replicas_that_are_down_or_saturated() {
     let mut paused =
         design(&json!([{ "fault": "pause", "target": "app", "at": "2s", "duration": "2s" }]));
     paused["slos"] = json!(["p99 <= 50ms"]);
-    assert_cause(&paused, "waiting for app while it is paused");
+    assert_cause(&paused, "app is paused, so the slowest requests spend 300 ms waiting");
 }
 
 #[test]
