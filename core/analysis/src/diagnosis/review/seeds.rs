@@ -42,13 +42,15 @@ pub(super) fn confirm(
                 failures.push((other, rerun));
             }
         }
-        let mut warnings = Vec::new();
-        if is_small && pool.len() > 1 {
+        let mut warnings = if is_small { pooled(&pool) } else { Vec::new() };
+        let failure = failures.first().filter(|_| may_be_lucky || !warnings.is_empty());
+        // A pass that another seed refutes keeps the warning on its own sample.
+        if is_small && pool.len() > 1 && (warnings.is_empty() || failure.is_none()) {
             review.resampled_slos.push(check.name.clone());
-            warnings = pooled(&pool);
+        } else {
+            warnings.clear();
         }
-        if let Some((_, first)) = failures.first().filter(|_| may_be_lucky || !warnings.is_empty())
-        {
+        if let Some((_, first)) = failure {
             let seeds: Vec<_> = failures.iter().map(|(seed, _)| *seed).collect();
             warnings =
                 vec![CaveatCode::OtherSeeds.with(describe(&check, &seeds, first).to_string())];
