@@ -15,6 +15,7 @@ use netsplit_scenario::internal::sentence::{
 use super::super::profile::Profile;
 use super::Link;
 use crate::diagnosis::cause::links::slowdown;
+use crate::guidance::advisor::system::is_external;
 
 /// The time of the middle occurrence.
 pub(super) fn typical_time(witnesses: &[Witness]) -> Instant {
@@ -153,7 +154,7 @@ impl Profile {
     fn is_external(&self, node: usize) -> bool {
         let name = &self.plan.shape.topology.nodes[node].name;
         custom_document(&self.plan)
-            .is_some_and(|document| document.value()["nodes"][name]["external"] == true)
+            .is_some_and(|document| is_external(document.value(), &format!("nodes.{name}")))
     }
 
     /// The clause for the call policy that lets a root do its harm. `entry` is the route on which the victims reach it.
