@@ -844,6 +844,8 @@ export type ScenarioFields<Short> = {
       /** Tied requests: as soon as one copy of a hedged request starts executing, the other copy is cancelled. Default: `false`. */
       tied?: boolean;
     } | null;
+    /** What the call is for, such as `check stock`. The diagram writes it on the call's wire. It changes no result. */
+    label?: string | null;
     /** A client-side rate limit or adaptive concurrency limit on this call. Off if omitted. */
     limit?: {
       /** Token bucket size: the largest burst of requests that is admitted after an idle period. Range: 1 to 1000000. Default: `10`. */
@@ -3944,7 +3946,7 @@ export type ScenarioFields<Short> = {
     /** A short answer to `question`, which describes `story.figure` at `story.opens_at`. */
     text: string;
   } | null;
-  /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. A node without a position is drawn near its neighbours. Positions take precedence over `place` and never change a result. */
+  /** The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. They give the columns and their order. A node without a position follows its neighbours. Positions take precedence over `place` and never change a result. */
   positions?: Record<string, number[]>;
   /** A map from parameter path to the origin of each imported value: `measured`, `declared` or `assumed`. An entry for a path, such as `nodes.app`, also covers every value that the scenario sets under that path. A parameter that keeps its default value is always marked `assumed`. */
   provenance?: Record<string, "measured" | "declared" | "assumed">;
@@ -4271,6 +4273,7 @@ export type CanonicalScenario = {
       quantile?: string | null;
       tied?: boolean;
     } | null;
+    label?: string | null;
     limit?: {
       burst?: number;
       by: "token-bucket";

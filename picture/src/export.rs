@@ -19,7 +19,7 @@ use crate::chart::{self, ChartOptions};
 use crate::diagram::{Diagram, Marks};
 use crate::figure;
 use crate::geometry::Point;
-use crate::layout::Sheet;
+use crate::layout::{Direction, Sheet};
 use crate::scene::{Anchor, Element, Scene};
 use crate::typography::Face;
 
@@ -38,6 +38,8 @@ pub struct Renderer<'a> {
     pub(crate) changes: Vec<LabelChange>,
     /// True if a design is only as tall as its cards need.
     pub(crate) crops_design: bool,
+    /// True if a design that is too wide widens the picture, and does not turn.
+    pub(crate) widens: bool,
     diagram: OnceLock<Diagram>,
     pub(crate) highlight: Highlight,
     /// The time axes of all sides, if the run is one side of a race.
@@ -50,7 +52,7 @@ pub struct Renderer<'a> {
 
 impl<'a> Renderer<'a> {
     /// Creates a renderer whose figures and charts are `width` by `height` pixels. The default width suits a README. Without a height,
-    /// a large system is as tall as it needs.
+    /// a large system is as tall as it needs. Without a width, a design that has positions is as wide as it needs.
     ///
     /// # Errors
     /// If the run was truncated.
@@ -65,6 +67,10 @@ impl<'a> Renderer<'a> {
         }
         let size = (width.unwrap_or(DEFAULT_SIZE.0), height.unwrap_or(DEFAULT_SIZE.1));
         let positions = document.positions();
+        let sheet = match height {
+            Some(_) => Sheet::fixed(size, &positions),
+            None => Sheet::document(size, &run.summary.topology, &positions),
+        };
         Ok(Self {
             run,
             replay: Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)),
@@ -75,11 +81,8 @@ impl<'a> Renderer<'a> {
             highlight: Highlight::default(),
             axes: Vec::new(),
             callout: None,
-            sheet: if height.is_some() {
-                Sheet::fixed(size, &positions)
-            } else {
-                Sheet::document(size, &run.summary.topology, &positions)
-            },
+            widens: width.is_none() && !positions.is_empty(),
+            sheet,
             size,
         })
     }
@@ -143,6 +146,7 @@ impl<'a> Renderer<'a> {
         let (min, max) = self.sheet.heights;
         Sheet {
             heights: (if is_design && self.crops_design { 0.0 } else { min }, max),
+            direction: (is_design && self.widens).then_some(Direction::Across),
             ..self.sheet.clone()
         }
     }

@@ -10,6 +10,7 @@ use netsplit_replay::internal::drawing::{Drawing, Tag};
 
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
+pub use crate::layout::seats::Seats;
 pub use crate::linked::{LinkedScreen, Side};
 pub use crate::poster::Poster;
 pub use crate::stage::compose::Composition;
@@ -28,6 +29,11 @@ pub fn draw_figure(figure: &Figure, sheet: &Sheet, is_interactive: bool) -> Draw
 /// The diagram of a design, with its labels and the values of its parts' sliders.
 pub fn design_diagram(topology: Topology, blueprint: Blueprint, tags: Vec<Tag>) -> Diagram {
     Diagram::of_design(topology, blueprint, tags)
+}
+
+/// The columns and rows that the nodes of a diagram have on a canvas.
+pub fn canvas_seats(diagram: &Diagram, sheet: &Sheet) -> Seats {
+    diagram.seats(sheet)
 }
 
 /// The names in a figure that have a colour, each with its CSS class, such as `("App 2", "f-text-bad")`. The class colours HTML text

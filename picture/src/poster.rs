@@ -13,7 +13,7 @@ use crate::scene::Anchor;
 use crate::stage::band::{Band, Font, Line};
 use crate::stage::compose::Composition;
 use crate::stage::panel::{self, Entrant, Panel, run_link};
-use crate::stage::{Stage, Times};
+use crate::stage::{FigureRoom, Stage, Times};
 use crate::svg;
 use crate::typography::Face;
 
@@ -93,7 +93,8 @@ impl Poster {
         let band = if stage.is_race() { &mut heading } else { &mut captions[0] };
         let text = Line::of(Font::soft(Face::Detail.size()), statement);
         band.paragraph(MARGIN, &text.wrapped(cell.0 * columns as f64 - 2.0 * MARGIN));
-        let figures = stage.figures((cell.0, Some(cell.1)), times, !statement.is_empty())?;
+        let room = FigureRoom { width: cell.0, height: Some(cell.1), widens: false };
+        let figures = stage.figures(room, times, !statement.is_empty())?;
         let composition = Composition {
             label: figures[0][times.still].label.clone(),
             heading,

@@ -206,7 +206,9 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
     let kinds: BTreeSet<_> = matrix.kinds().map(|(name, _)| name).collect();
     assert_eq!(keys(&matrix.data["kinds"]), kinds);
     let policies = &matrix.schema["properties"]["calls"]["additionalProperties"]["properties"];
-    assert_eq!(keys(&matrix.data["policies"]), keys(policies));
+    let mut policies = keys(policies);
+    policies.remove("label");
+    assert_eq!(keys(&matrix.data["policies"]), policies);
     // A service has every shared and lifecycle option except `zone`. Like a label, `external` is meant to change no result.
     let (_, service) = matrix.kinds().find(|(name, _)| *name == "service").expect("a kind");
     let mut options = keys(service);

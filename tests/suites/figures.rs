@@ -1,6 +1,7 @@
 //! Every lab opens with a figure and tiles that exist, answers its questions, and draws each of its figures within the sheet.
 
 mod agreement;
+mod arrangement;
 mod causes;
 mod clock;
 mod design_labels;
@@ -13,6 +14,7 @@ mod request;
 mod shapes;
 mod system;
 mod texts;
+mod whole_design;
 
 use netsplit_core::figures::{DIAGRAM, Figure};
 use netsplit_core::presets;

@@ -58,7 +58,7 @@ pub(crate) struct Render {
     /// The colours; "auto" follows the reader's colour scheme. Defaults to light.
     #[arg(long, value_parser = ["light", "dark", "auto"])]
     pub(crate) theme: Option<String>,
-    /// The width in pixels. Defaults to 840.
+    /// The width in pixels. Defaults to 840, or to the width that a design with `positions` needs.
     #[arg(long, value_name = "N", value_parser = pixels::<320>, allow_negative_numbers = true)]
     pub(crate) width: Option<f64>,
     /// The height in pixels. Defaults to 380, or to what a larger architecture needs.

@@ -52,7 +52,7 @@ fn a_torn_saga_shows_the_write_that_stayed_or_ran_twice() {
         design["workload"]["users"] =
             json!({ "loop": "open", "to": "app", "rate": "10/s", "mix": { "reads": "0%" } });
         design["slos"] = json!(["all-or-compensated"]);
-        let svg = render(&design, &[]);
+        let svg = render(&design, &["--figure", "transaction"]);
         assert_eq!(svg.contains(">compensate<"), compensates, "{svg}");
         assert!(svg.contains(">Saga torn: ") && svg.contains(&format!(">{label}<")), "{svg}");
     }

@@ -70,6 +70,7 @@ pub fn set_highlight(replay: &crate::replay::Replay, highlight: &Highlight) {
 
 /// What a figure draws.
 pub mod drawing {
+    pub use crate::figures::abridge::Detail;
     pub use crate::figures::design::*;
     pub use crate::figures::drawing::*;
     pub use crate::figures::traffic::Transit;

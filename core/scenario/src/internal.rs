@@ -13,6 +13,7 @@ pub use crate::evaluation::fault_free::skip_fault_free_run;
 pub use crate::evaluation::incident::{Incident, is_incident_metric, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
+pub use crate::node_kinds::call_purpose::{CallPurpose, call_purposes};
 pub use crate::node_kinds::saga::observer::torn::{StepDefect, TornStep, torn_steps};
 pub use crate::planner::fault_label::NOT_STARTED;
 pub use crate::planner::slos::check_scope;

@@ -78,6 +78,12 @@ const REGISTRY: &[Stroke] = &[
     (-2.4, 4.0, "h7.6"),
 ];
 
+const CLOUD: &[Stroke] =
+    &[(-3.2, 4.0, "a2.8 2.8 0 0 1 -0.4 -5.6a3.7 3.7 0 0 1 7.1 -0.4a3 3 0 0 1 -0.4 6z")];
+
+/// Stands for the kind of a node that someone else runs.
+pub(crate) const EXTERNAL: &str = "external";
+
 /// SVG path data of a node kind's icon, 12 by 12 pixels and centred on `middle`; `None` if the kind has no icon.
 pub fn outline(kind: &str, middle: Point) -> Option<String> {
     scaled_outline(kind, middle, 1.0)
@@ -120,6 +126,7 @@ pub(crate) fn scaled_outline(kind: &str, middle: Point, scale: f64) -> Option<St
         "locks" => LOCKS,
         "cluster" => CLUSTER,
         "registry" => REGISTRY,
+        EXTERNAL => CLOUD,
         _ => return None,
     };
     let subpaths = strokes.iter().map(|(dx, dy, commands)| {

@@ -6,7 +6,7 @@ mod key;
 mod words;
 
 pub use icon::outline;
-pub(crate) use icon::scaled_outline;
+pub(crate) use icon::{EXTERNAL, scaled_outline};
 pub use key::key;
 
 use netsplit_base::frame::Frame;
@@ -17,6 +17,7 @@ use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
 use crate::figure::canvas::{Layer, Paint};
 use crate::figure::{Painting, paint_cards};
 use crate::geometry::Rect;
+use crate::layout::seats::Seats;
 use crate::layout::{Layout, Sheet};
 use crate::scene::Scene;
 
@@ -83,6 +84,13 @@ impl Diagram {
             topology,
             latencies: Vec::new(),
         }
+    }
+
+    pub(crate) fn seats(&self, sheet: &Sheet) -> Seats {
+        let drawing =
+            self.architecture.drawing(&self.topology, &Frame::default(), None, Highlight::NONE);
+        let (drawing, placement) = sheet.place(&drawing);
+        Seats::of(&drawing, placement.is_vertical)
     }
 
     /// Draws a frame on a sheet.

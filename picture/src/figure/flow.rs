@@ -28,7 +28,8 @@ pub(crate) struct Painting {
 
 /// Lays out and draws the cards, wires and tokens.
 pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet) -> Painting {
-    let placement = sheet.place(drawing);
+    let (drawing, placement) = sheet.place(drawing);
+    let drawing = &*drawing;
     let mut canvas = Canvas::new(placement.size.0, placement.size.1, placement.em);
     canvas.is_vertical = placement.is_vertical;
     canvas.token_ems = placement.token_radius;

@@ -30,6 +30,8 @@ pub(crate) struct ClickTarget {
     pub id: String,
     pub label: String,
     pub shapes: Vec<Element>,
+    /// The shortcut to a close-up of the node, which shows while the pointer is on its card.
+    close_up: Option<Element>,
 }
 
 impl ClickTarget {
@@ -45,11 +47,32 @@ impl ClickTargets {
         add_target_shape(&mut self.processes, id.to_owned(), label.to_owned(), shape);
     }
 
+    /// Puts a magnifier on the corner of the last card. Only a pointer needs it, because the page has a menu of all figures.
+    pub(crate) fn add_close_up(&mut self, figure: &str, corner: Point, is_pinned: bool) {
+        let lens = corner.shifted(-1.0, -1.0);
+        let shapes = vec![
+            Element::circle("f-row", corner, MIN_RADIUS),
+            Element::circle("f-lens", lens, 4.5),
+            Element::line("f-lens", lens.shifted(3.5, 3.5), lens.shifted(7.0, 7.0)),
+        ];
+        let group = Group {
+            data: Some(("data-close-up", figure.to_owned())),
+            hidden: true,
+            ..Group::of(shapes)
+        };
+        let class = if is_pinned { "f-close-up is-pinned" } else { "f-close-up" };
+        if let Some(card) = self.processes.last_mut() {
+            card.close_up =
+                Some(Element::group(class, group).titled(format!("Close-up of {}", card.label)));
+        }
+    }
+
     pub(crate) fn add_replica(&mut self, id: String, label: String, chip: Rect) {
         self.replicas.push(ClickTarget {
             id,
             label,
             shapes: vec![Element::rect("f-target", chip.grown(1.0), 4.0)],
+            close_up: None,
         });
     }
 
@@ -146,16 +169,28 @@ fn buttons(
     attribute: &'static str,
     first_tabindex: i32,
 ) -> Vec<Element> {
-    let buttons = targets.into_iter().enumerate().map(|(index, target)| {
+    let buttons = targets.into_iter().enumerate().flat_map(|(index, target)| {
         let group = Group {
             data: Some((attribute, target.id.clone())),
             role: Some("button"),
             tabindex: Some(if index == 0 { first_tabindex } else { -1 }),
             ..Group::of(target.shapes)
         };
-        Element::group("p-press", group).keyed(target.id).titled(target.label)
+        let close_up =
+            target.close_up.map(|shortcut| shortcut.keyed(format!("close-up {}", target.id)));
+        [Element::group("p-press", group).keyed(target.id).titled(target.label)]
+            .into_iter()
+            .chain(close_up)
     });
     buttons.collect()
+}
+
+/// Gives the last shape of the last target a tooltip with its settings. The target keeps its name.
+pub(crate) fn add_tooltip(targets: &mut [ClickTarget], name: &str, settings: &str) {
+    let shape = targets.last_mut().and_then(|target| target.shapes.last_mut());
+    if let Some(shape) = shape.filter(|_| !settings.is_empty()) {
+        shape.title = Some(format!("{name}: {settings}"));
+    }
 }
 
 fn add_target_shape(targets: &mut Vec<ClickTarget>, id: String, label: String, shape: Element) {
@@ -163,6 +198,6 @@ fn add_target_shape(targets: &mut Vec<ClickTarget>, id: String, label: String, s
         target.shapes.push(shape);
     } else {
         let shapes = vec![shape];
-        targets.push(ClickTarget { id, label, shapes });
+        targets.push(ClickTarget { id, label, shapes, close_up: None });
     }
 }

@@ -13,6 +13,9 @@ use crate::layout::Track;
 /// With more wires than this, they are thin.
 const MAX_THICK_WIRES: usize = 12;
 
+/// A wire up to this width, in pixels, has a pale arrowhead.
+const THIN: f64 = 1.0;
+
 /// The classes of the wires on the way to a problem.
 const DARK_CALL: &str = "f-call is-on-path";
 const DARK_EVENT: &str = "f-call f-event is-on-path";
@@ -38,18 +41,23 @@ impl Strokes {
             _ if wire.is_cut => ("f-cut", 1.5),
             _ if wire.design.is_changed => (CHANGED_CALL, width),
             (false, _) if !wire.design.condition.is_empty() => (DEGRADED_CALL, width),
-            _ if !is_directed || wire.emphasis == Emphasis::Idle => {
+            _ if !is_directed || wire.emphasis == Emphasis::Idle && !wire.design.is_compact => {
                 ("f-call f-peer", width.min(em * 0.18))
             }
+            (false, false) if wire.design.is_compact => ("f-call is-compact", width),
+            (true, false) if wire.design.is_compact => ("f-call f-event is-compact", width),
             (false, false) => ("f-call", width),
             (false, true) => (DARK_CALL, width * 1.4),
             (true, false) => ("f-call f-event", width),
             (true, true) => (DARK_EVENT, width * 1.4),
         };
-        let index = self.0.iter().position(|stroke| stroke.0 == class).unwrap_or_else(|| {
-            self.0.push((class, width, Path::default(), Path::default()));
-            self.0.len() - 1
-        });
+        let index =
+            self.0.iter().position(|stroke| (stroke.0, stroke.1) == (class, width)).unwrap_or_else(
+                || {
+                    self.0.push((class, width, Path::default(), Path::default()));
+                    self.0.len() - 1
+                },
+            );
         let (_, _, lines, heads) = &mut self.0[index];
         add_curve(lines, curve);
         if let Some(last) = curve.segments().next_back().filter(|_| is_directed) {
@@ -71,6 +79,7 @@ impl Strokes {
             match class {
                 CHANGED_CALL => canvas.draw_path(Paint::Solid(Style::Active), heads),
                 DEGRADED_CALL => canvas.draw_path(Paint::Solid(Style::Waiting), heads),
+                _ if width <= THIN => canvas.draw_path(Paint::Class("f-head is-compact"), heads),
                 _ => all_heads.0.push_str(&heads.0),
             }
         }

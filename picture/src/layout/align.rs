@@ -6,11 +6,9 @@
 use std::iter::repeat;
 
 use netsplit_base::sort;
-use netsplit_replay::internal::drawing::Drawing;
+use netsplit_replay::internal::drawing::{Drawing, Emphasis, Involvement};
 
-use super::demand::{
-    CARD_GAP, FLAT_HEIGHT, Flex, ONE_ROW_HEIGHT, distribute, movable_size, wanted_size,
-};
+use super::demand::{CARD_GAP, FLAT_HEIGHT, Flex, ONE_ROW_HEIGHT, distribute, wanted_size};
 use super::grid::{Grid, ZoneSpan};
 use crate::geometry::Rect;
 use crate::steps;
@@ -19,13 +17,63 @@ use crate::steps;
 const SWEEPS: usize = 10;
 
 /// The straight wires of a design show the smallest misalignment.
-const DESIGN_SWEEPS: usize = 40;
+const DESIGN_SWEEPS: usize = 24;
+
+/// The number of its nearest wires that a vertex may line up with.
+const MEDIAN_CANDIDATES: usize = 4;
 
 /// A cell has at most this many times its preferred breadth.
 const MAX_STRETCH: f64 = 1.5;
 
 /// A passage resists being pushed aside this many times as much as a card, which keeps long wires straight.
 const PASSAGE_WEIGHT: f64 = 4.0;
+
+/// The path of a design pulls this many times as hard as another wire, which keeps it level.
+const PATH_WEIGHT: f64 = 1000.0;
+
+/// A wire between vertices of neighbouring layers.
+#[derive(Clone, Copy)]
+struct Link {
+    other: usize,
+    weight: f64,
+    /// The distance from the other vertex's port at which the wire is straight, in pixels.
+    offset: f64,
+}
+
+/// How the wires of a vertex choose its place.
+#[derive(Clone, Copy)]
+enum Pull {
+    Mean,
+    Weighted,
+    /// The median makes one wire straight, where the mean bends them all a little.
+    Median,
+}
+
+impl Pull {
+    /// The place that these places and weights ask of a vertex at `current`, and how hard it resists its neighbours.
+    fn target(self, pulls: &mut [(f64, f64)], current: f64) -> (f64, f64) {
+        let total: f64 = pulls.iter().map(|(_, weight)| weight).sum();
+        let mean = || pulls.iter().map(|(place, weight)| place * weight).sum::<f64>() / total;
+        match self {
+            _ if pulls.is_empty() => (current, 1.0),
+            Self::Mean => (mean(), 1.0),
+            Self::Weighted => (mean(), total),
+            Self::Median => {
+                sort::by(pulls, |left, right| {
+                    (left.0 - current).abs().total_cmp(&(right.0 - current).abs())
+                });
+                let cost = |at: f64| {
+                    pulls.iter().map(|(place, weight)| (place - at).abs() * weight).sum::<f64>()
+                };
+                let places = pulls.iter().take(MEDIAN_CANDIDATES).map(|(place, _)| *place);
+                let best =
+                    places.min_by_key(|place| cost(*place).round() as u64).unwrap_or(current);
+                // A wire that is straight already gives way last.
+                (best, total / ((best - current).abs() + 0.2))
+            }
+        }
+    }
+}
 
 /// A cell on a line, with the size that its content wants and the space that must follow it.
 #[derive(Clone, Copy)]
@@ -48,13 +96,9 @@ impl Grid {
         let orient = |rect: Rect| if is_vertical { rect.transposed() } else { rect };
         let area = orient(area);
         let bands = self.band_ranges(area, em);
-        self.align(drawing, &bands, em);
-        let mut sizes: Vec<_> = drawing
-            .cards
-            .iter()
-            .map(if self.is_canvas { movable_size } else { wanted_size })
-            .collect();
-        if is_vertical && !self.is_canvas {
+        self.align(drawing, &bands, &[], em);
+        let mut sizes: Vec<_> = drawing.cards.iter().map(wanted_size).collect();
+        if is_vertical {
             self.fit_heights_to_widths(drawing, &mut sizes, em);
         }
         let wanted: Vec<_> = sizes
@@ -157,43 +201,78 @@ impl Grid {
         ranges.chain(whole).collect()
     }
 
-    /// The vertices that a wire joins each vertex to.
-    fn neighbours(&self, drawing: &Drawing) -> Vec<Vec<usize>> {
-        let mut links: Vec<_> =
-            self.trails.iter().flat_map(|trail| trail.clone().zip(trail.clone().skip(1))).collect();
-        for wire in &drawing.wires {
+    /// The links of each vertex. `inlets` has the distance of each wire's end from the port of its later card, or nothing.
+    fn neighbours(&self, drawing: &Drawing, inlets: &[f64]) -> Vec<Vec<Link>> {
+        let trails = self.trails.iter().flat_map(|trail| trail.clone().zip(trail.clone().skip(1)));
+        let mut links: Vec<_> = trails
+            .map(|(earlier, other)| (earlier, Link { other, weight: 1.0, offset: 0.0 }))
+            .collect();
+        for (index, wire) in drawing.wires.iter().enumerate() {
+            let is_path = drawing.design.is_some() && wire.emphasis == Emphasis::OnPath;
+            let weight = if is_path { PATH_WEIGHT } else { 1.0 };
             let [from, to] = wire.ends.map(|card| drawing.cards[card as usize].cell);
             let cells = [from].into_iter().chain(wire.passages.iter().copied()).chain([to]);
             for (cell, next) in cells.clone().zip(cells.skip(1)) {
                 if drawing.cells[cell as usize].column != drawing.cells[next as usize].column {
                     let [earlier, later] =
                         [cell.min(next), cell.max(next)].map(|cell| &self.trails[cell as usize]);
-                    links.push((earlier.end - 1, later.start));
+                    let inlet = inlets.get(index).filter(|_| cell.max(next) == from.max(to));
+                    links.push((
+                        earlier.end - 1,
+                        Link { other: later.start, weight, offset: inlet.copied().unwrap_or(0.0) },
+                    ));
                 }
             }
         }
-        sort::ascending(&mut links);
-        links.dedup();
+        sort::by_key(&mut links, |(earlier, link)| {
+            (*earlier, link.other, link.weight < PATH_WEIGHT)
+        });
+        links.dedup_by_key(|(earlier, link)| (*earlier, link.other));
         let mut neighbours = vec![Vec::new(); self.vertices.len()];
-        for (earlier, later) in links {
-            neighbours[earlier].push(later);
-            neighbours[later].push(earlier);
+        for (earlier, link) in links {
+            neighbours[link.other].push(Link { other: earlier, offset: -link.offset, ..link });
+            neighbours[earlier].push(link);
         }
         neighbours
     }
 
+    /// By band: the room before and after a line through the ports of its lone cards and of its path, in ems.
+    pub(super) fn reaches(&self, drawing: &Drawing) -> Vec<[f64; 2]> {
+        let mut reaches = vec![[0.0_f64; 2]; self.bands.len()];
+        for segment in (0..self.layers.len()).flat_map(|layer| self.segments(layer)) {
+            let reach = &mut reaches[self.vertices[segment[0]].band];
+            let mut length = 0.0;
+            let mut path_ports = Vec::new();
+            for vertex in segment.iter().map(|vertex| &self.vertices[*vertex]) {
+                let half = vertex.demand.min / 2.0;
+                *reach = [reach[0].max(half + vertex.port), reach[1].max(half - vertex.port)];
+                let mut cards = drawing.cards[vertex.cards.clone()].iter();
+                if cards.any(|card| card.design.involvement != Involvement::None) {
+                    path_ports.push(length + half + vertex.port);
+                }
+                length += vertex.demand.min;
+            }
+            if let Some((first, last)) = path_ports.first().zip(path_ports.last()) {
+                let line = f64::midpoint(*first, *last);
+                *reach = [reach[0].max(line), reach[1].max(length - line)];
+            }
+        }
+        reaches
+    }
+
     /// Gives each vertex its breadth and its centre.
-    pub(super) fn align(&mut self, drawing: &Drawing, bands: &[(f64, f64)], em: f64) {
+    pub(super) fn align(
+        &mut self,
+        drawing: &Drawing,
+        bands: &[(f64, f64)],
+        inlets: &[f64],
+        em: f64,
+    ) {
         let layers = 0..self.layers.len();
         let segments: Vec<_> =
             layers.flat_map(|layer| self.segments(layer)).map(<[usize]>::to_vec).collect();
         // The ports of a design start in a line, which a chain of cards then keeps exactly.
-        let mut reaches = vec![[0.0_f64; 2]; bands.len()];
-        for vertex in &self.vertices {
-            let [before, after] = &mut reaches[vertex.band];
-            *before = before.max(vertex.demand.min / 2.0 + vertex.port);
-            *after = after.max(vertex.demand.min / 2.0 - vertex.port);
-        }
+        let reaches = drawing.design.map(|_| self.reaches(drawing));
         for segment in &segments {
             let (start, end) = bands[self.vertices[segment[0]].band];
             let demands: Vec<_> =
@@ -202,22 +281,26 @@ impl Grid {
                 let vertex = &mut self.vertices[*vertex];
                 vertex.breadth = breadth.min(vertex.demand.preferred * MAX_STRETCH) * em;
                 vertex.center = f64::midpoint(start, end);
-                if drawing.design.is_some() {
+                if let Some(reaches) = &reaches {
                     let [before, after] = reaches[vertex.band];
                     vertex.center += ((before - after) / 2.0 - vertex.port) * em;
                 }
             }
         }
-        let neighbours = self.neighbours(drawing);
-        let sweeps = if drawing.design.is_some() { DESIGN_SWEEPS } else { SWEEPS };
-        let down_and_up = segments.iter().chain(segments.iter().rev());
-        for segment in down_and_up.cycle().take(sweeps * segments.len()) {
-            self.center_on_neighbours(
-                segment,
-                &neighbours,
-                bands[self.vertices[segment[0]].band],
-                em,
-            );
+        let neighbours = self.neighbours(drawing, inlets);
+        let is_design = drawing.design.is_some();
+        for sweep in 0..if is_design { DESIGN_SWEEPS } else { SWEEPS } {
+            let pull = match sweep {
+                _ if !is_design => Pull::Mean,
+                ..SWEEPS => Pull::Weighted,
+                _ => Pull::Median,
+            };
+            for index in 0..segments.len() {
+                let segment =
+                    &segments[if sweep % 2 == 0 { index } else { segments.len() - 1 - index }];
+                let band = bands[self.vertices[segment[0]].band];
+                self.center_on_neighbours(segment, (&neighbours, pull), band, em);
+            }
         }
         for (segment, side) in
             segments.iter().zip(repeat(0)).chain(segments.iter().rev().zip(repeat(1)))
@@ -243,13 +326,13 @@ impl Grid {
     fn straighten(
         &mut self,
         segment: &[usize],
-        neighbours: &[Vec<usize>],
+        neighbours: &[Vec<Link>],
         bands: &[(f64, f64)],
         side: usize,
     ) {
         for (position, &index) in segment.iter().enumerate() {
             let vertex = &self.vertices[index];
-            let mut linked = neighbours[index].iter().map(|other| &self.vertices[*other]);
+            let mut linked = neighbours[index].iter().map(|link| &self.vertices[link.other]);
             let model = linked
                 .find(|other| other.cards.is_empty() && other.layer + 1 == vertex.layer + 2 * side);
             let edge = |position: usize, side: f64| {
@@ -270,7 +353,7 @@ impl Grid {
     fn center_on_neighbours(
         &mut self,
         segment: &[usize],
-        neighbours: &[Vec<usize>],
+        (neighbours, pull): (&[Vec<Link>], Pull),
         (start, end): (f64, f64),
         em: f64,
     ) {
@@ -281,19 +364,19 @@ impl Grid {
             let vertex = &self.vertices[index];
             steps::record(1 + neighbours[index].len());
             // A wire to another band would pull a cell to the edge of its own.
-            let linked = neighbours[index]
+            let links = neighbours[index]
                 .iter()
-                .map(|other| &self.vertices[*other])
-                .filter(|other| other.band == vertex.band);
-            let (sum, count) = linked.fold((0.0, 0.0), |(sum, count), other| {
-                (sum + other.center + (other.port - vertex.port) * em, count + 1.0)
+                .filter(|link| self.vertices[link.other].band == vertex.band);
+            let pulls = links.map(|link| {
+                let other = &self.vertices[link.other];
+                (other.center + (other.port - vertex.port) * em + link.offset, link.weight)
             });
+            let (target, weight) = pull.target(&mut pulls.collect::<Vec<_>>(), vertex.center);
             let offset = length + vertex.breadth / 2.0;
             offsets.push(offset);
-            let target = if count > 0.0 { sum / count } else { vertex.center };
             targets.push((
                 target - offset,
-                if vertex.cards.is_empty() { PASSAGE_WEIGHT } else { 1.0 },
+                weight * if vertex.cards.is_empty() { PASSAGE_WEIGHT } else { 1.0 },
             ));
             length += vertex.breadth;
         }
@@ -319,10 +402,7 @@ impl Grid {
                 .vertices
                 .iter()
                 .flat_map(|vertex| &wanted[self.vertices[*vertex].cards.clone()]);
-            let stretch = if is_dense
-                || self.is_canvas
-                || self.is_vertical && layer.demand.preferred <= FLAT_HEIGHT
-            {
+            let stretch = if is_dense || self.is_vertical && layer.demand.preferred <= FLAT_HEIGHT {
                 1.0
             } else {
                 (lengths[0] / layer.demand.preferred).max(1.0)
@@ -358,14 +438,12 @@ impl Grid {
     ) {
         let vertices = || segment.iter().map(|vertex| &self.vertices[*vertex]);
         // Stacked cards have no height to spare, so their content spreads out.
-        let widening =
-            if self.is_vertical && !drawing.is_dense && !self.is_canvas { 2.6 } else { 1.0 };
+        let widening = if self.is_vertical && !drawing.is_dense { 2.6 } else { 1.0 };
         let layer = &self.layers[self.vertices[segment[0]].layer];
         let thickness = layer.end - layer.start;
         let wanted_breadth = |card: usize| {
             // The text of a card that is narrower than it wants takes another line.
-            let is_squeezed =
-                !self.is_vertical && !self.is_canvas && thickness < wanted[card].width * 0.93;
+            let is_squeezed = !self.is_vertical && thickness < wanted[card].width * 0.93;
             let has_lines = !drawing.cards[card].is_small || wanted[card].width > 11.0 * em;
             wanted[card].height * widening + if is_squeezed && has_lines { 1.8 * em } else { 0.0 }
         };
@@ -383,9 +461,8 @@ impl Grid {
             let spacing = (pitch * 0.1).clamp(CARD_GAP.min * em, CARD_GAP.preferred * em);
             for (index, card) in vertex.cards.clone().enumerate() {
                 let length = wanted[card].width * stretch;
-                let is_short = self.is_canvas
-                    || drawing.cards[card].is_small
-                        && (self.is_vertical || length < 0.7 * thickness);
+                let is_short =
+                    drawing.cards[card].is_small && (self.is_vertical || length < 0.7 * thickness);
                 let length = if is_short { length.min(thickness) } else { thickness };
                 let breadth = wanted_breadth(card).min(pitch - spacing);
                 let top = start + (index as f64 + 0.5) * pitch - breadth / 2.0;

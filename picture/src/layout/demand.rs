@@ -9,14 +9,12 @@ use crate::figure::{replicas, rows};
 use crate::typography::{Face, NAME_LIMIT, sanitised};
 
 /// The height of a card with two lines, and with one.
-pub(super) const SMALL_HEIGHT: f64 = 3.3;
+const SMALL_HEIGHT: f64 = 3.3;
 const LINE_HEIGHT: f64 = 2.2;
 
 /// A card with one plain row is lower than this. If it has a layer of a vertical flow to itself, it lies flat.
 pub(super) const ONE_ROW_HEIGHT: f64 = 7.0;
 pub(super) const FLAT_HEIGHT: f64 = 3.1;
-
-pub(super) const MOVABLE_LIMIT: (f64, f64) = (11.5, 7.6);
 
 /// The space between two cards of a layer.
 pub(super) const CARD_GAP: Flex = Flex { min: 0.45, preferred: 1.2, growth: 0.0 };
@@ -163,13 +161,7 @@ pub(super) fn wanted_size(card: &Card) -> (f64, f64) {
     (width.max(note_width), height)
 }
 
-/// The size of a card that its author can move. It has a limit, so that positions leave room for any state.
-pub(super) fn movable_size(card: &Card) -> (f64, f64) {
-    let (width, height) = wanted_size(card);
-    (width.min(MOVABLE_LIMIT.0).max(dense_size(card, false)[0].min), height.min(MOVABLE_LIMIT.1))
-}
-
-/// The width and height of a card in a large system, or among the author's positions.
+/// The width and height of a card in a large system.
 pub(super) fn dense_size(card: &Card, fits_one_line: bool) -> [Flex; 2] {
     let (width, height) = small_size(card);
     let min_height = if fits_one_line { LINE_HEIGHT } else { SMALL_HEIGHT - 0.2 };

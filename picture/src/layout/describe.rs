@@ -4,9 +4,10 @@ use netsplit_base::frame::Frame;
 use netsplit_base::topology::{NodeShape, Topology};
 use netsplit_replay::internal::{Architecture, Blueprint, Highlight};
 
+use super::seats::Seats;
 use super::{
-    Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, SCREEN_WIDTH, Sheet,
-    Tag, Wire, ZoneBox,
+    Direction, Form, Layout, NodeBox, ProcessArrangement, ProcessPosition, Sheet, Tag, Wire,
+    ZoneBox,
 };
 use crate::figure::{Painting, paint_cards};
 use crate::geometry::{Point, Rect};
@@ -20,14 +21,15 @@ impl Layout {
             None,
             Highlight::NONE,
         );
-        let placement = sheet.place(&drawing);
         let direction = sheet.direction.unwrap_or(Direction::Across);
-        // `Self::sheet` must find the same geometry again from the layout's own fields.
-        if placement.design.is_some_and(|plan| !plan.is_placed) {
-            (sheet.width, sheet.heights) = (placement.size.0, (placement.size.1, placement.size.1));
-        } else {
-            sheet.width = SCREEN_WIDTH;
+        if let Some(placed) = drawing.at_positions(&sheet.positions) {
+            // `Self::sheet` gives every node a position.
+            sheet.positions = Seats::of(&placed, false).positions(topology);
+            sheet.direction = Some(Direction::Across);
         }
+        // `Self::sheet` must find the same geometry again from the layout's own fields.
+        let (width, height) = sheet.place(&drawing).1.size;
+        (sheet.width, sheet.heights) = (width, (height, height));
         let painting = paint_cards(&drawing, None, &sheet);
         let node_of = |card: u32| drawing.cards[card as usize].node;
         let wire = |ends: [u32; 2]| {
@@ -61,7 +63,7 @@ impl Layout {
         let centers = self.boxes.iter().map(|node| node.rect.center());
         let positions =
             topology.nodes.iter().zip(centers).map(|(node, at)| (node.name.clone(), [at.x, at.y]));
-        Sheet { width: SCREEN_WIDTH, positions: positions.collect(), ..automatic }
+        Sheet { positions: positions.collect(), direction: Some(Direction::Across), ..automatic }
     }
 }
 

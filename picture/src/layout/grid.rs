@@ -49,8 +49,6 @@ pub(super) struct Layer {
 pub(super) struct Grid {
     pub is_vertical: bool,
     pub is_staggered: bool,
-    /// True if cards have the size that they keep when their author moves one.
-    pub is_canvas: bool,
     pub vertices: Vec<Vertex>,
     pub layers: Vec<Layer>,
     /// By cell: its vertices in consecutive layers.

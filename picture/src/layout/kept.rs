@@ -53,7 +53,7 @@ impl Placement {
             return self;
         }
         let fresh = fresh();
-        if self.grid.is_none() || self.is_vertical != fresh.is_vertical || self.size != fresh.size {
+        if self.is_vertical != fresh.is_vertical || self.size != fresh.size {
             return fresh;
         }
         self.resize_cards(earlier, drawing, &fresh.cards);
@@ -92,9 +92,7 @@ impl Placement {
 
     /// Shortens the layers on both sides of the gap after a column, in proportion to their lengths.
     fn widen_gap(&mut self, drawing: &Drawing, column: u32, gate: GateRoom) {
-        let Some(grid) = &mut self.grid else {
-            return;
-        };
+        let grid = &mut self.grid;
         let cells = drawing.cells.iter().zip(&grid.trails);
         let trails = cells.filter(|(cell, _)| cell.column == column);
         let last_layer = trails.map(|(_, trail)| grid.vertices[trail.end - 1].layer).max();

@@ -6,22 +6,22 @@
 //! grid:   the layers, staggered where they are too long
 //! align:  the places within layers, and the sizes of the cards
 //! tracks: the curves of the wires
-//! free:   all of these for nodes that have explicit positions
-//! design: the room for the labels of a design, on that grid or at those positions
+//! design: the room for the labels of a design, on that grid
+//! seats:  the column and row that a dragged card takes
 //! kept:   the places of an earlier drawing, after a change of the settings
 //! ```
 //!
-//! The columns and their order come with the drawing. [`Layout`] describes the result for the diagram of a topology.
+//! The columns and their order come with the drawing, which the author's positions rearrange. [`Layout`] describes the result for the diagram of a topology.
 
 mod align;
 mod demand;
 mod describe;
 pub(crate) mod design;
-mod free;
 mod grid;
 #[cfg(test)]
 mod growth;
 mod kept;
+pub(crate) mod seats;
 mod sheet;
 mod tracks;
 
@@ -189,7 +189,7 @@ impl Layout {
         Self::within(topology, Direction::Down, width)
     }
 
-    /// Lays out a static picture: like [`Self::for_canvas`] if any node has an explicit position, and like [`Self::of`] otherwise.
+    /// Like [`Self::of`], with the `positions` of [`Self::for_canvas`].
     pub fn with_positions(
         topology: &Topology,
         direction: Direction,
@@ -201,8 +201,8 @@ impl Layout {
 
     /// Lays out a topology for a canvas of `size` (width, height) pixels; the height may be infinite.
     ///
-    /// If `positions` names a node, `size` is ignored: each named node is centred at its given position, shifted by an offset common to
-    /// all nodes, and the other nodes are placed near their neighbours.
+    /// If `positions` names a node, the calls run from left to right. Nodes whose positions are abreast share a column, in the order of
+    /// their positions, and the other nodes follow their neighbours.
     pub fn for_canvas(
         topology: &Topology,
         direction: Direction,

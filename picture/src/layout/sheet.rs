@@ -1,10 +1,12 @@
 //! The room that a picture has, and the placement of cards in it.
 
+use std::borrow::Cow;
+
 use netsplit_base::topology::Topology;
 use netsplit_replay::internal::drawing::Drawing;
 
 use super::grid::Grid;
-use super::{Direction, design, free};
+use super::{Direction, design};
 use crate::figure::canvas::{NARROW_WIDTH, font_size};
 use crate::figure::text::{callout_height, latency_lines};
 use crate::geometry::Rect;
@@ -25,11 +27,11 @@ pub struct Sheet {
     pub width: f64,
     /// The minimum height, and the height up to which cards may take the room that they prefer.
     pub heights: (f64, f64),
-    /// The centres of the nodes that the author has placed, by name.
+    /// The centres of the nodes that the author has placed, by name. They give only the columns and the order of the cards.
     pub positions: Vec<(String, [f64; 2])>,
-    /// True if positions are pixels. Otherwise they are scaled to the sheet.
+    /// True if the reader can pan and zoom, so that the picture need not fit.
     pub is_canvas: bool,
-    /// The direction of the flow; `None` for the one that fits better.
+    /// The direction of the flow. With `None`, a design runs from left to right unless the sheet is too narrow.
     pub direction: Option<Direction>,
 }
 
@@ -43,8 +45,8 @@ pub(crate) struct Placement {
     pub cards: Vec<Rect>,
     /// The frames of the regions or zones, each with its index.
     pub frames: Vec<(usize, Rect)>,
-    /// `None` if the author has placed the nodes, and for a design.
-    pub(super) grid: Option<Grid>,
+    /// Empty for a design.
+    pub(super) grid: Grid,
     pub design: Option<design::DesignPlan>,
 }
 
@@ -79,19 +81,23 @@ impl Sheet {
         Rect::new(SIDE_MARGIN, top, width - 2.0 * SIDE_MARGIN, height - top - bottom)
     }
 
-    pub(crate) fn place(&self, drawing: &Drawing) -> Placement {
+    /// The drawing as the author and this sheet arrange it, and the places of its cards.
+    pub(crate) fn place<'a>(&self, drawing: &'a Drawing) -> (Cow<'a, Drawing>, Placement) {
+        let arranged = |drawing: &'a Drawing| {
+            drawing.at_positions(&self.positions).map_or(Cow::Borrowed(drawing), Cow::Owned)
+        };
+        let earlier = drawing.layout.as_deref().map(arranged);
+        let drawing = arranged(drawing);
         if drawing.design.is_some() {
-            return design::place(drawing.layout.as_deref().unwrap_or(drawing), self);
+            let (drawing, placement) = design::place(&drawing, earlier.as_deref(), self);
+            return (Cow::Owned(drawing), placement);
         }
-        let fresh = || self.place_afresh(drawing);
-        match &drawing.layout {
-            Some(earlier) => self.place_afresh(earlier).adapted(earlier, drawing, &fresh),
+        let fresh = || self.place_in_layers(&drawing);
+        let placement = match &earlier {
+            Some(earlier) => self.place_in_layers(earlier).adapted(earlier, &drawing, &fresh),
             None => fresh(),
-        }
-    }
-
-    fn place_afresh(&self, drawing: &Drawing) -> Placement {
-        free::place(drawing, self).unwrap_or_else(|| self.place_in_layers(drawing))
+        };
+        (drawing, placement)
     }
 
     fn place_in_layers(&self, drawing: &Drawing) -> Placement {
@@ -117,10 +123,9 @@ impl Sheet {
             )
         };
         let mut grid = grids.min_by_key(misfit).unwrap_or_default();
-        grid.is_canvas = self.is_canvas;
         let needed = grid.size(|length| length.min);
         let spare = (room.0 / needed.0).min(room.1 / needed.1) / COMFORT;
-        let max_em = if self.is_canvas { min_em } else { font_size(self.width, self.heights.0) };
+        let max_em = font_size(self.width, self.heights.0);
         let em = (min_em * spare).floor().min(max_em).max(min_em);
         let margins = self.inner(drawing, em, (0.0, 0.0));
         // Side by side, few cards are as tall as their cells.
@@ -148,7 +153,7 @@ impl Sheet {
             },
             cards,
             frames,
-            grid: Some(grid),
+            grid,
             design: None,
         }
     }

@@ -2,9 +2,9 @@
 
 use netsplit_replay::internal::drawing::{Drawing, Wire};
 
+use super::Placement;
 use super::grid::Grid;
 use super::kept::cards_by_cell;
-use super::{Placement, free};
 use crate::curve::{Curve, s_curve, straight};
 use crate::geometry::{Point, Rect};
 
@@ -18,40 +18,29 @@ pub(crate) struct Track {
 }
 
 impl Track {
-    /// A track along straight lines with rounded corners. A step that is neither level nor upright becomes an S-curve along the flow.
-    pub(crate) fn through(corners: &[Point], is_vertical: bool) -> Self {
-        const RADIUS: f64 = 9.0;
-        let is_straight =
-            |from: Point, to: Point| (from.x - to.x).abs().min((from.y - to.y).abs()) < 0.02;
+    /// A track along level and upright lines, with rounded corners.
+    pub(crate) fn through(corners: &[Point]) -> Self {
+        const RADIUS: f64 = 7.0;
         let mut segments = Vec::new();
         let mut start = corners[0];
-        for (index, pair) in corners.windows(2).enumerate() {
-            let [from, to] = [pair[0], pair[1]];
-            let next = corners
-                .get(index + 2)
-                .filter(|next| is_straight(to, **next) && !is_straight(from, **next));
-            if !is_straight(from, to) {
-                let curve = s_curve(orient(from, is_vertical), orient(to, is_vertical));
-                segments.push(curve.map(|point| orient(point, is_vertical)));
-            } else if let Some(&next) = next {
-                let radius = RADIUS.min(from.distance(to) / 2.0).min(to.distance(next) / 2.0);
-                let [enter, leave] =
-                    [from, next].map(|end| to.towards(end, radius / to.distance(end).max(1e-9)));
-                segments.extend([
-                    straight(start, enter),
-                    [enter, enter.towards(to, 0.55), leave.towards(to, 0.55), leave],
-                ]);
-            } else {
-                segments.push(straight(start, to));
-            }
-            start = segments[segments.len() - 1][3];
+        for turn in corners.windows(3) {
+            let [from, to, next] = [turn[0], turn[1], turn[2]];
+            let radius = RADIUS.min(from.distance(to) / 2.0).min(to.distance(next) / 2.0);
+            let [enter, leave] =
+                [from, next].map(|end| to.towards(end, radius / to.distance(end).max(1e-9)));
+            segments.extend([
+                straight(start, enter),
+                [enter, enter.towards(to, 0.55), leave.towards(to, 0.55), leave],
+            ]);
+            start = leave;
         }
+        segments.push(straight(start, corners[corners.len() - 1]));
         let last = segments.len() - 1;
         Self::new(segments, last, false)
     }
 
     /// A track whose middle is that of one of its segments.
-    pub(super) fn new(segments: Vec<[Point; 4]>, middle: usize, is_transposed: bool) -> Self {
+    fn new(segments: Vec<[Point; 4]>, middle: usize, is_transposed: bool) -> Self {
         let gap = (segments[middle][3].x - segments[middle][0].x).abs();
         let curve = Curve::new(
             segments
@@ -70,9 +59,7 @@ pub(super) fn orient(point: Point, is_transposed: bool) -> Point {
 impl Placement {
     /// The track of a wire, given the caller's exit and the callee's entrance.
     pub(crate) fn track(&self, drawing: &Drawing, wire: &Wire, ports: [Point; 2]) -> Track {
-        let Some(grid) = &self.grid else {
-            return free::track(&self.cards, wire.ends, self.em);
-        };
+        let grid = &self.grid;
         let ports = ports.map(|port| orient(port, self.is_vertical));
         let boxes = wire.ends.map(|card| self.orient(self.cards[card as usize]));
         let [from, to] = wire.ends.map(|card| drawing.column_of(card));

@@ -43,6 +43,16 @@ pub struct Stage {
     view: View,
 }
 
+/// The size of each side's figure.
+#[derive(Clone, Copy)]
+pub(crate) struct FigureRoom {
+    pub width: f64,
+    /// `None` for the height that the figure needs.
+    pub height: Option<f64>,
+    /// True if a design that is too wide widens the figure, and does not turn.
+    pub widens: bool,
+}
+
 /// The simulated times of a picture's frames.
 pub struct Times {
     instants: Vec<f64>,
@@ -163,7 +173,7 @@ impl Stage {
     /// The frames of each side, on one time axis. A picture that has no statement draws the callout that would repeat it.
     pub(crate) fn figures(
         &self,
-        (width, height): (f64, Option<f64>),
+        room: FigureRoom,
         times: &Times,
         has_statement: bool,
     ) -> Result<Vec<Vec<Scene>>, Issue> {
@@ -176,8 +186,10 @@ impl Stage {
         let wanted = if self.view.allows_figure() { &screen.figure } else { DIAGRAM };
         let mut sides = Vec::new();
         for panel in &self.panels {
-            let mut renderer = Renderer::new(&panel.document, &panel.run, Some(width), height)?;
-            renderer.crops_design = height.is_none() && times.instants.len() == 1;
+            let mut renderer =
+                Renderer::new(&panel.document, &panel.run, Some(room.width), room.height)?;
+            renderer.widens = room.widens;
+            renderer.crops_design = room.height.is_none() && times.instants.len() == 1;
             renderer.highlight = panel.highlight.clone();
             renderer.callout = (!self.is_race()).then_some((clip, callout));
             sides.push((renderer, available_figure(wanted, &panel.run)));

@@ -12,7 +12,7 @@ use super::drag::Track;
 use super::panel::Panel;
 use super::results::{Badge, Numbers};
 use super::value::spaced;
-use super::{Stage, Times};
+use super::{FigureRoom, Stage, Times};
 use crate::export::with_timestamp;
 use crate::geometry::Point;
 use crate::scene::{Anchor, Element};
@@ -42,6 +42,8 @@ pub struct Framing<'a> {
     pub is_figure_alone: bool,
     /// The width in pixels, unless it is the default. A large architecture may need more.
     pub width: Option<f64>,
+    /// True if a design that is too wide widens the picture, and does not turn.
+    pub widens: bool,
 }
 
 impl Stage {
@@ -65,8 +67,12 @@ impl Stage {
         let default_width = if self.is_race() { SIDE_WIDTH } else { WIDTH };
         let side_width = framing.width.map_or(default_width, |width| width / columns as f64);
         let is_stated = !framing.is_figure_alone && track.is_none() && self.statement_holds(times);
-        let mut figures =
-            self.figures((side_width - 2.0 * FIGURE_MARGIN, None), times, is_stated)?;
+        let room = FigureRoom {
+            width: side_width - 2.0 * FIGURE_MARGIN,
+            height: None,
+            widens: framing.widens,
+        };
+        let mut figures = self.figures(room, times, is_stated)?;
         for frames in figures.iter_mut().filter(|frames| frames.len() > 1) {
             *frames = frames
                 .drain(..)

@@ -41,7 +41,7 @@ fn assert_valid_layout(system: &SystemBuilder, layout: &Layout) {
 }
 
 #[test]
-fn positions_are_exact_and_other_nodes_find_free_spots() {
+fn positions_give_the_order_and_other_nodes_find_free_spots() {
     let unconnected = tree_system(3, 1).with_node("alone", "store", "", 1);
     for system in [unconnected, tree_system(14, 3), tree_system(40, 2), systems::fifty_nodes()] {
         for direction in [Direction::Across, Direction::Down] {
@@ -49,7 +49,12 @@ fn positions_are_exact_and_other_nodes_find_free_spots() {
                 let layout =
                     layout(&system, direction, &[(0, [-7.0, 3.0]), (2, [dx - 7.0, dy + 3.0])]);
                 let [first, second] = [0, 2].map(|node| layout.boxes[node].rect.center());
-                assert!(first.shifted(dx, dy).distance(second) < 1e-9);
+                let (along, across) = (second.x - first.x, second.y - first.y);
+                assert!(if dx.abs() < 80.0 {
+                    along.abs() < 1.0 && across * dy > 0.0
+                } else {
+                    along * dx > 0.0
+                });
                 assert_valid_layout(&system, &layout);
             }
         }

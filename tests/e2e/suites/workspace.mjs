@@ -11,7 +11,6 @@ async function box(page, name) {
   return node(page, name).locator(".f-target").boundingBox();
 }
 
-/** A node's position is its centre. The size of its card depends on the room around it. */
 const centre = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 });
 const near = (found, expected) => assert.ok(Math.abs(found - expected) < 2, `expected ${expected}, found ${found}`);
 const isInView = (locator) =>
@@ -33,18 +32,21 @@ async function enter(page, name, value) {
 }
 
 export const tests = {
-  "a dragged node stays where it is dropped, in the link too, and changes no result": async (world) => {
+  "a dragged node takes the column of its drop, in the link too, and changes no result": async (world) => {
     const page = await world.open();
     await startEditing(page);
-    const [results, app, db] = [await metrics(page), await box(page, "app"), await box(page, "db")];
-    await afterRun(page, () => dragBy(page, app, -20, -130));
-    near((await box(page, "app")).y, app.y - 130);
-    near((await box(page, "db")).y, db.y);
-    assert.deepEqual(await metrics(page), results);
+    const [results, app, before] = [await metrics(page), await box(page, "app"), await box(page, "db")];
+    await dragBy(page, app, 20, 0);
+    assert.deepEqual(await box(page, "app"), app);
+    await afterRun(page, () => dragBy(page, app, centre(before).x - centre(app).x, before.y + before.height + 30 - app.y));
     const linked = await world.open(await shared(page));
-    const raised = await box(linked, "app");
-    assert.ok(raised.y + raised.height < (await box(linked, "db")).y + 20);
-    assert.deepEqual(await metrics(linked), results);
+    for (const view of [page, linked]) {
+      const [lower, upper] = [await box(view, "app"), await box(view, "db")];
+      near(lower.x, upper.x);
+      assert.ok(upper.y + upper.height < lower.y);
+      assert.deepEqual(await metrics(view), results);
+    }
+    const db = await box(page, "db");
     await dragBy(page, await page.locator(".viewport").boundingBox(), 50, 0);
     near((await box(page, "db")).x, db.x + 50);
   },
@@ -58,9 +60,8 @@ export const tests = {
     near((await box(page, "s0")).width, fitted.width * 1.25);
     await canvas.press("0");
     assert.deepEqual(await box(page, "s0"), fitted);
-    await afterRun(page, () => node(page, "s0").getByRole("button").press("Shift+ArrowDown"));
-    const scale = await page.locator(".world").evaluate((own) => new DOMMatrix(getComputedStyle(own).transform).a);
-    near(centre(await box(page, "s0")).y, centre(fitted).y + 20 * scale);
+    await afterRun(page, () => node(page, "s0").getByRole("button").press("Shift+ArrowLeft"));
+    near((await box(page, "s0")).x, (await box(page, "users")).x);
     await page.keyboard.press("F2");
     await page.keyboard.type("<b>Cart\n");
     await node(page, "s0").filter({ hasText: "<b>Cart" }).waitFor();
@@ -75,13 +76,14 @@ export const tests = {
     const touch = async (...frames) => {
       for (const [index, points] of [...frames, []].entries()) {
         const type = index === 0 ? "touchStart" : points.length ? "touchMove" : "touchEnd";
-        await session.send("Input.dispatchTouchEvent", { type, touchPoints: points.map((x, id) => ({ id, x, y: Math.round(before.y + 10) })) });
+        await session.send("Input.dispatchTouchEvent", { type, touchPoints: points.map(([x, y], id) => ({ id, x, y: Math.round(y) })) });
       }
     };
-    await afterRun(page, () => touch([before.x + 20], [before.x + 80]));
+    const [x, y] = [before.x + 20, before.y + 10];
+    await afterRun(page, () => touch([[x, y]], [[x, y + 20]], [[x, y + 600]]));
     const moved = await box(page, "app");
-    near(centre(moved).x, centre(before).x + 60);
-    await touch([20, 100], [20, 180]);
+    assert.ok(moved.y > (await box(page, "db")).y);
+    await touch([[20, y], [100, y]], [[20, y], [180, y]]);
     near((await box(page, "app")).width, 2 * moved.width);
     assert.ok((await isInView(slider(page, "global.loss"))) && (await isInView(page.locator(".c-checks summary"))));
   },

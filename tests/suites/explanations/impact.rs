@@ -5,7 +5,9 @@ use netsplit_core::internal::analysis::{Diagnosis, Impact, Review, ReviewJob};
 use netsplit_core::internal::base::{Caveat, CaveatCode};
 use netsplit_core::internal::scenario::impact::Victim;
 use netsplit_core::internal::scenario::{Damage, evaluate};
+use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::observer::EvaluationContext;
+use netsplit_core::summary::CheckOutcome;
 use netsplit_core::{experiment, presets};
 use netsplit_tests::labs;
 use serde_json::{Value, json};
@@ -218,4 +220,39 @@ fn a_small_sample_is_dropped_only_if_the_seeds_confirm_the_pass() {
             "{caveats:?}"
         );
     }
+}
+
+#[test]
+fn a_small_sample_that_another_seed_refutes_keeps_both_warnings() {
+    let mut scenario =
+        design(&json!([{ "call": "target" }]), &service(&json!([{ "fail": { "500": "1%" } }])));
+    scenario["slos"] = json!(["availability >= 99%"]);
+    let passes =
+        |seed| labs::run(&document(&scenario), seed).summary.outcome() == CheckOutcome::Yes;
+    let lucky =
+        (1..40).find(|seed| passes(*seed) && !passes(seed + 1)).expect("a pass before a failure");
+    let (_, caveats) = review(&scenario, lucky);
+    for code in [CaveatCode::SmallSample, CaveatCode::OtherSeeds] {
+        assert!(caveats.iter().any(|caveat| caveat.code == code), "{caveats:?}");
+    }
+}
+
+#[test]
+fn errors_of_one_replica_that_a_majority_could_outvote_name_its_leadership() {
+    let replication = json!({ "mode": "raft", "replicas": 3, "first_leader": 2 });
+    let mut scenario = design(
+        &json!([{ "call": "target" }]),
+        &json!({ "kind": "store", "replication": replication }),
+    );
+    scenario["faults"] =
+        json!([{ "fault": "errors", "target": "target/2", "ratio": "60%", "at": "2s" }]);
+    scenario["slos"] = json!(["availability >= 99%"]);
+    let (document, options) = (document(&scenario), FindingOptions::default());
+    let finding =
+        Finding::of(&document, &labs::run(&document, 1), &options).expect("a valid design");
+    let parts = finding.diagnosis.expect("a failed SLO").parts;
+    assert!(
+        parts.iter().any(|(_, text)| text.to_string().contains("errors as the leader")),
+        "{parts:?}"
+    );
 }

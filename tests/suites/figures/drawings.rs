@@ -144,11 +144,11 @@ fn a_diagram_is_laid_out_for_a_given_width() {
 }
 
 #[test]
-fn five_nodes_stay_in_a_row_in_a_low_embed() {
+fn a_low_embed_grows_and_does_not_shrink_five_nodes() {
     let run = labs::run(&five_node_design(), 1);
     let figure = Replay::new(run.plan, run.recording).figure("system", Instant::from_secs(5.0));
     let scene = netsplit_picture::figure::draw(&figure.expect("offered"), 644.0, 220.0);
-    assert!(scene.height <= 220.0 && scene.width < 730.0, "{} by {}", scene.width, scene.height);
+    assert!(scene.height <= 340.0 && scene.width == 644.0, "{} by {}", scene.width, scene.height);
 }
 
 #[test]

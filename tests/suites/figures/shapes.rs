@@ -108,7 +108,10 @@ pub(super) fn crossings(lines: &[Line]) -> usize {
 
 /// True if the cards state a design, rather than the inside of a lab's mechanism.
 pub(super) fn is_design(scene: &Scene) -> bool {
-    all_elements(&scene.elements).iter().any(|element| element.class == "f-card is-design")
+    let classes =
+        ["design", "compact", "on-path", "incident"].map(|kind| format!("f-card is-{kind}"));
+    let is_card = |element: &&Element| classes.iter().any(|class| element.class.starts_with(class));
+    all_elements(&scene.elements).iter().any(is_card)
 }
 
 /// Text that is clipped, too small or on other text, cards that overlap or are clipped, wires through cards or text, and misplaced requests.

@@ -345,7 +345,7 @@ fn a_role_is_never_written_in_another_card() {
         let texts = text_boxes(&scene.elements);
         let cards =
             layer_elements(&scene, "f-shapes").iter().filter(|shape| shape.class == "f-card");
-        for (_, role) in texts.iter().filter(|(text, _)| *text == "leader") {
+        for (_, role) in texts.iter().filter(|(text, _)| text.contains("leader")) {
             written += 1;
             for (shape, card) in cards.clone().zip(drawing_at(&replay, "system", 2.0).cards) {
                 let overlaps =

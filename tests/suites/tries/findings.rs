@@ -295,13 +295,13 @@ fn a_custom_design_opens_on_its_failing_slo() {
         (
             custom_design(pipeline.clone(), "20/s", &["event_p99 < 1s"]),
             "event_p99",
-            "log:bus",
+            "system",
             "nodes.worker.concurrency",
         ),
         (
             custom_design(pipeline, "20/s", &["p99 < 1s", "backlog < 20"]),
             "backlog",
-            "log:bus",
+            "system",
             "nodes.worker.concurrency",
         ),
         (
@@ -490,7 +490,9 @@ fn no_figure_reports_the_success_of_a_request_that_violates_a_check() {
     })).unwrap();
     let run = labs::run(&document, 1);
     let opening = Finding::of(&document, &run, &FindingOptions::default()).unwrap();
-    assert_eq!(opening.figure, "replicas:db");
+    assert_eq!(opening.figure, "system");
+    let example = FindingOptions::about(Subject::Check("linearizable".to_owned()));
+    assert_eq!(Finding::of(&document, &run, &example).unwrap().figure, "replicas:db");
     let evidence = run.summary.verdict("linearizable").unwrap().evidence.as_ref().unwrap();
     let request = *evidence.requests.last().unwrap();
     let replay = Replay::new(run.plan.clone(), run.recording.clone());

@@ -20,7 +20,7 @@ use crate::ui::focus::button_handlers;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::zoom::use_zoom;
+use crate::ui::zoom::{Fit, use_zoom};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct DiagramProps {
@@ -74,7 +74,12 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let drawn = (width > 0.0).then(|| {
         draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)
     });
-    let zoomed = use_zoom(&node_ref, (width, sheet.heights.1), drawn, true);
+    let zoomed = use_zoom(
+        &node_ref,
+        (width, sheet.heights.1),
+        drawn,
+        Fit::Diagram { nodes: props.topology.nodes.len() },
+    );
     let on_pick = props.on_pick.clone().unwrap_or_default();
     let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);
     html! {

@@ -15,7 +15,7 @@ use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
-use crate::ui::zoom::use_zoom;
+use crate::ui::zoom::{Fit, use_zoom};
 use netsplit_session::internal::Target as StepTarget;
 
 const BUTTON_SELECTOR: &str = ".figure :is([data-part], [data-message])";
@@ -76,9 +76,12 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
             _ => open_menu.emit(target),
         },
     );
+    let on_close_up = use_callback(props.dispatch.clone(), |figure, dispatch| {
+        dispatch.dispatch(Action::Figure(figure))
+    });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
-    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} />{ stepper }{ menu }</> }
+    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }{ menu }</> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -94,6 +97,9 @@ pub(crate) struct FigureProps {
     /// `None` if the figure is a mere picture.
     #[prop_or_default]
     pub on_pick: Option<Callback<MenuTarget>>,
+    /// Receives the id of the figure that a card offers.
+    #[prop_or_default]
+    pub on_close_up: Callback<String>,
 }
 
 /// Renders the figure as an SVG element, whose label is the figure's text alternative.
@@ -117,7 +123,7 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     }
     // A figure that is small by nature shrinks with a smaller container.
     let room = (size.0.max(SMALLEST.0), size.1.max(SMALLEST.1));
-    let zoomed = use_zoom(&node_ref, room, drawn, false);
+    let zoomed = use_zoom(&node_ref, room, drawn, Fit::of(drawing::of(&props.figure)));
     // Record the target on pointer down, because an animated message may have moved by the time of the click.
     let pressed_target = use_mut_ref(|| None);
     let onpointerdown = {
@@ -127,9 +133,12 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     };
     let figure = props.figure.clone();
     let on_pick = props.on_pick.clone().unwrap_or_default();
+    let on_close_up = props.on_close_up.clone();
     let onclick = move |event: MouseEvent| {
         let has_pointer = event.detail() > 0;
-        if let Some(target) =
+        if let Some(id) = close_up_at(&event) {
+            on_close_up.emit(id);
+        } else if let Some(target) =
             pressed_target.take().filter(|_| has_pointer).or_else(|| menu_target(&event, &figure))
         {
             on_pick.emit(target);
@@ -151,6 +160,11 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
             { zoomed.button }
         </>
     }
+}
+
+/// The id of the figure whose shortcut a DOM event targets.
+fn close_up_at(event: &Event) -> Option<String> {
+    pointer::closest_element(event, "[data-close-up]")?.get_attribute("data-close-up")
 }
 
 /// The part or message that a DOM event targets.

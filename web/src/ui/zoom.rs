@@ -1,8 +1,9 @@
-//! Shows a picture that is larger than its container: in part and legibly, or shrunk as a whole.
+//! Shows a picture that is larger than its container. The container grows to a design, and shows any other picture in part or shrunk.
 
 use std::cell::Cell;
 
 use netsplit_picture::internal::Drawn;
+use netsplit_replay::internal::drawing::Drawing;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -15,13 +16,34 @@ const UNNOTICED_SCALE: f64 = 0.95;
 const LOW_HEIGHT: f64 = 300.0;
 const LEGIBLE_SCALE: f64 = 0.8;
 
+/// A page does not grow to a design with more nodes, which is read by scrolling and zooming.
+const MAX_GROWING_NODES: usize = 40;
+
+/// The kind of a picture. A design asks for its height anew when it gains or loses a node.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum Fit {
+    Mechanism,
+    Design { nodes: usize },
+    Diagram { nodes: usize },
+}
+
+impl Fit {
+    fn is_large(self) -> bool {
+        matches!(self, Self::Design { nodes } | Self::Diagram { nodes } if nodes > MAX_GROWING_NODES)
+    }
+
+    pub(crate) fn of(drawing: &Drawing) -> Self {
+        drawing.design.map_or(Self::Mechanism, |_| Self::Design { nodes: drawing.cards.len() })
+    }
+}
+
 /// The rendering of a picture for a container.
 #[derive(Default)]
 pub(crate) struct Zoomed {
     pub svg: Html,
     /// The container's class while it scrolls.
     pub class: Option<&'static str>,
-    /// Switches between the two views, and lets an embed grow to its diagram. It belongs beside the container.
+    /// Switches between the two views, and lets the container grow to a design. It belongs beside the container.
     pub button: Html,
 }
 
@@ -31,7 +53,7 @@ pub(crate) fn use_zoom(
     container: &NodeRef,
     size: (f64, f64),
     drawn: Option<Drawn>,
-    is_diagram: bool,
+    kind: Fit,
 ) -> Zoomed {
     let wants_all = use_state_eq(|| None);
     let fit = drawn
@@ -60,26 +82,26 @@ pub(crate) fn use_zoom(
             }
         },
     );
-    // The height that a diagram has lacked at this width. It never falls, or the page around an embed would jump during playback.
-    let needed_height = use_memo(size.0 as u32, |_| Cell::new(0.0_f64));
+    // The height that a design has lacked at this width. It never falls, or the page would jump during playback.
+    let needed_height = use_memo((size.0 as u32, kind), |_| Cell::new(0.0_f64));
     let Some(Drawn { scene: picture, .. }) = drawn else {
         return Zoomed::default();
     };
-    if is_diagram && picture.height > size.1.ceil() {
+    if kind != Fit::Mechanism && picture.height > size.1.ceil() {
         needed_height.set(needed_height.get().max(picture.height));
     }
     let scale = if scrolls { 1.0 } else { fit.min(1.0) };
     let lengths = [("width", picture.width), ("height", picture.height)];
     let mut attributes =
         Vec::from(lengths.map(|(name, length)| (name, (length * scale).floor().to_string())));
-    attributes.extend(is_diagram.then(|| ("data-diagram", String::new())));
+    attributes.extend(matches!(kind, Fit::Diagram { .. }).then(|| ("data-diagram", String::new())));
     let onclick = move |_: MouseEvent| wants_all.set(Some(scrolls));
     Zoomed {
         svg: scene::draw(picture, attributes),
         class: scrolls.then_some("in-part"),
         button: html! {
             <>
-                if needed_height.get() > 0.0 { <div class="strut" style={format!("height:{}px", needed_height.get())} /> }
+                if needed_height.get() > 0.0 { <div class={classes!("strut", kind.is_large().then_some("is-large"))} style={format!("height:{}px", needed_height.get())} /> }
                 if fit < UNNOTICED_SCALE { <button type="button" class="size" {onclick}>{ if scrolls { "Show all" } else { "Enlarge" } }</button> }
             </>
         },

@@ -41,6 +41,7 @@ fn draw(
         controls: &options.controls,
         is_figure_alone: options.is_figure_alone,
         width: None,
+        widens: true,
     };
     let theme = if options.is_dark { Theme::Dark } else { Theme::Light };
     let times = match &options.motion {

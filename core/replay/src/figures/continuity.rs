@@ -30,17 +30,20 @@ pub struct Continuity<F> {
     before_gesture: Option<F>,
     /// The figure before the first gesture.
     layout: Option<F>,
+    /// The last design that had its diagnosis, and was not being dragged.
+    settled: Option<F>,
 }
 
 impl<F> Default for Continuity<F> {
     fn default() -> Self {
-        Self { gesture_count: 0, latest: None, before_gesture: None, layout: None }
+        Self { gesture_count: 0, latest: None, before_gesture: None, layout: None, settled: None }
     }
 }
 
 impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
     /// Takes each figure in turn, and returns what to draw in its place, if anything.
     pub fn steady(&mut self, figure: &F, gesture: Gesture) -> Option<Figure> {
+        let with_path = self.with_settled_path(figure, gesture);
         let is_new_gesture =
             std::mem::replace(&mut self.gesture_count, gesture.count) != gesture.count;
         let previous = self.latest.replace(figure.clone());
@@ -52,9 +55,9 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
             let is_fuller = |earlier: &F| open_cards(earlier) > open_cards(figure);
             let fullest = self.layout.take().filter(|_| gesture.is_playing && !is_new_gesture);
             self.layout = fullest.filter(is_fuller).or_else(|| Some(figure.clone()));
-            return None;
+            return with_path;
         }
-        let mut steady = Figure::clone(figure);
+        let mut steady = with_path.unwrap_or_else(|| Figure::clone(figure));
         let layout = self.layout.get_or_insert_with(|| figure.clone());
         if layout.name == figure.name && figure.drawing.design.or(layout.drawing.design).is_none() {
             steady.drawing.keep_cards(&layout.drawing);
@@ -62,7 +65,7 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
         }
         let before = self.before_gesture.as_ref().filter(|before| before.name == figure.name);
         if let Some(before) = before.filter(|before| {
-            gesture.is_active && before.drawing.has_design_cards_of(&figure.drawing)
+            gesture.is_active && before.drawing.has_design_cards_of(&steady.drawing)
         }) {
             steady.drawing.layout = Some(Box::new(before.drawing.clone()));
         }
@@ -70,6 +73,21 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
             steady.drawing.compare_with(map, gesture.is_active);
         }
         Some(steady)
+    }
+
+    /// The path of a design changes only once a drag has ended and its run is diagnosed.
+    fn with_settled_path(&mut self, figure: &F, gesture: Gesture) -> Option<Figure> {
+        if !figure.drawing.design?.is_provisional && !gesture.is_active {
+            self.settled = Some(figure.clone());
+            return None;
+        }
+        let settled = self
+            .settled
+            .as_ref()
+            .filter(|settled| settled.drawing.has_calls_of(&figure.drawing))?;
+        let mut kept = Figure::clone(figure);
+        kept.drawing.keep_path(&settled.drawing);
+        Some(kept)
     }
 
     /// Like [`Self::steady`], for the architecture diagram, which has no figure.
@@ -171,15 +189,19 @@ impl Drawing {
             && self.placed_nodes().eq(other.placed_nodes())
     }
 
+    /// True for two designs with the same nodes in the same cells, and the same calls.
+    fn has_calls_of(&self, other: &Self) -> bool {
+        self.design.and(other.design).is_some()
+            && self.has_cells_of(other)
+            && self.wires.iter().map(|wire| wire.ends).eq(other.wires.iter().map(|wire| wire.ends))
+    }
+
     /// True for two designs that differ only in their state, their values and their calls' policies.
     fn has_design_cards_of(&self, other: &Self) -> bool {
         let has_same_room = |(card, other): (&Card, &Card)| {
             card.name.text == other.name.text && card.design.needs_room_of(&other.design)
         };
-        self.design.and(other.design).is_some()
-            && self.has_cells_of(other)
-            && self.wires.iter().map(|wire| wire.ends).eq(other.wires.iter().map(|wire| wire.ends))
-            && self.cards.iter().zip(&other.cards).all(has_same_room)
+        self.has_calls_of(other) && self.cards.iter().zip(&other.cards).all(has_same_room)
     }
 
     fn keep_cards(&mut self, layout: &Self) {

@@ -7,24 +7,78 @@ use serde::{Deserialize, Serialize};
 
 use super::Figure;
 use super::architecture::blueprint::{DesignPart, LabelChange, label_text};
-use super::drawing::{Card, Drawing, Label, Wire};
+use super::drawing::{Card, Drawing, Label, Style, Wire};
 
 /// A node with more replicas than this has a chip for each, and a row only for the exceptions.
 pub const MAX_REPLICA_ROWS: usize = 5;
 
+/// A card states its utilisation above this ratio.
+pub(super) const HIGH_UTILISATION: f64 = 0.8;
+
+pub(super) fn busy_label(utilisation: f64) -> Label {
+    Style::Waiting.label(format!("{:.0} % busy", utilisation * 100.0))
+}
+
 /// The properties of a whole drawing of a design.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "independent properties")]
 pub struct DesignView {
     /// True if the links between replicas state all of [`Drawing::latencies`].
     pub has_linked_latencies: bool,
     /// True for a paused figure, whose requests are drawn only where a reader can click them.
     pub is_still: bool,
+    /// True if no card may be compact.
+    pub keeps_detail: bool,
+    /// True if the author has placed a node.
+    pub is_placed: bool,
+    /// True until the diagnosis of the run has arrived, which may change the path.
+    pub is_provisional: bool,
+}
+
+/// A node's part in what happens in a run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
+pub enum Involvement {
+    #[default]
+    None,
+    /// It is between an incident and its victims, or one of those.
+    OnPath,
+    /// A fault hits it.
+    Incident,
+}
+
+/// The threads of a node, or the partitions of a topic, at the cursor.
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Load {
+    pub busy: u32,
+    /// 0 if there is no limit to draw.
+    pub capacity: u32,
+    /// Such as `16 of 16 threads busy`.
+    pub usage: Phrase,
+    /// Such as `17 waiting`. The text is empty while nothing waits, and the placeholder too if nothing ever does.
+    pub queue: Phrase,
 }
 
 /// The content of a node's card.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "independent properties")]
 pub struct NodeDesign {
     pub role: Vec<Phrase>,
+    /// The phrases of `role` that the author has not written.
+    pub defaults: Vec<Phrase>,
+    /// True if someone else runs the node.
+    pub is_external: bool,
+    pub involvement: Involvement,
+    /// True if the card has only its icon and its name, and a word for a problem.
+    pub is_compact: bool,
+    /// The settings that a compact card leaves to its tooltip.
+    pub tooltip: String,
+    pub load: Option<Load>,
+    /// The id of the figure that shows the inside of the node; empty if there is none.
+    pub close_up: String,
+    /// The node's utilisation, if that is high.
+    pub busy: Option<Label>,
+    /// True if the node has a fault or a high utilisation at some time of the run.
+    pub is_ever_notable: bool,
     /// Where the node runs, for a layout without bands; `None` if its rows say so.
     pub location: Option<Phrase>,
     /// The saga steps that the node runs.
@@ -45,12 +99,23 @@ pub struct NodeDesign {
 }
 
 impl NodeDesign {
+    /// The role, with its defaults only on the path.
+    pub(super) fn stated_role(&self) -> Vec<Phrase> {
+        let mut role = self.role.clone();
+        role.retain(|phrase| {
+            self.involvement != Involvement::None || !self.defaults.contains(phrase)
+        });
+        role
+    }
+
     /// True if the two cards have the same rows, and labels of the same size.
     pub(super) fn needs_room_of(&self, other: &Self) -> bool {
         let counts = |design: &Self| [design.role.len(), design.replicas.len(), design.links.len()];
         let mut roles = self.role.iter().zip(&other.role);
         counts(self) == counts(other)
             && self.steps == other.steps
+            && (self.involvement, self.is_changed) == (other.involvement, other.is_changed)
+            && self.load.is_some() == other.load.is_some()
             && roles.all(|(phrase, other)| {
                 phrase.long.placeholder.len() == other.long.placeholder.len()
             })
@@ -115,8 +180,17 @@ pub struct ReplicaLink {
 
 /// The labels of a call.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[expect(clippy::struct_excessive_bools, reason = "independent properties")]
 pub struct CallDesign {
+    /// The author's label, the topics, and how the caller reaches the call.
+    pub purpose: Vec<Phrase>,
+    /// The request types that make the call, unless all of its caller's do.
+    pub users: Option<Phrase>,
     pub policies: Vec<Phrase>,
+    /// True if the caller never waits for the response.
+    pub is_async: bool,
+    /// True for a thin wire, which states only its purpose.
+    pub is_compact: bool,
     /// The values of the link's sliders.
     pub condition: String,
     /// True if the call prefers the caller's own region.
@@ -125,14 +199,26 @@ pub struct CallDesign {
     pub is_changed: bool,
 }
 
+impl CallDesign {
+    /// Everything that there is to say about the call.
+    pub fn phrases(&self) -> impl Iterator<Item = &Phrase> {
+        self.purpose.iter().chain(&self.users).chain(&self.policies)
+    }
+
+    /// The phrases that are written at the wire.
+    pub fn label(&self) -> Vec<Phrase> {
+        if self.is_compact { self.purpose.clone() } else { self.phrases().cloned().collect() }
+    }
+}
+
 impl Drawing {
     /// A text alternative to the labels of a design. Each sentence starts with a space.
     pub fn describe_design(&self) -> String {
         let mut sentences = Vec::new();
         for Card { name, design, .. } in &self.cards {
+            let role = design.stated_role();
             sentences.extend(
-                (!design.role.is_empty())
-                    .then(|| format!(" {}: {}.", name.text, label_text(&design.role))),
+                (!role.is_empty()).then(|| format!(" {}: {}.", name.text, label_text(&role))),
             );
             sentences.extend(
                 design
@@ -141,12 +227,11 @@ impl Drawing {
                     .map(|step| format!(" Step {}: {}, {}.", step.number, name.text, step.undo)),
             );
         }
-        for wire in self.wires.iter().filter(|wire| !wire.design.policies.is_empty()) {
-            sentences.push(format!(
-                " {}: {}.",
-                self.call_name(wire),
-                label_text(&wire.design.policies)
-            ));
+        for wire in &self.wires {
+            let label = label_text(wire.design.phrases());
+            sentences.extend(
+                (!label.is_empty()).then(|| format!(" {}: {label}.", self.call_name(wire))),
+            );
         }
         sentences.concat()
     }

@@ -308,7 +308,7 @@ pub struct Wire {
 }
 
 /// How prominently a wire is drawn.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub enum Emphasis {
     /// A wire between two followers, which is drawn only if it is cut.
     Hidden,
@@ -316,7 +316,7 @@ pub enum Emphasis {
     Idle,
     #[default]
     Usual,
-    /// A call on the way from the clients to a problem in a large system.
+    /// A call between a problem and its victims.
     OnPath,
 }
 

@@ -3,6 +3,7 @@
 //! A figure is derived from the plan and the recording, so any scenario that has the mechanism gets it. Its id is
 //! `family:subject`, where the subject is a node or a call: `consensus:db`, `queue:users->app`.
 
+pub(crate) mod abridge;
 mod appends;
 pub(crate) mod architecture;
 mod axis;
@@ -265,6 +266,20 @@ impl Figures {
         found.map_or(at, |found| found.still)
     }
 
+    /// Gives each card of a design the most specific figure of its node.
+    fn offer_close_ups(&self, drawing: &mut Drawing) {
+        for card in drawing.cards.iter_mut().filter(|_| drawing.design.is_some()) {
+            let is_of_node = |figure: &&LazyFigure| {
+                figure.subject.name == card.id
+                    && ![request::FAMILY.id_prefix, system::SYSTEM]
+                        .contains(&figure.family.id_prefix)
+            };
+            if let Some(figure) = self.0.iter().find(is_of_node) {
+                card.design.close_up.clone_from(&figure.name.id);
+            }
+        }
+    }
+
     /// The figure that a query asks for.
     pub(crate) fn at(
         &self,
@@ -285,6 +300,7 @@ impl Figures {
         drawing.example = Some(Example::of(source, &cursor, &drawing));
         transmissions::add_message_details(&cursor, &mut drawing);
         add_regions(moment, &mut drawing);
+        self.offer_close_ups(&mut drawing);
         tags::add_to_drawing(moment, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
         let shows_cursor = axis::shows_cursor(&drawing);

@@ -66,7 +66,9 @@ impl LogHistory {
         }
     }
 
-    pub fn add(&mut self, subscription: SubscriptionHistory) {
+    pub fn add(&mut self, mut subscription: SubscriptionHistory) {
+        let peak = |partition: &PartitionHistory| partition.lag.0.iter().map(|(_, lag)| *lag).max();
+        subscription.peak_lag = subscription.partitions.iter().filter_map(peak).sum();
         for &(at, lag) in subscription.partitions.iter().flat_map(|partition| &partition.lag.0) {
             self.peak_lag = self.peak_lag.max(lag);
             for level in (0..).take_while(|level| u64::from(lag) > scale_at_level(*level)) {
@@ -124,6 +126,8 @@ pub struct SubscriptionHistory {
     pub replaying: Series,
     pub partitions: Vec<PartitionHistory>,
     pub counters: Vec<Counter>,
+    /// The sum of the largest lags of the partitions, once the subscription is in a [`LogHistory`].
+    pub peak_lag: u32,
 }
 
 /// A total that is shown beside a subscription.

@@ -8,10 +8,11 @@
 pub mod balancer;
 pub mod broker;
 pub mod cache;
+#[doc(hidden)]
+pub(crate) mod call_purpose;
 pub mod client;
 pub mod cluster;
 pub(crate) mod compile;
-#[doc(hidden)]
 pub mod contract;
 pub mod database;
 pub(crate) mod endpoints;

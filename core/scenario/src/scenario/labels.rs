@@ -57,6 +57,7 @@ const NONE_LABELS: &[(&str, &[&str], &str)] = &[
     ("nodes.", &["nodes"], "one per replica"),
     ("nodes.", &["speculate_after"], "never"),
     ("nodes.", &["snapshots", "snapshot_after", "checkpoint"], "never"),
+    ("calls.", &["label"], "no label"),
     ("nodes.", &["label", "place", "active"], "automatic"),
     ("nodes.", &["need"], "all responses"),
     ("nodes.", &["within"], "no wait"),

@@ -11,6 +11,8 @@ pub struct Phrase {
     pub long: Wording,
     /// The wording where room is tight.
     pub short: Wording,
+    /// The key of the node's setting that the phrase states, if that has a default.
+    pub setting: Option<String>,
 }
 
 /// One way to write a [`Phrase`].
@@ -33,17 +35,21 @@ pub fn region_title(name: &str) -> &str {
 }
 
 impl Phrase {
+    /// The key of a node's threads.
+    pub const THREADS: &str = "concurrency";
+
     /// A fact that no slider changes.
     pub fn new(text: &str) -> Self {
         Self::with_value(["", ""], text, text)
     }
 
-    fn with_value([before, after]: [&str; 2], value: &str, widest: &str) -> Self {
+    /// A value between two texts, with room for the `widest` value.
+    pub fn with_value([before, after]: [&str; 2], value: &str, widest: &str) -> Self {
         // A label's padding has room for one more character.
         let widest = if value.len() > widest.len() + 1 { value } else { widest };
         let [text, placeholder] = [value, widest].map(|value| [before, value, after].concat());
         let long = Wording { text, placeholder };
-        Self { short: long.clone(), long }
+        Self { short: long.clone(), long, setting: None }
     }
 
     /// A number between two texts. It usually has at most `digits` digits.
@@ -68,11 +74,19 @@ impl Phrase {
     /// The threads of each replica of a node.
     pub(crate) fn threads(count: u32, is_replicated: bool) -> Self {
         let phrase = |after| Self::count(count, "thread", after);
-        phrase(if is_replicated { " each" } else { "" }).or_short(phrase(""))
+        phrase(if is_replicated { " each" } else { "" })
+            .or_short(phrase(""))
+            .of_setting(Self::THREADS)
+    }
+
+    /// This phrase as a statement of the setting `key`.
+    pub(crate) fn of_setting(self, key: &str) -> Self {
+        Self { setting: Some(key.to_owned()), ..self }
     }
 
     /// This phrase, with the short wording of another.
-    pub(crate) fn or_short(self, other: Self) -> Self {
+    #[must_use]
+    pub fn or_short(self, other: Self) -> Self {
         Self { short: other.short, ..self }
     }
 

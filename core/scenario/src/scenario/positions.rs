@@ -21,8 +21,8 @@ const MAX_COORDINATE: i32 = 100_000;
 declare! {
     /// The top-level keys that only the diagram reads.
     pub(super) struct Diagram {
-        /// The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. A node
-        /// without a position is drawn near its neighbours. Positions take precedence over `place` and never change a result.
+        /// The centre of each node in the diagram as `[x, y]` in whole pixels, keyed by node name; y grows downwards. They give the
+        /// columns and their order. A node without a position follows its neighbours. Positions take precedence over `place` and never change a result.
         positions: BTreeMap<String, Position> = BTreeMap::new(), @fixed;
     }
 }

@@ -4,12 +4,11 @@ use std::sync::Arc;
 
 use netsplit_analysis::internal::{CauseChain, DiagnosisJob, RunDiagnosis, StoredRun, distinct};
 use netsplit_base::sort;
-use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::drawing::{Label, Style};
 use netsplit_replay::internal::{DiagnosedFault, Highlight};
-use netsplit_scenario::internal::cause::{Delay, Place, Witness};
+use netsplit_scenario::internal::cause::{Delay, Harm, Place, Witness};
 use netsplit_scenario::internal::sentence::Sentence;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
@@ -23,6 +22,9 @@ const PERIOD_TAIL: f64 = 0.025;
 
 /// A shorter trigger, such as the loss of a message, leaves no state to draw. In seconds.
 const MIN_VISIBLE_TRIGGER: f64 = 1e-3;
+
+/// A client with a smaller share of the harmed requests is not on the path.
+const MIN_VICTIM_SHARE: f64 = 0.15;
 
 /// The diagnosis as a screen shows it.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -189,32 +191,26 @@ impl<'a> DiagnosedRun<'a> {
             root_node: (!is_in_network).then(|| node_of(root.place)),
             nodes: distinct(places().map(node_of).chain(named)),
             routes: routes.collect(),
+            victims: self.victims(chain),
             faults: Vec::new(),
         }
     }
 
     fn faults(self) -> Vec<DiagnosedFault> {
-        let harmless = &self.diagnosis.harmless_faults;
-        let faults = (0..).zip(&self.plan.faults).filter(|(_, fault)| fault.from < fault.to);
-        let diagnosed = faults.map(|(index, fault)| {
-            let mut processes = fault.processes.clone();
-            let mut links = fault.links.clone();
-            for target in
-                self.recording.resolved_targets.iter().filter(|target| target.fault == index)
-            {
-                processes.extend(&target.processes);
-                links.extend(&target.links);
-            }
-            sort::ascending(&mut links);
-            let period = (fault.from.as_secs(), fault.to.as_secs());
-            DiagnosedFault {
-                period,
-                processes,
-                links,
-                is_partition: fault.effect == Some(Effect::Cut),
-                is_harmless: harmless.contains(&fault.origin),
-            }
-        });
-        diagnosed.collect()
+        DiagnosedFault::all(self.plan, self.recording, &self.diagnosis.harmless_faults)
+    }
+
+    /// The clients that have a notable share of the harmed requests. No client waits for an event.
+    fn victims(self, chain: &CauseChain) -> Vec<u32> {
+        let requests = chain.main.witnesses.iter().filter_map(|witness| witness.request);
+        let mut clients: Vec<_> = requests
+            .filter(|_| !matches!(chain.harm, Some(Harm::Backlog | Harm::LostEvents)))
+            .filter_map(|id| Some(u32::from(self.recording.operations.get(id as usize)?.client)))
+            .collect();
+        sort::ascending(&mut clients);
+        let groups = clients.chunk_by(|client, next| client == next);
+        let notable =
+            groups.filter(|group| group.len() as f64 >= MIN_VICTIM_SHARE * clients.len() as f64);
+        notable.map(|group| group[0]).collect()
     }
 }

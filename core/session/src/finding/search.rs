@@ -351,7 +351,8 @@ impl<'a> FindingSearch<'a> {
             let subject = self
                 .subject_ids
                 .first()
-                .filter(|_| self.is_unscripted() && document.get("story.figure").is_none())?;
+                .filter(|_| self.is_unscripted() && document.get("story.figure").is_none())
+                .filter(|_| self.may_show_close_up())?;
             mechanisms::figure_for_subject(
                 &names,
                 (subject, self.summary()?.verdict(subject).is_some()),
@@ -370,6 +371,12 @@ impl<'a> FindingSearch<'a> {
             return id;
         }
         names.first().map_or(DIAGRAM, |name| &name.id).to_owned()
+    }
+
+    /// A design opens on its whole architecture, unless it has only a client and one node, or the reader asks for a check's example.
+    fn may_show_close_up(&self) -> bool {
+        let is_lone = self.summary().is_some_and(|summary| summary.topology.nodes.len() <= 2);
+        is_lone || self.inputs.brief.subject.check().is_some()
     }
 
     /// The candidate causes in order of preference: the cause that the step teaches, then changed causes. Ties favour causes of the step's subjects.

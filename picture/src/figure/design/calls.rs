@@ -6,6 +6,7 @@ use netsplit_scenario::internal::Phrase;
 
 use super::notes::Notes;
 use crate::figure::canvas::{Canvas, Layer, Paint, Path};
+use crate::figure::targets::add_tooltip;
 use crate::figure::text::{Font, color_class};
 use crate::figure::wires::{Strokes, curve_path};
 use crate::geometry::{Point, Rect};
@@ -13,7 +14,8 @@ use crate::layout::Track;
 use crate::layout::design::{DesignPlan, LabelSlots, TextBlock, WIRE_CLEARANCE};
 use crate::scene::Anchor;
 
-const WIRE_WIDTH: f64 = 1.76;
+const WIRE_WIDTH: f64 = 1.5;
+const COMPACT_WIRE_WIDTH: f64 = 1.0;
 
 /// The line lengths that a label tries where no room is reserved for it, in ems.
 const LINE_LENGTHS: [f64; 3] = [16.0, 8.5, 4.8];
@@ -35,13 +37,17 @@ pub(super) fn draw_wires(
     for (wire, tracks) in drawing.wires.iter().zip(tracks) {
         let [from, to] = wire.ends.map(|card| &drawing.cards[card as usize]);
         for track in tracks {
-            strokes.add(wire, &track.curve, (canvas.em, WIRE_WIDTH), true);
-
+            let width = if wire.design.is_compact { COMPACT_WIRE_WIDTH } else { WIRE_WIDTH };
+            strokes.add(wire, &track.curve, (canvas.em, width), true);
             canvas.targets.add_connection(
                 (&from.id, &from.name.text),
                 (&to.id, &to.name.text),
                 curve_path(&track.curve).0,
             );
+            if wire.design.is_compact {
+                let settings = label_text(wire.design.phrases());
+                add_tooltip(&mut canvas.targets.connections, &drawing.call_name(wire), &settings);
+            }
         }
     }
     strokes.draw(canvas);
@@ -116,30 +122,9 @@ impl CallLabel<'_> {
         Some(Spot { lines: block.lines, rect, anchor, fits_bold })
     }
 
-    /// The points at which the label may stand, each with the direction of the wire and a side.
-    fn anchors(&self) -> Vec<(Point, bool, Side)> {
-        if let Some(slots) = self.slots {
-            return vec![(slots.center, slots.is_upright, self.side)];
-        }
-        let other = if self.side == Side::Policies { Side::Conditions } else { Side::Policies };
-        let mut anchors = Vec::new();
-        for side in [self.side, other] {
-            for share in [0.5, 0.6, 0.4, 0.7, 0.8, 0.3, 0.9] {
-                let [from, at, to] =
-                    [-0.02, 0.0, 0.02].map(|step| self.track.curve.point_at(share + step));
-                let is_upright = (to.y - from.y).abs() > (to.x - from.x).abs();
-                let away = WIRE_CLEARANCE * if side == Side::Policies { 1.5 } else { -1.5 };
-                let clear = if is_upright { at.shifted(away, 0.0) } else { at.shifted(0.0, -away) };
-                anchors
-                    .extend([at, clear, at.towards(clear, 2.0)].map(|at| (at, is_upright, side)));
-            }
-        }
-        anchors
-    }
-
     /// The label at a place beside its wire where it touches nothing.
     fn in_free_room(&self, canvas: &Canvas, font: Font) -> Option<Spot> {
-        let anchors = self.anchors();
+        let slots = self.slots?;
         let forms = [false, true]
             .into_iter()
             .flat_map(|is_short| LINE_LENGTHS.map(|length| (is_short, length)));
@@ -147,9 +132,8 @@ impl CallLabel<'_> {
             let TextBlock { lines, size } =
                 TextBlock::wrap(&self.phrases, is_short, font, length * font.size);
             let size = Point::new(font.max_line_width(&lines), size.y);
-            let mut places =
-                anchors.iter().map(|(at, is_upright, side)| beside(*at, *is_upright, *side, size));
-            let (rect, anchor) = places.find(|(rect, _)| canvas.is_free(rect.grown(3.0), ""))?;
+            let (rect, anchor) = Some(beside(slots.center, slots.is_upright, self.side, size))
+                .filter(|(rect, _)| canvas.is_free(rect.grown(3.0), ""))?;
             Some(Spot { lines, rect, anchor, fits_bold: false })
         })
     }
@@ -163,7 +147,8 @@ impl CallLabel<'_> {
             // In a very large design, a long call may run behind other labels.
             canvas.draw_rect(Paint::Class("p-ground"), spot.rect, 2.0);
         }
-        let class = if self.style == Style::Plain { "p-live" } else { color_class(self.style) };
+        let is_ink = self.style == Style::Plain && !self.wire.design.is_compact;
+        let class = if is_ink { "p-live" } else { color_class(self.style) };
         canvas.draw_text_lines(
             Font { is_bold: spot.fits_bold, ..font },
             class,
@@ -235,10 +220,8 @@ pub(super) fn draw_labels(
     for side in [Side::Policies, Side::Conditions] {
         for ((wire, call), tracks) in drawing.wires.iter().zip(&plan.calls).zip(tracks) {
             let (style, phrases) = match side {
-                Side::Policies if wire.design.is_changed => {
-                    (Style::Active, wire.design.policies.clone())
-                }
-                Side::Policies => (Style::Plain, wire.design.policies.clone()),
+                Side::Policies if wire.design.is_changed => (Style::Active, wire.design.label()),
+                Side::Policies => (Style::Plain, wire.design.label()),
                 Side::Conditions => (Style::Waiting, Phrase::list(&wire.design.condition)),
             };
             let label =

@@ -1,10 +1,12 @@
 //! The card of a node in a design: its name, its role, and the faults that have no replica's row.
 
-use netsplit_replay::internal::drawing::{Card, Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Card, Drawing, Involvement, Label, Style};
 
 use super::notes::Notes;
 use super::rows::{draw_step_number, row_paint, strike_out};
+use crate::diagram::EXTERNAL;
 use crate::figure::canvas::{Canvas, Paint, Path};
+use crate::figure::targets::add_tooltip;
 use crate::figure::text::{Font, color_class};
 use crate::geometry::{Point, Rect};
 use crate::layout::Placement;
@@ -12,6 +14,7 @@ use crate::layout::design::{BADGE_WIDTH, CardContent, CardPlan, Density, DesignP
 use crate::scene::Anchor;
 
 const CORNER: f64 = 10.0;
+const PILL_CORNER: f64 = 20.0;
 
 pub(super) struct CardPainter<'a> {
     pub card: &'a Card,
@@ -61,16 +64,25 @@ impl<'a> CardPainter<'a> {
             .map(|row| row.rect.bottom() + self.density.row_gap() + 2.0)
             .fold(self.rect.bottom(), f64::max);
         let rect = Rect { height: bottom - self.rect.y, ..self.rect };
-        let class = match card.status.style {
-            Style::Idle if card.is_down => "f-card is-harmless",
-            _ if card.is_down => "f-card is-down",
-            _ if card.design.is_changed => "f-card is-changed",
-            _ => "f-card is-design",
+        let corner = if card.design.is_external {
+            PILL_CORNER.min(self.rect.height / 2.0)
+        } else {
+            CORNER.min(self.rect.height / 4.0)
         };
-        canvas.draw_rect(Paint::Class(class), rect, CORNER);
+        canvas.draw_rect(Paint::Class(self.class()), rect, corner);
         canvas.taken.push(rect);
-        canvas.targets.add_process((&card.id, &card.name.text), rect, CORNER);
+        canvas.targets.add_process((&card.id, &card.name.text), rect, corner);
+        add_tooltip(&mut canvas.targets.processes, &card.name.text, &card.design.tooltip);
+        if !card.design.close_up.is_empty() {
+            let has_backlog = card.kind == "broker" && card.design.load.is_some();
+            canvas.targets.add_close_up(
+                &card.design.close_up,
+                Point::new(rect.right() - 7.0, rect.y),
+                has_backlog,
+            );
+        }
         self.draw_header(canvas);
+        self.draw_load(canvas);
         self.draw_steps(canvas);
         self.draw_links(canvas, notes);
         self.draw_replicas(canvas);
@@ -86,6 +98,27 @@ impl<'a> CardPainter<'a> {
         bottom
     }
 
+    /// Only the card of an incident is tinted, and only while it lasts.
+    fn class(&self) -> &'static str {
+        let Card { design, status, is_down, .. } = self.card;
+        let is_degraded = |label: &Label| label.style == Style::Waiting;
+        let has_fault = design.conditions.iter().any(is_degraded)
+            || design.replicas.is_empty() && is_degraded(status);
+        match design.involvement {
+            _ if *is_down && status.style == Style::Idle => "f-card is-harmless",
+            _ if *is_down => "f-card is-down",
+            _ if design.is_changed => "f-card is-changed",
+            Involvement::Incident if has_fault => "f-card is-incident",
+            Involvement::Incident | Involvement::OnPath if design.is_external => {
+                "f-card is-on-path is-external"
+            }
+            Involvement::Incident | Involvement::OnPath => "f-card is-on-path",
+            Involvement::None if design.is_external => "f-card is-design is-external",
+            Involvement::None if design.is_compact => "f-card is-compact",
+            Involvement::None => "f-card is-design",
+        }
+    }
+
     /// A bold font if the lines then fit.
     pub(super) fn emphasised(&self, lines: &[String], width: f64) -> Font {
         let bold = Font { is_bold: true, ..self.density.font() };
@@ -97,21 +130,26 @@ impl<'a> CardPainter<'a> {
         let em = canvas.em;
         let title = self.placed(self.plan.title);
         let badge = Point::new(title.x + em * 0.65, title.center().y);
+        let kind = if card.design.is_external { EXTERNAL } else { &card.kind };
         if let [step] = &card.design.steps[..] {
             draw_step_number(canvas, step, badge);
-        } else if let Some(outline) = crate::diagram::scaled_outline(&card.kind, badge, em / 12.0) {
+        } else if let Some(outline) = crate::diagram::scaled_outline(kind, badge, em / 12.0) {
             canvas.draw_path(Paint::Class("p-icon"), Path(outline));
         }
         let name =
             Rect { x: title.x + BADGE_WIDTH * em, width: title.width - BADGE_WIDTH * em, ..title };
         let has_failed = card.is_down && card.status.style != Style::Idle;
         let first_line = canvas.texts.len();
-        let class = if has_failed { color_class(Style::Bad) } else { "p-live" };
+        let class = match card.design.is_compact {
+            _ if has_failed => color_class(Style::Bad),
+            true => color_class(Style::Plain),
+            false => "p-live",
+        };
         canvas.draw_text_lines(
-            self.density.name_font(),
+            self.content.name_font(),
             class,
             (name, Anchor::Start),
-            &self.content.name_lines(title.width),
+            &self.content.title_lines(title),
         );
         if card.is_down && card.design.replicas.is_empty() {
             strike_out(canvas, first_line, card.status.style);
@@ -120,8 +158,11 @@ impl<'a> CardPainter<'a> {
         let lines = self.content.role_block(role.width).lines;
         // A value may be a character longer than the room that was reserved for it.
         let room = Rect { width: role.width + em, ..role };
-        let place =
-            if self.plan.aside.is_some() { (role, Anchor::End) } else { (room, Anchor::Start) };
+        let place = if self.plan.role == self.plan.title {
+            (role, Anchor::End)
+        } else {
+            (room, Anchor::Start)
+        };
         let style = if card.design.has_new_role { Style::Active } else { Style::Plain };
         canvas.draw_text_lines(self.density.font(), color_class(style), place, &lines);
     }
@@ -132,7 +173,9 @@ impl<'a> CardPainter<'a> {
         let required = labels.len();
         let is_problem =
             |note: &&Label| matches!(note.style, Style::Bad | Style::Waiting | Style::Repeat);
-        labels.extend(self.card.notes.iter().find(is_problem).cloned());
+        labels.extend(
+            self.card.design.busy.iter().chain(self.card.notes.iter().find(is_problem)).cloned(),
+        );
         for count in (required..=labels.len()).rev() {
             let rows = self.stack(&labels[..count]);
             if rows.iter().all(|row| self.has_room(canvas, row, count > required)) {

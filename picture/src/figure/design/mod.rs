@@ -2,6 +2,7 @@
 
 mod calls;
 mod cards;
+mod load;
 mod notes;
 pub(crate) mod rows;
 
@@ -23,7 +24,7 @@ pub(super) fn draw(
 ) -> Vec<Track> {
     canvas.max_words = usize::MAX;
     canvas.reserve_callout_area(&drawing.callout);
-    let mut tracks = placement.design_tracks(drawing, plan);
+    let mut tracks = plan.tracks();
     canvas.segments.extend(tracks.iter().flatten().flat_map(|track| track.curve.chords()));
     canvas.segments.extend(
         plan.calls.iter().flat_map(|call| call.tie.windows(2)).map(|pair| [pair[0], pair[1]]),
@@ -32,8 +33,8 @@ pub(super) fn draw(
     places::draw_zone_names(canvas, drawing, placement);
     canvas.taken.extend(&placement.cards);
     let mut notes = Notes::default();
-    let growing = placement.cards.iter().zip(&plan.cards).filter(|(_, card)| card.aside.is_none());
-    let spare_rows = growing.map(|(card, _)| card.shifted(0.0, plan.density.spare_height()));
+    let growing = placement.cards.iter().zip(&plan.cards);
+    let spare_rows = growing.map(|(card, plan)| card.shifted(0.0, plan.spare_height));
     calls::draw_labels(
         canvas,
         drawing,

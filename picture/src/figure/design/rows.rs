@@ -195,7 +195,7 @@ impl CardPainter<'_> {
         for (link, (corners, label)) in design.links.iter().zip(&self.plan.links) {
             let corners: Vec<_> =
                 corners.iter().map(|corner| corner.shifted(self.rect.x, self.rect.y)).collect();
-            let path = curve_path(&Track::through(&corners, false).curve);
+            let path = curve_path(&Track::through(&corners).curve);
             let paint = match link.condition.is_empty() {
                 _ if link.is_cut => Paint::Class("f-cut"),
                 true => Paint::Line(Style::Network),

@@ -1,9 +1,11 @@
-//! The inside of a design's card. It depends on the design alone, so no fault or load moves anything.
+//! The inside of a design's card. It is the same at every instant of a run, so no fault or load moves anything.
 
 use netsplit_replay::internal::drawing::{Card, NodeDesign, Replica, StepRow};
 use netsplit_scenario::internal::{Phrase, Wording};
 
 use super::density::{Density, TextBlock};
+use super::load::LoadPlan;
+use crate::figure::text::Font;
 use crate::geometry::{Point, Rect};
 use crate::typography;
 
@@ -30,10 +32,29 @@ pub(crate) struct CardPlan {
     pub role: Rect,
     /// The room for a fault between the name and the role, if they share a line.
     pub aside: Option<Rect>,
+    /// The room below the card for the row of a fault, so that the fault moves no card.
+    pub spare_height: f64,
+    pub load: Option<LoadPlan>,
     pub steps: Vec<Rect>,
     pub replicas: Vec<Rect>,
     /// The corners of each link between replicas, and the box of its labels.
     pub links: Vec<(Vec<Point>, Rect)>,
+}
+
+impl CardPlan {
+    /// Makes the card tall enough for its wires. A single line stays in the middle.
+    pub(super) fn grow_to(&mut self, height: f64) {
+        let extra = (height - self.size.y).max(0.0);
+        self.size.y += extra;
+        if self.title == self.role
+            && self.aside.is_none()
+            && self.load.is_none()
+            && self.steps.len() + self.replicas.len() == 0
+        {
+            self.title.height += extra;
+            self.role = self.title;
+        }
+    }
 }
 
 /// The text of a card at one density.
@@ -58,15 +79,16 @@ fn leader_phrase(design: &NodeDesign) -> Phrase {
         format!("{rank}: {}", numbers.join(","))
     };
     let long = Wording { text, placeholder: format!("{rank}: 00") };
-    Phrase { short: long.clone(), long }
+    Phrase { short: long.clone(), long, setting: None }
 }
 
 impl<'a> CardContent<'a> {
     pub(crate) fn new(card: &'a Card, density: Density, has_bands: bool) -> Self {
         let design = &card.design;
-        let only_step =
-            design.steps.first().filter(|step| design.steps.len() == 1 && !step.action.is_empty());
-        let location = design.location.iter().filter(|_| !has_bands);
+        let only_step = design.steps.first().filter(|step| {
+            design.steps.len() == 1 && !step.action.is_empty() && !design.is_compact
+        });
+        let location = design.location.iter().filter(|_| !has_bands && !design.is_compact);
         let action = only_step.map(|step| Phrase::new(&step.action));
         let mut role: Vec<_> =
             action.into_iter().chain(design.role.iter().chain(location).cloned()).collect();
@@ -86,15 +108,16 @@ impl<'a> CardContent<'a> {
         }
     }
 
+    pub(crate) fn name_font(&self) -> Font {
+        if self.design.is_compact { self.density.font() } else { self.density.name_font() }
+    }
+
     pub(crate) fn name_lines(&self, title_width: f64) -> Vec<String> {
-        self.density
-            .name_font()
-            .wrap(&self.name, title_width - BADGE_WIDTH * self.density.em() + 0.01)
+        self.name_font().wrap(&self.name, title_width - BADGE_WIDTH * self.density.em() + 0.01)
     }
 
     fn title_width(&self, limit: f64) -> f64 {
-        self.density.name_font().max_line_width(&self.name_lines(limit))
-            + BADGE_WIDTH * self.density.em()
+        self.name_font().max_line_width(&self.name_lines(limit)) + BADGE_WIDTH * self.density.em()
     }
 
     pub(crate) fn role_block(&self, width: f64) -> TextBlock {
@@ -166,6 +189,9 @@ impl<'a> CardContent<'a> {
         let density = self.density;
         let limit = density.em() * [13.0, 11.5, 8.2, 7.8, 7.8][density as usize];
         let padding = density.padding();
+        if self.design.is_compact {
+            return self.compact_width(limit * 1.25);
+        }
         let steps = self.design.steps.iter().map(|step| {
             self.step_block(step, limit * 1.3).size.x + self.step_indent() + 2.0 * padding
         });
@@ -179,6 +205,7 @@ impl<'a> CardContent<'a> {
             self.title_width(limit),
             TextBlock::wrap(&self.role, density.is_short(), density.font(), limit).size.x,
             chip * chips - density.row_gap(),
+            self.design.load.as_ref().map_or(0.0, |load| LoadPlan::natural_width(load, density)),
             density.font().width(if density < Density::Compact {
                 TYPICAL_FAULT
             } else {
@@ -188,7 +215,49 @@ impl<'a> CardContent<'a> {
         (steps.chain(widths).fold(0.0, f64::max) + 2.0 * padding).ceil()
     }
 
-    /// The name, role and steps. With `may_flatten`, name and role share a line if that leaves room for a fault.
+    /// The room for the number of replicas after the name of a compact card.
+    fn count_width(&self) -> f64 {
+        let count = self.role_block(f64::INFINITY).size.x;
+        count + self.density.padding() * f64::from(count > 0.0)
+    }
+
+    /// True for a compact card that needs a line for a problem.
+    fn has_status_line(&self) -> bool {
+        self.design.is_ever_notable
+            || self.design.busy.is_some()
+            || !self.design.conditions.is_empty()
+    }
+
+    fn compact_width(&self, limit: f64) -> f64 {
+        let density = self.density;
+        let fault = density.font().width(TYPICAL_FAULT) + 2.0 * density.padding();
+        let title = self.title_width(limit) + self.count_width();
+        (title.max(fault * f64::from(self.has_status_line())) + 2.0 * density.padding()).ceil()
+    }
+
+    /// The icon, the name and the number of replicas, and below them a problem.
+    fn compact_plan(&self, width: f64) -> CardPlan {
+        let padding = self.density.padding();
+        let margin = (padding * 0.6).round();
+        let inner = width - 2.0 * padding;
+        let line = self.density.font().line_height();
+        let lines = self.name_lines(inner - self.count_width()).len().max(1) as f64;
+        let role = Rect::new(padding, margin, inner, line * lines + 2.0);
+        let aside = self.has_status_line().then(|| Rect {
+            y: role.bottom() + 3.0,
+            height: line + 2.0,
+            ..role
+        });
+        let size = Point::new(width, aside.unwrap_or(role).bottom() + margin);
+        CardPlan { size, title: role, role, aside, ..CardPlan::default() }
+    }
+
+    /// The lines of the name within the card's title.
+    pub(crate) fn title_lines(&self, title: Rect) -> Vec<String> {
+        self.name_lines(title.width - if self.design.is_compact { self.count_width() } else { 0.0 })
+    }
+
+    /// The name, role, load and steps. With `may_flatten`, name and role share a line if that leaves room for a fault.
     pub(super) fn header(&self, width: f64, may_flatten: bool) -> CardPlan {
         let density = self.density;
         let padding = density.padding();
@@ -209,12 +278,19 @@ impl<'a> CardContent<'a> {
             && block.lines.is_empty()
             && lines < 2.0
             && self.design.replicas.is_empty()
+            && self.design.load.is_none()
         {
             // The name alone is as tall as the two lines of its neighbours.
             title.height += density.font().line_height() + 1.0;
             role = title;
         }
-        let mut bottom = role.bottom();
+        let top = role.bottom() + density.row_gap();
+        let load = self
+            .design
+            .load
+            .as_ref()
+            .map(|load| LoadPlan::new(load, density, Rect::new(padding, top, inner, 0.0)));
+        let mut bottom = load.map_or(role.bottom(), |load| load.queue.bottom());
         let steps = self.design.steps.iter().map(|step| {
             let height = self.step_block(step, inner).size.y + density.row_height()
                 - density.font().line_height();
@@ -227,6 +303,8 @@ impl<'a> CardContent<'a> {
             title,
             role,
             aside: is_flat.then_some(aside),
+            spare_height: density.spare_height() * f64::from(!is_flat),
+            load,
             steps,
             ..CardPlan::default()
         }
@@ -253,6 +331,9 @@ impl<'a> CardContent<'a> {
 
     /// A card whose replicas follow its header.
     pub(super) fn plan(&self, width: f64, may_flatten: bool) -> CardPlan {
+        if self.design.is_compact {
+            return self.compact_plan(width);
+        }
         let padding = self.density.padding();
         let mut plan = self.header(width, may_flatten);
         let top = plan.size.y - padding + self.density.row_gap();

@@ -1,6 +1,7 @@
 //! The steps by which a design's text gives way, and the lines of its labels.
 
-use netsplit_replay::internal::PHRASE_SEPARATOR;
+use netsplit_replay::internal::drawing::CallDesign;
+use netsplit_replay::internal::{PHRASE_SEPARATOR, label_text};
 use netsplit_scenario::internal::Phrase;
 
 use crate::figure::text::Font;
@@ -11,6 +12,9 @@ pub(crate) const WIRE_CLEARANCE: f64 = 6.0;
 
 /// A label with more lines than this gets twice the width.
 const MAX_NARROW_LINES: usize = 4;
+
+/// A longer phrase may become a note even on its own, in characters.
+const MAX_LONE_PHRASE: usize = 20;
 
 /// How much room the text of a design takes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default)]
@@ -120,17 +124,35 @@ impl Density {
         self.row_height() + self.row_gap()
     }
 
-    pub(super) fn is_note(self, policies: &[Phrase]) -> bool {
-        self == Self::Noted && policies.len() > 1
+    pub(super) fn is_note(self, call: &CallDesign) -> bool {
+        let is_long = |label: &[Phrase]| {
+            !matches!(label, [] | [_]) || label_text(label).chars().count() > MAX_LONE_PHRASE
+        };
+        self == Self::Noted && is_long(&call.label())
     }
 
-    /// The room for a call's policies on one side of its wire, and for a condition on the other. `width` overrides the usual line length.
+    /// The room around a compact wire whose label has this size. It leaves none for a condition.
+    fn thin_room(self, label: Point, is_upright: bool) -> LabelRoom {
+        let has_label = f64::from(label.y > 0.0);
+        let (bare, arrow) = (WIRE_CLEARANCE * 0.75, self.em() * 1.2);
+        if is_upright {
+            let after = (label.x + 2.5 * WIRE_CLEARANCE) * has_label;
+            LabelRoom { before: arrow, after: after.max(bare), length: arrow.max(label.y + 9.0) }
+        } else {
+            let before = (label.y + 3.0 + WIRE_CLEARANCE) * has_label;
+            let length = (label.x + 2.0 * self.padding()) * has_label;
+            LabelRoom { before: before.max(bare), after: bare, length: length.max(arrow) }
+        }
+    }
+
+    /// The room for a call's label on one side of its wire, and for a condition on the other. `width` overrides the usual line length.
     pub(super) fn label_room(
         self,
-        policies: &[Phrase],
+        call: &CallDesign,
         is_upright: bool,
         width: Option<f64>,
     ) -> LabelRoom {
+        let policies = &call.label()[..];
         let font = self.font();
         let line = font.line_height();
         let marker = font.width("[00]");
@@ -145,8 +167,11 @@ impl Density {
         if block.lines.len() > MAX_NARROW_LINES && width.is_none() {
             block = TextBlock::wrap(policies, is_short, font, 2.0 * usual);
         }
-        let label = if self.is_note(policies) { Point::new(marker, line) } else { block.size };
+        let label = if self.is_note(call) { Point::new(marker, line) } else { block.size };
         let condition = if self == Self::Noted { marker } else { font.width("+000 ms") };
+        if call.is_compact && call.condition.is_empty() {
+            return self.thin_room(label, is_upright);
+        }
         if is_upright {
             let [before, after] = [condition, label.x].map(|width| width + 2.5 * WIRE_CLEARANCE);
             LabelRoom {

@@ -24,6 +24,29 @@ pub(super) struct Inlets {
     pub fork: Vec<u32>,
 }
 
+/// A call between two neighbours in a column, which needs no inlet.
+pub(super) struct StackedLink {
+    pub wire: usize,
+    pub room: LabelRoom,
+}
+
+impl StackedLink {
+    /// The links of a design that runs from left to right, in the order of their wires.
+    pub(super) fn all(drawing: &Drawing, density: Density) -> Vec<Self> {
+        let mut has_link = vec![false; drawing.cards.len()];
+        let link = |(index, wire): (usize, &Wire)| {
+            let [upper, lower] = ordered_ends(wire);
+            let [first, second] = [upper, lower].map(|card| cell_of(drawing, card));
+            let is_stacked = drawing.cards[upper].cell + 1 == drawing.cards[lower].cell
+                && (first.column, first.band) == (second.column, second.band)
+                && first.extra_bands + second.extra_bands == 0;
+            (is_stacked && !std::mem::replace(&mut has_link[upper], true))
+                .then(|| Self { wire: index, room: density.label_room(&wire.design, true, None) })
+        };
+        drawing.wires.iter().enumerate().filter_map(link).collect()
+    }
+}
+
 /// The distance from a card's top to a level wire that meets its header.
 pub(super) fn header_port(density: Density) -> f64 {
     (density.padding() + density.em() * 1.35).round()
@@ -54,10 +77,13 @@ impl Inlets {
         drawing: &Drawing,
         density: Density,
         is_vertical: bool,
-        widths: &[Option<f64>],
+        (widths, stacked): (&[Option<f64>], &[StackedLink]),
     ) -> Vec<Self> {
         let mut arrivals = vec![Vec::new(); drawing.cards.len()];
         for (index, wire) in drawing.wires.iter().enumerate() {
+            if stacked.binary_search_by_key(&index, |link| link.wire).is_ok() {
+                continue;
+            }
             let [early, late] = ordered_ends(wire);
             let source = wire.passages.iter().copied().max().unwrap_or(drawing.cards[early].cell);
             if cell_of(drawing, early).column == cell_of(drawing, late).column {
@@ -71,7 +97,7 @@ impl Inlets {
             let is_only = arrivals.len() == 1;
             for (_, wire) in arrivals {
                 let room = density.label_room(
-                    &drawing.wires[wire].design.policies,
+                    &drawing.wires[wire].design,
                     is_vertical,
                     widths[card].filter(|_| is_only),
                 );

@@ -4,7 +4,7 @@ use netsplit_replay::internal::drawing::Drawing;
 
 use super::card::{CardContent, CardPlan};
 use super::density::Density;
-use super::inlets::{Inlets, cell_of, header_port};
+use super::inlets::{Inlets, StackedLink, cell_of, header_port, ordered_ends};
 use super::{Draft, WIDE_CARD, routes};
 use crate::geometry::Point;
 use crate::layout::grid::{BAND_HEADING, Grid};
@@ -12,6 +12,9 @@ use crate::layout::grid::{BAND_HEADING, Grid};
 /// The space between a band's edge and its content, and between two bands.
 pub(super) const BAND_MARGIN: f64 = 3.0;
 const BAND_GAP: f64 = 5.0;
+
+/// The room that a straight path leaves free, for the labels that stand out.
+const LEVEL_MARGIN: f64 = 8.0;
 
 /// A card and its inlets.
 pub(super) struct Block {
@@ -33,9 +36,11 @@ pub(super) struct Layers<'a> {
     /// The range of each band's content.
     pub bands: Vec<(f64, f64)>,
     pub has_spans: bool,
+    pub stacked_links: Vec<StackedLink>,
 }
 
-pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, width: f64) -> Draft {
+pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, sheet: Point) -> Draft {
+    let width = sheet.x;
     let em = density.em();
     let has_bands = drawing.zones.len() > 1;
     let contents: Vec<_> =
@@ -46,15 +51,13 @@ pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, widt
     let label_widths: Vec<_> = (0..contents.len())
         .map(|card| (is_vertical && has_own_row(drawing, card)).then_some(reach / 2.0 - 1.5 * em))
         .collect();
-    let mut column_widths = vec![0.0_f64; drawing.cells.len()];
-    for (card, content) in contents.iter().enumerate().filter(|_| !is_vertical) {
-        let widest = &mut column_widths[cell_of(drawing, card).column as usize];
-        *widest = widest.max(content.natural_width());
-    }
+    let stacked_links = if is_vertical { Vec::new() } else { StackedLink::all(drawing, density) };
+    let widths = level_widths(drawing, &contents, &stacked_links);
     let mut blocks = Vec::new();
     let mut extents = Vec::new();
-    for (card, inlets) in
-        Inlets::of(drawing, density, is_vertical, &label_widths).into_iter().enumerate()
+    for (card, inlets) in Inlets::of(drawing, density, is_vertical, (&label_widths, &stacked_links))
+        .into_iter()
+        .enumerate()
     {
         let content = &contents[card];
         let mut block =
@@ -64,15 +67,13 @@ pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, widt
         } else if is_vertical {
             block.measure_upright(content, density, label_widths[card].map(|_| wide))
         } else {
-            block.measure_level(
-                content,
-                density,
-                column_widths[cell_of(drawing, card).column as usize],
-                has_bands,
-            )
+            block.measure_level(content, density, widths[card], has_bands)
         };
         extents.push(extent.map(|length| length / em));
         blocks.push(block);
+    }
+    for link in &stacked_links {
+        extents[ordered_ends(&drawing.wires[link.wire])[1]][0] += link.room.length / em;
     }
     let has_arcs = drawing
         .wires
@@ -82,11 +83,40 @@ pub(super) fn draft(drawing: &Drawing, density: Density, is_vertical: bool, widt
         if is_vertical && !has_bands && !has_arcs { width / em + 1e-6 } else { f64::INFINITY };
     let grid = Grid::with_extents(drawing, is_vertical, &extents, room);
     let has_spans = drawing.cells.iter().any(|cell| cell.extra_bands > 0);
-    let mut layers = Layers { drawing, density, grid, blocks, bands: Vec::new(), has_spans };
-    let headers = layers.add_bands(&contents, &extents, room * em);
-    layers.grid.align(drawing, &layers.bands, em);
+    let mut layers =
+        Layers { drawing, density, grid, blocks, bands: Vec::new(), has_spans, stacked_links };
+    let headers = layers.add_bands(
+        &contents,
+        &extents,
+        (room * em, if is_vertical { sheet.x } else { sheet.y }),
+    );
+    let offsets = layers.inlet_offsets();
+    layers.grid.align(drawing, &layers.bands, &offsets, em);
     layers.place_cards(&contents, &headers);
     routes::connect(layers, width)
+}
+
+/// By card: its width in a row. The compact cards of a column have one width, and the others are no narrower.
+fn level_widths(
+    drawing: &Drawing,
+    contents: &[CardContent<'_>],
+    links: &[StackedLink],
+) -> Vec<f64> {
+    let mut widest = vec![[0.0_f64; 2]; drawing.cells.len()];
+    let place = |card: usize| {
+        (cell_of(drawing, card).column as usize, usize::from(contents[card].design.is_compact))
+    };
+    let labels = links.iter().map(|link| {
+        (drawing.wires[link.wire].ends[0] as usize, link.room.before + link.room.after)
+    });
+    for (card, width) in contents.iter().map(CardContent::natural_width).enumerate().chain(labels) {
+        let (column, class) = place(card);
+        widest[column][class] = widest[column][class].max(width);
+    }
+    (0..contents.len())
+        .map(place)
+        .map(|(column, class)| widest[column][class].max(widest[column][1]))
+        .collect()
 }
 
 /// True for a card that shares its column with no other card, wire or band.
@@ -112,16 +142,16 @@ impl Block {
         let half_span = self.inlets.half_span(None);
         let labels = self.inlets.room(None);
         self.plan = content.plan(width, false);
-        let height = self.plan.size.y.max(2.0 * (half_span + density.em()));
-        self.plan.size.y = height;
-        self.port = if is_centred {
-            height / 2.0
-        } else {
-            header_port(density).max(half_span + density.em())
-        };
+        let is_compact = content.design.is_compact;
+        let reach = half_span + density.em() * if is_compact { 0.6 } else { 1.0 };
+        let height = self.plan.size.y.max(2.0 * reach);
+        self.plan.grow_to(height);
+        self.port =
+            if is_centred || is_compact { height / 2.0 } else { header_port(density).max(reach) };
+        let margin = if is_compact { density.row_gap() } else { 2.0 };
         [
-            self.port.max(labels.before) + 2.0,
-            (height - self.port + density.spare_height()).max(labels.after) + 2.0,
+            (self.port + margin).max(labels.before + 2.0),
+            (height - self.port + self.plan.spare_height + margin).max(labels.after + 2.0),
         ]
     }
 
@@ -133,6 +163,7 @@ impl Block {
     ) -> [f64; 2] {
         let reach = self.inlets.half_span(None) + density.em();
         let labels = self.inlets.room(None);
+        let wide = wide.filter(|_| !content.design.is_compact);
         let width = content.natural_width().max(2.0 * reach).max(wide.unwrap_or(0.0));
         self.plan = content.plan(width, true);
         let is_centred = wide.is_some() && self.inlets.has_one_call();
@@ -182,12 +213,12 @@ impl Layers<'_> {
         (BAND_HEADING * self.density.em() + BAND_MARGIN) * f64::from(is_above)
     }
 
-    /// Gives each band its range. Returns how far the headers of spanning cards stand out before each band.
+    /// Gives each band its range. A lone band takes up to `spare` to keep its path level. Returns how far the headers of spanning cards stand out before each band.
     fn add_bands(
         &mut self,
         contents: &[CardContent<'_>],
         extents: &[[f64; 2]],
-        room: f64,
+        (room, spare): (f64, f64),
     ) -> Vec<f64> {
         let em = self.density.em();
         let mut breadths: Vec<_> = self
@@ -223,6 +254,12 @@ impl Layers<'_> {
                 headers[first] = headers[first].max(header.size.y).max(block.port + labels.after);
             }
         }
+        for (breadth, [before, after]) in breadths.iter_mut().zip(self.grid.reaches(self.drawing)) {
+            *breadth = breadth.max(
+                ((before + after) * em).min(spare - LEVEL_MARGIN)
+                    * f64::from(self.drawing.zones.len() < 2),
+            );
+        }
         let whole = breadths.pop().unwrap_or(0.0);
         let mut end = 0.0;
         for (breadth, header) in breadths.into_iter().zip(&headers) {
@@ -237,6 +274,15 @@ impl Layers<'_> {
         let excess = (whole - (end - start)).max(0.0) / 2.0;
         self.bands.push((start - excess, end + excess));
         headers
+    }
+
+    /// By wire: the distance of its inlet from its card's port.
+    fn inlet_offsets(&self) -> Vec<f64> {
+        let mut offsets = vec![0.0; self.drawing.wires.len()];
+        for inlet in self.blocks.iter().flat_map(|block| &block.inlets.all) {
+            offsets[inlet.wire] = inlet.offset;
+        }
+        offsets
     }
 
     pub(super) fn band_center(&self, band: u32) -> f64 {

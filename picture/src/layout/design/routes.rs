@@ -1,11 +1,12 @@
 //! Spaces the layers of a design along the flow, and runs its wires through them. Here x follows the flow.
 //!
-//! Before its cards, a layer has a gap in which wires bend, the inlets with their labels, and room for a fork and for the names of bands.
+//! Before its cards, a layer has the lanes in which wires bend, the inlets with their labels, and room for a fork and for the names of bands.
 
 use netsplit_scenario::internal::region_title;
 
 use super::density::LabelRoom;
-use super::inlets::{Inlet, cell_of, ordered_ends};
+use super::inlets::{Inlet, StackedLink, cell_of, ordered_ends};
+use super::lanes::{self, Bend};
 use super::layers::{BAND_MARGIN, Layers};
 use super::{CallPlan, DesignPlan, Draft, LabelSlots};
 use crate::geometry::{Point, Rect};
@@ -13,7 +14,11 @@ use crate::layout::grid::{BAND_HEADING, ZoneSpan};
 use crate::layout::tracks::orient;
 use crate::typography;
 
-/// The length of a fork or a right-angled bend, and the most by which spare room lengthens an inlet, in ems.
+/// The distance between two lanes, and the most that the lanes of a gap take together, in pixels.
+const LANE_PITCH: f64 = 9.0;
+const MAX_LANES_LENGTH: f64 = 180.0;
+
+/// The length of a fork, and the most by which spare room lengthens an inlet, in ems.
 const ELBOW: f64 = 1.6;
 const MAX_STRETCH: f64 = 3.0;
 
@@ -24,45 +29,53 @@ const MAX_LINE: f64 = 17.0;
 struct Strand {
     inlet: Inlet,
     levels: Vec<(usize, f64)>,
+    /// Its lane before each of those layers but the first.
+    lanes: Vec<usize>,
 }
 
 /// The boundaries of the sections of a layer.
 #[derive(Clone, Copy, Default)]
 struct Sections {
-    start: f64,
     inlets: f64,
     fork: f64,
     cards: f64,
     end: f64,
-    /// True if all wires that bend before the layer come from one point, so that right angles are unambiguous.
-    has_elbows: bool,
+    /// The position of the first lane, and the distance to the next.
+    first_lane: f64,
+    lane_pitch: f64,
 }
 
 pub(super) fn connect(layers: Layers<'_>, width: f64) -> Draft {
     let is_vertical = layers.grid.is_vertical;
-    let strands = layers.strands();
+    let mut strands = layers.strands();
+    let lane_counts = assign_lanes(&mut strands, layers.grid.layers.len());
     let spans = layers.framed_spans();
-    let mut sections = layers.sections(&strands, &spans, &[]);
+    let mut sections = layers.sections(&lane_counts, &spans, &[]);
     if let [_, .., last] = sections[..]
         && !is_vertical
     {
-        sections =
-            layers.sections(&strands, &spans, &layers.stretches(&sections, width - last.end - 1.0));
+        sections = layers.sections(
+            &lane_counts,
+            &spans,
+            &layers.stretches(&sections, width - last.end - 1.0),
+        );
     }
     let mut calls = vec![CallPlan::default(); layers.drawing.wires.len()];
     for strand in &strands {
         layers.add_strand(&mut calls[strand.inlet.wire], strand, &sections);
+    }
+    for link in &layers.stacked_links {
+        calls[link.wire] = layers.stacked_call(link, &sections);
     }
     let turn = |rect: Rect| if is_vertical { rect.transposed() } else { rect };
     let cards: Vec<_> =
         (0..layers.blocks.len()).map(|card| turn(layers.card_box(card, &sections))).collect();
     let frames: Vec<_> =
         spans.iter().map(|span| (span.zone, turn(layers.frame(span, &sections)))).collect();
-    let spare = layers.density.spare_height();
-    let grown = cards.iter().zip(&layers.blocks).map(|(card, block)| Rect {
-        height: card.height + spare * f64::from(block.plan.aside.is_none()),
-        ..*card
-    });
+    let grown = cards
+        .iter()
+        .zip(&layers.blocks)
+        .map(|(card, block)| Rect { height: card.height + block.plan.spare_height, ..*card });
     let wires = strands.iter().flat_map(|strand| {
         let LabelRoom { before, after, .. } = strand.inlet.room;
         let last = strand.levels[strand.levels.len() - 1].1;
@@ -107,7 +120,7 @@ impl Layers<'_> {
 
     fn strands(&self) -> Vec<Strand> {
         let drawing = self.drawing;
-        // By card: the level at which each of its wires continues.
+        // By card: the level at which each of its strands continues.
         let mut targets = vec![Vec::new(); self.blocks.len()];
         let mut strands = Vec::new();
         for (card, block) in self.blocks.iter().enumerate() {
@@ -136,49 +149,68 @@ impl Layers<'_> {
                         levels[index - 1].1 = levels[index].1;
                     }
                 }
-                targets[early].push(levels[0].1);
-                strands.push(Strand { inlet, levels });
+                targets[early].push((levels[0].1, strands.len()));
+                strands.push(Strand { inlet, levels, lanes: Vec::new() });
             }
         }
-        for Strand { inlet, levels } in &mut strands {
-            let wire = &drawing.wires[inlet.wire];
-            let [early, _] = ordered_ends(wire);
-            let source = &self.blocks[early];
-            let exit = match source.inlets.all.iter().find(|other| other.wire == inlet.wire) {
-                Some(other) => self.level_of(early, other),
-                None => self.exit_level(
-                    early,
-                    levels[0].1,
-                    &targets[early],
-                    wire.ends[0] > wire.ends[1],
-                ),
+        for (card, mut targets) in targets.into_iter().enumerate() {
+            let source = &self.blocks[card];
+            netsplit_base::sort::by(&mut targets, |left, right| left.0.total_cmp(&right.0));
+            let is_backward = |strand: &Strand| {
+                let wire = &drawing.wires[strand.inlet.wire];
+                wire.ends[0] > wire.ends[1]
             };
-            levels.insert(0, (source.layer, exit));
+            let levels: Vec<_> = targets.iter().map(|(level, _)| *level).collect();
+            // An arrow that points back must not be taken for that of another call.
+            let exits = if targets.iter().any(|(_, strand)| is_backward(&strands[*strand])) {
+                self.separate_exits(card, &levels)
+            } else {
+                self.shared_exits(card, &levels)
+            };
+            for ((_, strand), exit) in targets.into_iter().zip(exits) {
+                let Strand { inlet, levels, .. } = &mut strands[strand];
+                let loop_start = source.inlets.all.iter().find(|other| other.wire == inlet.wire);
+                levels.insert(
+                    0,
+                    (source.layer, loop_start.map_or(exit, |other| self.level_of(card, other))),
+                );
+            }
         }
         strands
     }
 
-    /// Where a wire leaves a card for the level `next`: from a port that it shares with the card's other calls, and that keeps one of them straight.
-    fn exit_level(&self, card: usize, next: f64, targets: &[f64], is_backward: bool) -> f64 {
-        let block = &self.blocks[card];
-        let margin = self.density.em() * 0.9;
-        let last = block.start + self.size_of(card).y - margin;
-        let straight = next.min(last).max(block.start + margin);
-        let middle = block.start + block.port;
-        let in_reach =
-            targets.iter().copied().filter(|level| (block.start + margin..=last).contains(level));
-        let port = in_reach.min_by_key(|level| (level - middle).abs() as u32).unwrap_or(middle);
-        if is_backward {
-            // An arrow that points back must not be taken for that of another call.
-            return if targets.len() == 1 || (straight - port).abs() >= margin {
-                straight
-            } else if port + margin <= last {
-                port + margin
-            } else {
-                port - margin
-            };
+    /// The levels between which wires may leave a card.
+    fn exit_range(&self, card: usize) -> (f64, f64) {
+        let (start, breadth) = (self.blocks[card].start, self.size_of(card).y);
+        let margin = (self.density.em() * 0.9).min(breadth / 4.0);
+        (start + margin, start + breadth - margin)
+    }
+
+    /// The level at which each wire leaves a card for its target: from one port, which keeps one of them straight.
+    fn shared_exits(&self, card: usize, targets: &[f64]) -> Vec<f64> {
+        let (first, last) = self.exit_range(card);
+        if cell_of(self.drawing, card).extra_bands > 0 {
+            return targets.iter().map(|level| level.clamp(first, last)).collect();
         }
-        if cell_of(self.drawing, card).extra_bands > 0 { straight } else { port }
+        let middle = self.blocks[card].start + self.blocks[card].port;
+        let in_reach = targets.iter().copied().filter(|level| (first..=last).contains(level));
+        vec![
+            in_reach.min_by_key(|level| (level - middle).abs() as u32).unwrap_or(middle);
+            targets.len()
+        ]
+    }
+
+    /// Like [`Self::shared_exits`], with a port for each wire. The targets are in ascending order.
+    fn separate_exits(&self, card: usize, targets: &[f64]) -> Vec<f64> {
+        let (first, last) = self.exit_range(card);
+        let pitch = self.density.em().min((last - first) / (targets.len() as f64 - 1.0).max(1.0));
+        let mut floor = first;
+        let exit = |(index, target): (usize, &f64)| {
+            let level = target.min(last - pitch * (targets.len() - 1 - index) as f64).max(floor);
+            floor = level + pitch;
+            level
+        };
+        targets.iter().enumerate().map(exit).collect()
     }
 
     /// The zones that have a frame. The bands that cards span all have the same length.
@@ -188,11 +220,16 @@ impl Layers<'_> {
         if !self.has_spans {
             return spans;
         }
-        let first = spans.iter().map(|span| span.first).min().unwrap_or(0);
-        let last = spans.iter().map(|span| span.last).max().unwrap_or(0);
-        (1..self.drawing.zones.len())
-            .map(|zone| ZoneSpan { zone, band: zone, first, last })
-            .collect()
+        let (leading, banded): (Vec<_>, Vec<_>) =
+            spans.into_iter().partition(|span| span.band == self.drawing.zones.len());
+        let first = banded.iter().map(|span| span.first).min().unwrap_or(0);
+        let last = banded.iter().map(|span| span.last).max().unwrap_or(0);
+        let zones = (1..self.drawing.zones.len())
+            .filter(|zone| leading.iter().all(|span| span.zone != *zone));
+        let mut spans: Vec<_> =
+            zones.map(|zone| ZoneSpan { zone, band: zone, first, last }).collect();
+        spans.extend(leading);
+        spans
     }
 
     /// The length of a frame before its first cards.
@@ -220,8 +257,7 @@ impl Layers<'_> {
         let mut lacks = vec![0.0_f64; sections.len()];
         for wire in self.drawing.wires.iter().filter(|_| spare > 0.0) {
             let layer = self.blocks[ordered_ends(wire)[1]].layer;
-            let wanted =
-                self.density.label_room(&wire.design.policies, false, Some(MAX_LINE * em)).length;
+            let wanted = self.density.label_room(&wire.design, false, Some(MAX_LINE * em)).length;
             lacks[layer] =
                 lacks[layer].max(wanted - (sections[layer].fork - sections[layer].inlets));
         }
@@ -235,34 +271,29 @@ impl Layers<'_> {
 
     fn sections(
         &self,
-        strands: &[Strand],
+        lane_counts: &[usize],
         spans: &[ZoneSpan],
         stretches: &[[f64; 2]],
     ) -> Vec<Sections> {
         let em = self.density.em();
-        let mut bends = vec![Vec::new(); self.grid.layers.len()];
-        for pair in strands.iter().flat_map(|strand| strand.levels.windows(2)) {
-            bends[pair[1].0].push([pair[0].1, pair[1].1]);
-        }
         let mut start = 0.0;
-        let section = |(index, mut bends): (usize, Vec<[f64; 2]>)| {
+        let section = |(index, &lane_count): (usize, &usize)| {
             let cards = self.grid.layers[index]
                 .vertices
                 .iter()
                 .flat_map(|vertex| self.grid.vertices[*vertex].cards.clone());
             let blocks = cards.clone().map(|card| &self.blocks[card]);
-            let has_elbows = are_apart(&mut bends, em);
-            let shift = bends.iter().map(|[from, to]| (to - from).abs()).fold(0.0, f64::max);
             let [unwrapping, stretch] = stretches.get(index).copied().unwrap_or_default();
-            let (bend, stretch) = match shift {
-                ..0.01 => (0.0, stretch),
-                _ if has_elbows => (ELBOW * em + stretch / 2.0, stretch / 2.0),
-                _ => ((ELBOW * em + shift * 0.08).min(8.0 * em) + stretch, 0.0),
+            let is_first = index == 0;
+            let lane_pitch = LANE_PITCH.min(MAX_LANES_LENGTH / lane_count as f64);
+            let (first_lane, inlets, stretch) = if lane_count == 0 {
+                (start, start, stretch)
+            } else {
+                let first = start + (em + stretch / 2.0) * f64::from(!is_first);
+                (first, first + lane_pitch * (lane_count as f64 - 1.0) + 4.0, stretch / 2.0)
             };
             let lengths =
                 blocks.clone().flat_map(|block| &block.inlets.all).map(|inlet| inlet.room.length);
-            let is_first = index == 0;
-            let inlets = start + if is_first { bend.min(ELBOW * em) } else { bend };
             let fork = inlets
                 + lengths.fold(em * f64::from(!is_first), f64::max)
                 + unwrapping
@@ -277,23 +308,17 @@ impl Layers<'_> {
                 + ELBOW * em * f64::from(has_fork)
                 + self.frame_lead() * f64::from(opens_frame);
             let thickness = cards.map(|card| {
-                let may_grow = self.grid.is_vertical && self.blocks[card].plan.aside.is_none();
-                self.size_of(card).x + self.density.spare_height() * f64::from(may_grow)
+                self.size_of(card).x
+                    + self.blocks[card].plan.spare_height * f64::from(self.grid.is_vertical)
             });
             let closes_frame = spans.iter().any(|span| span.last == index);
             let end = first_edge
                 + thickness.fold(0.0, f64::max)
                 + self.density.padding() * f64::from(closes_frame);
-            Sections {
-                start: std::mem::replace(&mut start, end),
-                inlets,
-                fork,
-                cards: first_edge,
-                end,
-                has_elbows,
-            }
+            start = end;
+            Sections { inlets, fork, cards: first_edge, end, first_lane, lane_pitch }
         };
-        bends.into_iter().enumerate().map(section).collect()
+        lane_counts.iter().enumerate().map(section).collect()
     }
 
     fn card_box(&self, card: usize, sections: &[Sections]) -> Rect {
@@ -305,20 +330,31 @@ impl Layers<'_> {
     fn corners(&self, strand: &Strand, sections: &[Sections]) -> Vec<Point> {
         let source =
             self.card_box(ordered_ends(&self.drawing.wires[strand.inlet.wire])[0], sections);
-        if let [(first, from), (last, to)] = strand.levels[..]
-            && first == last
-        {
-            let x = f64::midpoint(sections[last].start, sections[last].inlets) - BAND_MARGIN;
-            return vec![Point::new(source.x, from), Point::new(x, from), Point::new(x, to)];
-        }
-        let mut corners = vec![Point::new(source.right(), strand.levels[0].1)];
-        for pair in strand.levels.windows(2).filter(|pair| (pair[0].1 - pair[1].1).abs() >= 0.01) {
-            let Sections { start, inlets, has_elbows, .. } = sections[pair[1].0];
-            let [from, to] =
-                if has_elbows { [start + (inlets - start) * 0.7; 2] } else { [start, inlets] };
-            corners.extend([Point::new(from, pair[0].1), Point::new(to, pair[1].1)]);
+        let (first_layer, level) = strand.levels[0];
+        let is_loop = first_layer == strand.levels[1].0;
+        let mut corners = vec![Point::new(if is_loop { source.x } else { source.right() }, level)];
+        for (pair, lane) in strand.levels.windows(2).zip(&strand.lanes) {
+            let Sections { first_lane, lane_pitch, .. } = sections[pair[1].0];
+            let x = first_lane + lane_pitch * *lane as f64;
+            if (pair[0].1 - pair[1].1).abs() >= 0.01 {
+                corners.extend([Point::new(x, pair[0].1), Point::new(x, pair[1].1)]);
+            }
         }
         corners
+    }
+
+    /// The straight wire between two cards of which one stands right below the other.
+    fn stacked_call(&self, link: &StackedLink, sections: &[Sections]) -> CallPlan {
+        let wire = &self.drawing.wires[link.wire];
+        let [upper, lower] = ordered_ends(wire).map(|card| self.card_box(card, sections));
+        let x = upper.x + link.room.before;
+        let mut corners = vec![Point::new(x, upper.bottom()), Point::new(x, lower.y)];
+        if wire.ends[0] > wire.ends[1] {
+            corners.reverse();
+        }
+        let center = Point::new(x, lower.y - link.room.length / 2.0);
+        let slots = Some(LabelSlots::new(center, link.room, true));
+        CallPlan { strands: vec![(None, corners)], slots, tie: Vec::new() }
     }
 
     fn add_strand(&self, call: &mut CallPlan, strand: &Strand, sections: &[Sections]) {
@@ -357,14 +393,22 @@ impl Layers<'_> {
     }
 }
 
-/// True if the wires from different points keep clear of each other while they change their levels.
-fn are_apart(bends: &mut [[f64; 2]], em: f64) -> bool {
-    netsplit_base::sort::by_key(bends, |[from, _]| (from * 16.0) as i64);
-    let mut reached = f64::MIN;
-    bends.chunk_by(|bend, next| next[0] - bend[0] < em).all(|fork| {
-        let levels = fork.iter().flatten().copied();
-        let is_clear = levels.clone().fold(f64::MAX, f64::min) > reached + em / 2.0;
-        reached = levels.fold(reached, f64::max);
-        is_clear
-    })
+/// Gives each strand its lanes, and returns the number of lanes before each layer.
+fn assign_lanes(strands: &mut [Strand], layer_count: usize) -> Vec<usize> {
+    let mut gaps = vec![(Vec::new(), Vec::new()); layer_count];
+    for (index, strand) in strands.iter().enumerate() {
+        for pair in strand.levels.windows(2) {
+            let (owners, bends) = &mut gaps[pair[1].0];
+            owners.push(index);
+            bends.push(Bend { from: pair[0].1, to: pair[1].1, is_loop: pair[0].0 == pair[1].0 });
+        }
+    }
+    let assign = |(owners, bends): (Vec<usize>, Vec<Bend>)| {
+        let (lanes, count) = lanes::assign(&bends);
+        for (owner, lane) in owners.into_iter().zip(lanes) {
+            strands[owner].lanes.push(lane);
+        }
+        count
+    };
+    gaps.into_iter().map(assign).collect()
 }

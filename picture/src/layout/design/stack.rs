@@ -98,7 +98,7 @@ pub(super) fn draft(drawing: &Drawing, density: Density, room: f64) -> Draft {
     let line = ((room - labels) * 0.42).min(room - labels - card_width) - 2.0 * density.padding();
     let label_room = |wire: &usize| {
         density.label_room(
-            &drawing.wires[*wire].design.policies,
+            &drawing.wires[*wire].design,
             false,
             Some(line.clamp(4.8 * em, 20.0 * em)),
         )
@@ -165,8 +165,7 @@ impl Draft {
             let wire = &drawing.wires[index];
             let caller = self.cards[wire.ends[0] as usize];
             let x = columns.indent.max(columns.labels + 4.0 * em) + 2.0 * em;
-            let room =
-                density.label_room(&wire.design.policies, true, Some(columns.width - x - 1.5 * em));
+            let room = density.label_room(&wire.design, true, Some(columns.width - x - 1.5 * em));
             top = self.size.y + room.length;
             self.size.x = self.size.x.max(x + room.after);
             let call = &mut self.plan.calls[index];
@@ -186,10 +185,9 @@ impl Draft {
             ));
             y = center.y + room.after;
         }
-        plan.size.y = plan.size.y.max(y - top + if row.lane.is_some() { em } else { -0.7 * em });
+        plan.grow_to(y - top + if row.lane.is_some() { em } else { -0.7 * em });
         self.cards[row.card] = Rect::new(left, top, plan.size.x, plan.size.y);
-        self.size.y =
-            y.max(top + plan.size.y + density.spare_height() * f64::from(plan.aside.is_none()));
+        self.size.y = y.max(top + plan.size.y + plan.spare_height);
         self.plan.cards[row.card] = plan;
     }
 }

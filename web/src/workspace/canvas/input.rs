@@ -1,11 +1,10 @@
 //! Pointer, wheel and keyboard input on the canvas.
 
-use netsplit_picture::geometry::{Point, Rect};
+use netsplit_picture::geometry::Point;
 use netsplit_session::editor::Edit;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::NodePositions;
 use super::camera::Camera;
 use super::view::CanvasView;
 use crate::playback::diagram::selection_at_target;
@@ -15,7 +14,7 @@ use crate::ui::pointer;
 use crate::workspace::DRAG_THRESHOLD;
 use crate::workspace::zones::outage_action;
 
-/// The distance in pixels that an arrow key moves a node. Panning with an arrow key moves three times as far.
+/// The length of a line of the wheel, in pixels. An arrow key pans three times as far.
 const KEY_STEP: f64 = 20.0;
 
 pub(super) const ZOOM_STEP: f64 = 1.25;
@@ -25,14 +24,12 @@ pub(super) const ZOOM_STEP: f64 = 1.25;
 pub(super) struct Interaction {
     /// `None` while the camera fits the whole diagram.
     pub camera: Option<Camera>,
-    /// The camera at the time when moving a node suspended auto-fit. It still equals `camera` unless the user has since panned or zoomed.
+    /// The camera that a selection has panned to. It still equals `camera` unless the user has since panned or zoomed.
     frozen_camera: Option<Camera>,
-    /// The positions of all nodes while one is dragged.
-    pub dragged: Option<NodePositions>,
+    /// The node that is being dragged, and how far it has moved in the diagram.
+    pub dragged: Option<(usize, Point)>,
     /// The node that the dragged node would connect to if it were dropped now.
     pub target: Option<usize>,
-    /// The boxes of the nodes on the screen when the pointer went down. A card shrinks as another approaches it.
-    drop_areas: Vec<Rect>,
     /// The node whose name is being edited.
     pub renamed: Option<usize>,
     /// The id and last position of each pressed pointer.
@@ -52,7 +49,6 @@ impl Interaction {
             let can_grab_node = self.pointers.is_empty() && event.button() == 0;
             self.pressed_node = view.targeted_node(event).filter(|_| can_grab_node);
             (self.dragged, self.target) = (None, None);
-            self.drop_areas = view.projected_nodes();
             self.pointers.push((event.pointer_id(), view.pointer_position(event)));
         }
     }
@@ -69,24 +65,20 @@ impl Interaction {
         pointer::capture(event, ".viewport");
         (self.has_moved, self.pointers[index].1) = (true, to);
         let (dx, dy) = (to.x - from.x, to.y - from.y);
-        self.suspend_auto_fit(view);
-        let camera = self.camera.get_or_insert(view.camera);
+        let camera = self.camera.unwrap_or(view.camera);
         if let [(_, first), (_, second)] = self.pointers[..] {
             let other_pointer = if index == 0 { second } else { first };
             let factor = to.distance(other_pointer) / from.distance(other_pointer).max(1.0);
-            *camera =
-                camera.panned(dx / 2.0, dy / 2.0).zoomed(factor, to.towards(other_pointer, 0.5));
-        } else if let Some(node) = self.pressed_node {
-            move_node(
-                self.dragged.get_or_insert_with(|| view.positions()),
-                node,
-                dx / camera.scale,
-                dy / camera.scale,
+            self.camera = Some(
+                camera.panned(dx / 2.0, dy / 2.0).zoomed(factor, to.towards(other_pointer, 0.5)),
             );
-            let mut areas = self.drop_areas.iter().enumerate();
+        } else if let Some(node) = self.pressed_node {
+            let (_, offset) = self.dragged.get_or_insert((node, Point::default()));
+            *offset = offset.shifted(dx / camera.scale, dy / camera.scale);
+            let mut areas = view.projected_nodes().into_iter().enumerate();
             self.target = areas.position(|(other, area)| other != node && area.holds(to));
         } else {
-            *camera = camera.panned(dx, dy);
+            self.camera = Some(camera.panned(dx, dy));
         }
     }
 
@@ -98,15 +90,12 @@ impl Interaction {
             (_, Some((from, to))) => {
                 view.props.dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));
             }
-            (Some(positions), None) => view.save_positions(positions),
+            (Some((node, offset)), None) => {
+                let center =
+                    view.node_bounds(node).unwrap_or_default().center().shifted(offset.x, offset.y);
+                view.reseat(|seats| seats.dropped(node, center, &view.drawn.nodes));
+            }
             (None, None) => {}
-        }
-    }
-
-    /// Suspends auto-fit, so that the diagram stays still while a node is moved.
-    fn suspend_auto_fit(&mut self, view: &CanvasView) {
-        if self.camera.is_none() {
-            (self.camera, self.frozen_camera) = (Some(view.camera), Some(view.camera));
         }
     }
 
@@ -170,12 +159,7 @@ impl Interaction {
         let is_on_item = event.target_dyn_into::<Element>() != view.element.cast();
         let mut on_arrow =
             |dx: f64, dy: f64| match view.targeted_node(event).filter(|_| event.shift_key()) {
-                Some(node) => {
-                    let mut positions = view.positions();
-                    move_node(&mut positions, node, dx, dy);
-                    self.suspend_auto_fit(view);
-                    view.save_positions(positions);
-                }
+                Some(node) => view.reseat(|seats| seats.stepped(node, Point::new(dx, dy))),
                 None if is_on_item => move_focus(event, "[data-diagram] [role=button]"),
                 None => self.camera = Some(view.camera.panned(-3.0 * dx, -3.0 * dy)),
             };
@@ -206,10 +190,4 @@ fn targeted_zone(event: &Event) -> Option<String> {
 fn select(view: &CanvasView, event: &Event) {
     let selection = selection_at_target(event, &view.props.topology);
     view.props.dispatch.dispatch(Action::Popover(PopoverAction::Open(selection)));
-}
-
-fn move_node(positions: &mut NodePositions, node: usize, dx: f64, dy: f64) {
-    if let Some((_, [x, y])) = positions.get_mut(node) {
-        (*x, *y) = (*x + dx, *y + dy);
-    }
 }

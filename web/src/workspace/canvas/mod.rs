@@ -11,7 +11,10 @@ use netsplit_base::frame::Frame;
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::{POSITIONS, read_json};
 use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Diagram, Drawn, Sheet};
+use netsplit_picture::geometry::{Point, Rect};
+use netsplit_picture::internal::{Diagram, Drawn, Sheet, draw_adjusted};
+use netsplit_replay::internal::Highlight;
+use netsplit_replay::internal::drawing::Drawing;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -97,7 +100,7 @@ impl Handlers {
 #[component]
 fn Canvas(props: &CanvasProps) -> Html {
     let interaction = use_mut_ref(Interaction::default);
-    let view = use_view(props, &interaction.borrow());
+    let view = use_view(props, interaction.borrow().camera);
     let handlers = Handlers { view: Rc::clone(&view), interaction, redraw: use_force_update() };
     let selected = props.selection.as_ref().and_then(|selection| view.index_of(selection));
     let resume_auto_fit = handlers.callback(|canvas, _, (): &()| canvas.resume_auto_fit());
@@ -107,7 +110,7 @@ fn Canvas(props: &CanvasProps) -> Html {
     let reveal = handlers.callback(|canvas, view, node| canvas.pan_to_node(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.callback(Interaction::on_pointer_move);
-    let screen_bounds = view.camera.project(view.bounds);
+    let screen_bounds = view.camera.project(bounds_of(&view.drawn));
     let style = format!(
         "transform:translate({:.1}px,{:.1}px) scale({:.4})",
         screen_bounds.x, screen_bounds.y, view.camera.scale
@@ -142,14 +145,13 @@ fn Canvas(props: &CanvasProps) -> Html {
 }
 
 #[hook]
-fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
+fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
     let (element, size) = use_size();
     let diagram = use_arranged(&props.topology, &props.design);
-    let positions = interaction.dragged.as_ref().unwrap_or(&props.positions);
     let room = *use_memo((props.topology.clone(), size), |_| room_for(&diagram, props, size));
-    let sheet = canvas_sheet(room, positions);
+    let sheet = canvas_sheet(room, &props.positions);
     let inputs = (
-        sheet,
+        sheet.clone(),
         props.topology.clone(),
         props.frame.clone(),
         props.selection.clone(),
@@ -158,29 +160,43 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     let drawn = use_memo(inputs, |(sheet, topology, frame, selection, _)| {
         let selected =
             selection.as_ref().and_then(|selection| selection_highlight(selection, topology));
-        Shared::new(diagram.draw(
+        let marks = Marks { selected, interactive: true, ..Marks::default() };
+        Shared::new(draw_adjusted(
+            &diagram,
             sheet,
-            frame,
-            &Marks { selected, interactive: true, ..Marks::default() },
+            (frame, Highlight::NONE),
+            &marks,
+            &allow_compact_cards,
         ))
     });
-    let bounds = view::bounds(&drawn, props, positions);
+    let bounds = bounds_of(&drawn);
     let whole = Camera::fit(bounds, room).panned(side_margin(size), 0.0);
     let is_called =
         |node: usize| props.topology.routes.iter().any(|route| route.to as usize == node);
     let entry = drawn.nodes.iter().enumerate().find(|(node, _)| !is_called(*node));
     let entry = entry.filter(|_| drawn.nodes.len() <= MAX_PANNED_NODES);
-    let opening =
-        entry.map_or(whole, |(_, card)| whole.legible_from(card.shifted(bounds.x, bounds.y), size));
+    let opening = entry.map_or(whole, |(_, card)| whole.legible_from(*card, size));
     Rc::new(CanvasView {
-        camera: interaction.camera.unwrap_or(opening),
+        camera: camera.unwrap_or(opening),
         overview: (opening != whole).then_some(whole),
         props: props.clone(),
         drawn: (*drawn).clone(),
         element,
         size,
-        bounds,
+        diagram,
+        sheet,
     })
+}
+
+/// The canvas keeps as much detail as fits.
+fn allow_compact_cards(drawing: &mut Drawing) {
+    if let Some(view) = &mut drawing.design {
+        view.keeps_detail = false;
+    }
+}
+
+fn bounds_of(drawn: &Drawn) -> Rect {
+    Rect::new(0.0, 0.0, drawn.scene.width, drawn.scene.height)
 }
 
 fn canvas_sheet((width, height): (f64, f64), positions: &NodePositions) -> Sheet {
@@ -205,17 +221,21 @@ fn room_for(diagram: &Diagram, props: &CanvasProps, size: (f64, f64)) -> (f64, f
     if wide.height > size.1 / 2.0 && fits { narrow } else { full }
 }
 
-/// The highlight of a drop target, and the field that renames a node.
+/// The card that is being dragged, the highlight of a drop target, and the field that renames a node.
 fn overlays(handlers: &Handlers) -> Html {
     let view = &handlers.view;
     let interaction = handlers.interaction.borrow();
-    let overlay_for =
-        |index: usize| view.overlay_style(index).zip(view.props.topology.nodes.get(index));
+    let overlay_for = |index: usize| {
+        view.overlay_style(index, Point::default()).zip(view.props.topology.nodes.get(index))
+    };
     let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
             if let Some(part) = view.props.popover.clone().filter(|_| interaction.renamed.is_none()) {
                 <DesignPopover key={part.serial} part={part.clone()} layout={view.projected_nodes()} />
+            }
+            if let Some((index, offset)) = interaction.dragged.filter(|_| interaction.target.is_none()) {
+                <div class="dragged-card" style={view.overlay_style(index, offset)}>{ view.props.topology.nodes.get(index).map(|node| node.label.clone()) }</div>
             }
             if let Some((style, node)) = interaction.target.and_then(overlay_for) {
                 <div class="drop-target" {style}><span>{ "Connect to " }{ &node.label }</span></div>

@@ -1,8 +1,10 @@
 //! The geometry of one rendering of the canvas.
 
+use std::rc::Rc;
+
 use netsplit_base::internal::collect_map;
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::Drawn;
+use netsplit_picture::internal::{Diagram, Drawn, Seats, Sheet, canvas_seats};
 use serde_json::{Value, json};
 use web_sys::Element;
 use yew::prelude::*;
@@ -18,41 +20,29 @@ pub(super) struct CanvasView {
     pub element: NodeRef,
     pub size: (f64, f64),
     pub drawn: Shared<Drawn>,
-    /// The area of the layout, in diagram coordinates.
-    pub bounds: Rect,
+    pub diagram: Rc<Diagram>,
+    pub sheet: Sheet,
     pub camera: Camera,
     /// The camera that shows the whole diagram, if the canvas opens on a part of it.
     pub overview: Option<Camera>,
 }
 
-/// The area of a layout in diagram coordinates. A layout's own coordinates start at 0, so its offset is derived from a node's saved position.
-pub(super) fn bounds(drawn: &Drawn, props: &CanvasProps, positions: &NodePositions) -> Rect {
-    let mut nodes = props.topology.nodes.iter().zip(&drawn.nodes);
-    let corner = nodes.find_map(|(node, shape)| {
-        let (_, [x, y]) = positions.iter().find(|(name, _)| *name == node.name)?;
-        Some((x - shape.center().x, y - shape.center().y))
-    });
-    let (x, y) = corner.unwrap_or_default();
-    Rect::new(x, y, drawn.scene.width, drawn.scene.height)
-}
-
 impl CanvasView {
     /// The box of a node, in diagram coordinates.
     pub(super) fn node_bounds(&self, node: usize) -> Option<Rect> {
-        Some(self.drawn.nodes.get(node)?.shifted(self.bounds.x, self.bounds.y))
+        self.drawn.nodes.get(node).copied()
     }
 
-    /// The centres of all nodes. Saving every position keeps the other nodes in place when one node moves.
-    pub(super) fn positions(&self) -> NodePositions {
-        let nodes = self.props.topology.nodes.iter().enumerate();
-        let centres = nodes.filter_map(|(index, node)| {
-            let centre = self.node_bounds(index)?.center();
-            Some((node.name.clone(), [centre.x, centre.y]))
-        });
-        centres.collect()
+    /// Moves a node to another seat. Saving every position keeps the other nodes in theirs.
+    pub(super) fn reseat(&self, moved: impl FnOnce(&Seats) -> Seats) {
+        let seats = canvas_seats(&self.diagram, &self.sheet);
+        let moved = moved(&seats);
+        if moved != seats {
+            self.save_positions(moved.positions(&self.props.topology));
+        }
     }
 
-    pub(super) fn save_positions(&self, positions: NodePositions) {
+    fn save_positions(&self, positions: NodePositions) {
         let round_position = |(name, [x, y]): (String, [f64; 2])| {
             (name, json!([x.round() as i64, y.round() as i64]))
         };
@@ -87,9 +77,10 @@ impl CanvasView {
         nodes.position(|node| node.name == selection.node_or_call())
     }
 
-    /// The inline style that puts an element over a node.
-    pub(super) fn overlay_style(&self, node: usize) -> Option<String> {
-        let Rect { x, y, width, height } = self.camera.project(self.node_bounds(node)?);
+    /// The inline style that puts an element over a node, or at an offset from it.
+    pub(super) fn overlay_style(&self, node: usize, offset: Point) -> Option<String> {
+        let area = self.node_bounds(node)?.shifted(offset.x, offset.y);
+        let Rect { x, y, width, height } = self.camera.project(area);
         Some(format!("left:{x:.0}px;top:{y:.0}px;width:{width:.0}px;height:{height:.0}px"))
     }
 }

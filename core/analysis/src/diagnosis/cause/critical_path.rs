@@ -170,7 +170,18 @@ impl<'a> TracedRun<'a> {
         task: &Task,
         end: Instant,
     ) -> Vec<Segment> {
-        let mut path = self.path_builder(journey);
+        self.thread_segments_within(journey, task, end, usize::MAX)
+    }
+
+    /// Like [`Self::thread_segments`]. The time in calls that are nested deeper than `depth` has no known cause.
+    pub(super) fn thread_segments_within(
+        &self,
+        journey: &CallTree,
+        task: &Task,
+        end: Instant,
+        depth: usize,
+    ) -> Vec<Segment> {
+        let mut path = CriticalPathBuilder { depth_left: depth, ..self.path_builder(journey) };
         let mut task = task.clone();
         task.entered = task.begun;
         path.add_task(&task, task.left.min(end));
@@ -193,7 +204,12 @@ impl<'a> TracedRun<'a> {
     }
 
     pub(super) fn path_builder<'b>(&'b self, journey: &'b CallTree) -> CriticalPathBuilder<'b> {
-        CriticalPathBuilder { trace: journey, run: self, segments: Vec::new() }
+        CriticalPathBuilder {
+            trace: journey,
+            run: self,
+            segments: Vec::new(),
+            depth_left: usize::MAX,
+        }
     }
 }
 
@@ -202,6 +218,8 @@ pub(super) struct CriticalPathBuilder<'a> {
     pub(super) trace: &'a CallTree,
     pub(super) run: &'a TracedRun<'a>,
     pub(super) segments: Vec<Segment>,
+    /// The number of nested tasks that the path may still enter.
+    depth_left: usize,
 }
 
 impl CriticalPathBuilder<'_> {
@@ -387,6 +405,10 @@ impl CriticalPathBuilder<'_> {
     /// Adds a task by walking back from its response, always through the work or call that ended last.
     fn add_task(&mut self, task: &Task, to: Instant) {
         let process = task.process;
+        let Some(depth_left) = self.depth_left.checked_sub(1) else {
+            return self.add_segment(Delay::Unknown, Place::Process(process), task.entered, to);
+        };
+        self.depth_left = depth_left;
         let begun = task.begun.min(to);
         let mut until = to;
         while begun < until {
@@ -419,6 +441,7 @@ impl CriticalPathBuilder<'_> {
                 _ => begun,
             };
         }
+        self.depth_left += 1;
         self.add_wait(process, (Delay::Queue, Place::Process(process)), task.entered, begun);
     }
 

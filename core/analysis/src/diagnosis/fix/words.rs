@@ -21,7 +21,7 @@ use crate::diagnosis::check::Check;
 use crate::distinct::distinct;
 use crate::experiment::seeds::Design;
 use crate::guidance::advisor::Advice;
-use crate::guidance::advisor::system::System;
+use crate::guidance::advisor::system::{System, is_external};
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Run, Sample, Simulator, without_lesson};
 
@@ -208,11 +208,12 @@ fn obstacle(document: &Document, causes: &[Cause]) -> Option<Sentence> {
     let (root, system) = causes.first().zip(System::new(document).ok())?;
     let index = root.place.node(&system.plan.shape);
     let node = Names(&system.plan.shape.topology).node(index.into());
+    let key = &system.plan.shape.topology.nodes[usize::from(index)].name;
     Some(match (root.mechanism, root.mechanism.delay()) {
         (Mechanism::Failed(Outcome::TooManyRequests), _) => {
             "a rate limit admits less than the load".into()
         }
-        _ if system.parameters(index)["external"] == true => {
+        _ if is_external(document.value(), &format!("nodes.{key}")) => {
             sentence!["the work cannot finish without", node, ", which someone else runs"]
         }
         (_, Some(Delay::Work)) => {

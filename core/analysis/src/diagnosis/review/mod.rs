@@ -39,9 +39,7 @@ pub struct Review {
 /// What a review reads of a rerun.
 struct Rerun {
     summary: Summary,
-    harms: HarmList,
-    /// The sample of each SLO.
-    samples: Vec<Caveats>,
+    measures: Measures,
 }
 
 /// Simulates a design on a seed; `None` if that run is unavailable.
@@ -64,19 +62,16 @@ impl Review {
             let sample =
                 simulator.run_on_seed(std::slice::from_ref(document), other_seed).pop()??;
             let rerun = &sample.runs[0];
-            let (harms, samples) = (rerun.harms(), rerun.slo_samples());
-            Some(Rc::new(Rerun {
-                summary: Summary::clone(rerun),
-                harms: harms.clone(),
-                samples: samples.to_vec(),
-            }))
+            let measures =
+                Measures { harms: rerun.harms().clone(), samples: rerun.slo_samples().to_vec() };
+            Some(Rc::new(Rerun { summary: Summary::clone(rerun), measures }))
         };
-        Self::with_runner((run, seed), &Baseline::of(run), &runner, checks_seeds)
+        Self::with_runner((run, seed), &Measures::of(run), &runner, checks_seeds)
     }
 
     fn with_runner(
         (run, seed): (&Run, u32),
-        baseline: &Baseline,
+        baseline: &Measures,
         runner: Runner<'_>,
         checks_seeds: bool,
     ) -> Self {
@@ -109,13 +104,14 @@ fn is_affordable(spent: f64, run: &Run) -> bool {
     spent == 0.0 || spent + run.summary.events as f64 <= EVENT_BUDGET
 }
 
-/// What a review reads of the run itself.
-struct Baseline {
+/// What a review reads of a run, besides its summary.
+struct Measures {
     harms: HarmList,
+    /// The sample of each SLO.
     samples: Vec<Caveats>,
 }
 
-impl Baseline {
+impl Measures {
     fn of(run: &Run) -> Self {
         let facts = EvaluationContext::new(&run.plan, &run.recording);
         Self { harms: HarmList::of(&facts), samples: Caveats::samples_of_slos(&facts) }
@@ -126,7 +122,7 @@ impl Baseline {
 pub struct ReviewJob {
     run: Run,
     seed: u32,
-    own: Baseline,
+    baseline: Measures,
     /// Simulates the reruns, which thus displace none of the caller's runs.
     store: RunStore,
     reruns: Vec<(RunKey, Rc<Rerun>)>,
@@ -137,7 +133,7 @@ impl ReviewJob {
     /// Starts the review of a run with its seed.
     pub fn new(run: Run, seed: u32) -> Self {
         Self {
-            own: Baseline::of(&run),
+            baseline: Measures::of(&run),
             run,
             seed,
             store: RunStore::for_studies(),
@@ -166,7 +162,7 @@ impl ReviewJob {
             }
             known.map(|(_, rerun)| Rc::clone(rerun))
         };
-        let review = Review::with_runner((&self.run, self.seed), &self.own, &runner, true);
+        let review = Review::with_runner((&self.run, self.seed), &self.baseline, &runner, true);
         self.pending = missing.into_inner();
         self.pending.is_none().then_some(review)
     }
@@ -179,12 +175,12 @@ impl ReviewJob {
         else {
             return Progress::Running;
         };
-        let Baseline { harms, samples } = Baseline::of(&Run {
+        let measures = Measures::of(&Run {
             plan: recorded.plan,
             recording: recorded.recording,
             summary: summary.clone(),
         });
-        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, harms, samples })));
+        self.reruns.push((run.key.clone(), Rc::new(Rerun { summary, measures })));
         Progress::Ended
     }
 }

@@ -37,7 +37,7 @@ pub(super) fn confirm(
             let Some(rerun) = rerun.filter(|rerun| rerun.summary.truncated.is_none()) else {
                 break;
             };
-            pool.push(rerun.samples[index].clone());
+            pool.push(rerun.measures.samples[index].clone());
             if check.outcome(&rerun.summary) == Some(CheckOutcome::No) {
                 failures.push((other, rerun));
             }

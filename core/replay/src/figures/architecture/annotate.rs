@@ -6,12 +6,12 @@ use netsplit_base::topology::{NodeShape, Topology};
 use netsplit_scenario::internal::{Phrase, region_title};
 
 use super::bands::{Latency, distinct, region};
-use super::blueprint::Blueprint;
+use super::blueprint::{Blueprint, LabelledPart};
 use super::graph::Graph;
 use super::replicas::Health;
 use super::spans::zones_of;
 use crate::figures::design::{
-    DesignView, MAX_REPLICA_ROWS, NodeDesign, Replica, ReplicaLink, StepRow,
+    CallDesign, DesignView, MAX_REPLICA_ROWS, NodeDesign, Replica, ReplicaLink, StepRow,
 };
 use crate::figures::drawing::{Cell, Drawing, Label, Tag};
 
@@ -55,15 +55,16 @@ impl Graph {
 
 impl Annotator<'_> {
     /// Turns a drawing of [`Graph::of_design`] into that of the design.
-    pub(in crate::figures) fn annotate(&self, drawing: &mut Drawing, is_still: bool) {
+    pub(in crate::figures) fn annotate(&self, drawing: &mut Drawing, view: DesignView) {
         let topology = self.topology;
         let regions = distinct(topology.processes.iter().map(|process| region(&process.zone)));
         let mut listed = self.latencies.to_vec();
         let mut unlinked = listed.clone();
+        let sagas: Vec<_> = self.blueprint.sagas().collect();
         for card in &mut drawing.cards {
             let node = &topology.nodes[card.node as usize];
             let cell = &drawing.cells[card.cell as usize];
-            let mut design = self.node_design(node);
+            let mut design = self.node_design(node, &sagas);
             let processes = self.add_replicas(&mut design, node, cell, regions.len() > 1);
             if let Some((home, distance)) = self.client_distance(node, cell) {
                 design.role.push(Phrase::new(&format!("{distance} away")));
@@ -71,18 +72,22 @@ impl Annotator<'_> {
             } else {
                 self.add_location(&mut design, node, cell, regions.len() > 1);
             }
-            if topology.routes.iter().any(|route| route.is_between_peers() && route.to == card.node)
-                && regions.len() > 1
+            if regions.len() > 1
+                && topology
+                    .routes
+                    .iter()
+                    .any(|route| route.is_between_peers() && route.to == card.node)
             {
                 design.links = self.links(&design.replicas, &processes, &mut unlinked);
             }
+            design.busy = card.design.busy.take().filter(|_| !design.is_external);
             card.design = design;
             self.add_faults(card, &processes);
         }
         for (wire, edge) in drawing.wires.iter_mut().zip(&self.graph.edges) {
             if let Some(call) = self.blueprint.part(&topology.routes[edge.route].name) {
-                wire.design.policies.clone_from(&call.role.facts);
-                wire.design.stays_local = call.stays_local;
+                wire.design = CallDesign { policies: call.role.facts.clone(), ..call.call.clone() };
+                wire.is_event |= call.call.is_async;
             }
         }
         self.add_sliders(drawing);
@@ -92,22 +97,22 @@ impl Annotator<'_> {
             *name = String::from(region_title(name));
         }
         drawing.latencies = listed.iter().map(Latency::text).collect();
-        drawing.design = Some(DesignView { has_linked_latencies, is_still });
+        let is_placed = topology.nodes.iter().any(|node| node.place.is_some());
+        drawing.design = Some(DesignView { has_linked_latencies, is_placed, ..view });
     }
 
-    fn node_design(&self, node: &NodeShape) -> NodeDesign {
+    fn node_design(&self, node: &NodeShape, sagas: &[&LabelledPart]) -> NodeDesign {
         let Some(part) = self.blueprint.part(&node.name) else {
             let ranks = [if node.replicas > 1 { "leader" } else { "" }, ""].map(str::to_owned);
             return NodeDesign { role: Phrase::list(&node.detail), ranks, ..NodeDesign::default() };
         };
-        let sagas = self.blueprint.parts.iter().filter(|part| !part.role.steps.is_empty());
         let mut steps = Vec::new();
-        for saga in sagas.clone() {
+        for saga in sagas {
             for (number, step) in
                 (1..).zip(&saga.role.steps).filter(|(_, step)| step.node == node.name)
             {
                 let owner = self.topology.nodes.iter().find(|node| node.name == saga.name);
-                let action = match owner.filter(|_| sagas.clone().count() > 1) {
+                let action = match owner.filter(|_| sagas.len() > 1) {
                     Some(owner) => format!("{} for {}", step.action, owner.label).trim().to_owned(),
                     None => step.action.clone(),
                 };
@@ -131,6 +136,8 @@ impl Annotator<'_> {
         }
         NodeDesign {
             role,
+            defaults: part.defaults.clone(),
+            is_external: part.is_external,
             steps,
             ranks: part.role.ranks.clone().unwrap_or_default(),
             ..NodeDesign::default()

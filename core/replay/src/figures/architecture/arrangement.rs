@@ -35,9 +35,14 @@ impl Arrangement {
         let mut best = Self::with_ranks(topology, design, &calls, tried[0].clone());
         for surplus in [0, isize::MIN, isize::MAX] {
             let ranks = rank::ranks(topology, &calls, surplus);
-            if best.crossings > 1 && ranks.len() <= MAX_NODES_TO_RERANK && !tried.contains(&ranks) {
+            if best.crossings >= order::MIN_SAVING
+                && ranks.len() <= MAX_NODES_TO_RERANK
+                && !tried.contains(&ranks)
+            {
                 let other = Self::with_ranks(topology, design, &calls, ranks.clone());
-                best = if other.crossings < best.crossings { other } else { best };
+                if other.crossings + order::MIN_SAVING <= best.crossings {
+                    best = other;
+                }
                 tried.push(ranks);
             }
         }
@@ -51,23 +56,32 @@ impl Arrangement {
         mut ranks: Vec<usize>,
     ) -> Self {
         let spanning = design.and_then(|_| spans::divide(topology, &mut ranks));
-        let has_spans = spanning.is_some();
-        let (zones, mut parts) =
+        let (zones, parts) =
             spanning.unwrap_or_else(|| bands::divide(topology, &ranks, design.is_none()));
-        let steps: Vec<_> = design
-            .iter()
-            .flat_map(|design| &design.parts)
-            .flat_map(|part| &part.role.steps)
-            .collect();
-        sort::by_key(&mut parts, |part| &topology.nodes[part.node].label);
+        let steps: Vec<_> = design.into_iter().flat_map(Blueprint::steps).collect();
+        let rows = topology.nodes.iter().map(|node| {
+            let step = steps.iter().position(|step| step.node == node.name);
+            node.place.map(|place| place.1).or(step.map(|index| index as f64))
+        });
+        let places: Vec<_> = ranks.into_iter().zip(rows).collect();
+        Self::of_parts((zones, parts), calls, &places, order::MAX_STARTS)
+    }
+
+    /// Orders parts that have their bands, given the column of each node and its row, if it has one.
+    pub(super) fn of_parts(
+        (zones, parts): (Vec<String>, Vec<Part>),
+        calls: &[(usize, usize)],
+        places: &[(usize, Option<f64>)],
+        starts: usize,
+    ) -> Self {
+        let has_spans = parts.iter().any(|part| part.extra_bands > 0);
+        let ranks: Vec<_> = places.iter().map(|(column, _)| *column).collect();
         let mut parts_of = vec![Vec::new(); ranks.len()];
         let mut items = Vec::new();
         for part in &parts {
             parts_of[part.node].push(items.len());
-            let node = &topology.nodes[part.node];
-            let step = steps.iter().position(|step| step.node == node.name);
-            let row = node.place.map(|place| place.1).or(step.map(|index| index as f64));
-            items.push(Item { column: ranks[part.node], band: part.band, row, ..Item::default() });
+            let (column, row) = places[part.node];
+            items.push(Item { column, band: part.band, row, ..Item::default() });
         }
         let max_span = max_span_in_budget(&ranks, calls);
         let mut passages = SortedMap::new();
@@ -94,7 +108,7 @@ impl Arrangement {
                 passage.band = column.map(|part| part.band).max().unwrap_or(passage.band);
             }
         }
-        let (crossings, columns) = order::reduce_crossings(&items);
+        let (crossings, columns) = order::reduce_crossings(&items, starts);
         Self { crossings, zones, parts, items, columns, passages }
     }
 }

@@ -93,7 +93,7 @@ pub(super) fn divide(
 }
 
 /// Gives each part its band. The band that spans all others has the number `count`.
-fn share_bands(parts: &mut [Part], count: usize, ranks: &[usize]) {
+pub(super) fn share_bands(parts: &mut [Part], count: usize, ranks: &[usize]) {
     for zone in 0..count {
         let columns = |band: usize| {
             parts.iter().filter(move |part| part.band == band).map(|part| ranks[part.node])

@@ -1,13 +1,18 @@
 //! What the architecture diagram says about a design: the roles of its nodes and the policies of its calls. It needs no run.
 
+use netsplit_base::internal::SortedMap;
+use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::{Phrase, Role, policy_phrases};
+use netsplit_scenario::internal::{
+    CallPurpose, NodeKeys, Phrase, Role, StepRole, call_purposes, policy_phrases,
+};
 use netsplit_scenario::node_kinds::{self, contract::NodeContext};
 use netsplit_scenario::scenario::{Balance, Document, Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::bands::{Latency, mean_latencies};
+use crate::figures::design::CallDesign;
 
 /// Separates the phrases of a label.
 pub const PHRASE_SEPARATOR: &str = " \u{b7} ";
@@ -15,8 +20,8 @@ pub const PHRASE_SEPARATOR: &str = " \u{b7} ";
 /// The labels of a design.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Blueprint {
-    /// The nodes and the calls that have policies.
-    pub(super) parts: Vec<LabelledPart>,
+    /// The nodes and the calls, sorted by name.
+    parts: Vec<LabelledPart>,
     pub(super) latencies: Vec<Latency>,
 }
 
@@ -25,8 +30,11 @@ pub(super) struct LabelledPart {
     pub name: String,
     is_call: bool,
     pub role: Role,
-    /// True for a call that prefers the caller's own region.
-    pub stays_local: bool,
+    /// The facts of `role` that state a default, and that the author has not written.
+    pub defaults: Vec<Phrase>,
+    pub is_external: bool,
+    /// The labels of a call, but its policies.
+    pub call: CallDesign,
     /// The part's settings as JSON, which reveal a change that no phrase shows.
     settings: String,
 }
@@ -52,8 +60,8 @@ pub struct LabelChange {
 }
 
 /// A label on one line.
-pub fn label_text(phrases: &[Phrase]) -> String {
-    let texts: Vec<_> = phrases.iter().map(|phrase| phrase.long.text.as_str()).collect();
+pub fn label_text<'a>(phrases: impl IntoIterator<Item = &'a Phrase>) -> String {
+    let texts: Vec<_> = phrases.into_iter().map(|phrase| phrase.long.text.as_str()).collect();
     texts.join(PHRASE_SEPARATOR)
 }
 
@@ -66,27 +74,74 @@ impl Blueprint {
 
     /// Like [`Self::of`], for a caller that has the document's scenario.
     pub fn of_parsed(document: &Document, scenario: &Scenario, plan: Option<&Plan>) -> Self {
-        let nodes = scenario.nodes.iter().map(|(name, node)| LabelledPart {
-            name: name.clone(),
-            role: node_kinds::of(node).role(NodeContext::new(scenario, name, node_kinds::of)),
-            settings: document.value()["nodes"][name].to_string(),
-            ..LabelledPart::default()
-        });
-        let calls = scenario.calls.iter().map(|(name, call)| LabelledPart {
-            name: name.clone(),
-            is_call: true,
-            role: Role { facts: policy_phrases(call), ..Role::default() },
-            stays_local: call.balance == Balance::Nearest,
-            settings: document.value()["calls"][name].to_string(),
-        });
-        Self {
-            parts: nodes.chain(calls).collect(),
-            latencies: plan.map_or_else(Vec::new, |plan| mean_latencies(plan, Instant::ZERO)),
+        let mut parts = Vec::new();
+        for (name, node) in &scenario.nodes {
+            let written = &document.value()["nodes"][name];
+            let mut role =
+                node_kinds::of(node).role(NodeContext::new(scenario, name, node_kinds::of));
+            let is_external = NodeKeys::of(scenario, name).owner.external;
+            let is_default =
+                |fact: &Phrase| fact.setting.as_ref().is_some_and(|key| written.get(key).is_none());
+            // The meter of a card states its threads where they matter.
+            role.facts.retain(|fact| {
+                !(fact.setting.as_deref() == Some(Phrase::THREADS)
+                    && (is_external || is_default(fact)))
+            });
+            let defaults = role.facts.iter().filter(|fact| is_default(fact)).cloned().collect();
+            let (name, settings) = (name.clone(), written.to_string());
+            parts.push(LabelledPart {
+                name,
+                role,
+                defaults,
+                is_external,
+                settings,
+                ..LabelledPart::default()
+            });
         }
+        let mut purposes: SortedMap<_, _> = call_purposes(scenario).into_iter().collect();
+        for name in scenario.calls.keys() {
+            purposes.entry(name.clone()).or_default();
+        }
+        for (name, CallPurpose { facts, users, is_async }) in purposes {
+            let call = scenario.calls.get(&name);
+            let stays_local = call.is_some_and(|call| call.balance == Balance::Nearest);
+            parts.push(LabelledPart {
+                is_call: true,
+                role: Role {
+                    facts: call.map(policy_phrases).unwrap_or_default(),
+                    ..Role::default()
+                },
+                call: CallDesign {
+                    purpose: facts,
+                    users,
+                    is_async,
+                    stays_local,
+                    ..CallDesign::default()
+                },
+                settings: call
+                    .map(|_| document.value()["calls"][&name].to_string())
+                    .unwrap_or_default(),
+                name,
+                ..LabelledPart::default()
+            });
+        }
+        sort::by(&mut parts, |part, other| part.name.cmp(&other.name));
+        let latencies = plan.map_or_else(Vec::new, |plan| mean_latencies(plan, Instant::ZERO));
+        Self { parts, latencies }
     }
 
     pub(super) fn part(&self, name: &str) -> Option<&LabelledPart> {
-        self.parts.iter().find(|part| part.name == name)
+        self.parts.get(self.parts.binary_search_by_key(&name, |part| &part.name).ok()?)
+    }
+
+    /// The orchestrators.
+    pub(super) fn sagas(&self) -> impl Iterator<Item = &LabelledPart> {
+        self.parts.iter().filter(|part| !part.role.steps.is_empty())
+    }
+
+    /// The steps of all sagas.
+    pub(super) fn steps(&self) -> impl Iterator<Item = &StepRole> {
+        self.sagas().flat_map(|saga| &saga.role.steps)
     }
 
     pub(super) fn facts(&self, name: &str) -> &[Phrase] {
@@ -100,9 +155,10 @@ impl Blueprint {
 
     /// The phrases of a part, and the compensations of the steps that it runs.
     fn words(&self, name: &str) -> Vec<Phrase> {
-        let steps = self.parts.iter().flat_map(|part| &part.role.steps);
-        let undos =
-            steps.filter(|step| step.node == name).map(|step| Phrase::new(&step.undo_text()));
+        let undos = self
+            .steps()
+            .filter(|step| step.node == name)
+            .map(|step| Phrase::new(&step.undo_text()));
         self.facts(name).iter().cloned().chain(undos).collect()
     }
 
@@ -116,7 +172,7 @@ impl Blueprint {
         let change = |LabelledPart { name, is_call, .. }: &LabelledPart| {
             let [old, new] = [before, self].map(|design| design.words(name));
             let [was, is] =
-                [before, self].map(|design| design.part(name).map(|part| &part.settings));
+                [before, self].map(|design| design.part(name).map_or("", |part| &part.settings));
             (was != is || old != new).then(|| LabelChange {
                 part: if *is_call { DesignPart::Call } else { DesignPart::Node }(name.clone()),
                 added: only_in(&new, &old),

@@ -114,7 +114,7 @@ fn add_to_card(card: &mut Card, tag: &Tag) {
 }
 
 /// Gives each kind of fault among many replicas one row.
-fn summarise_faults(design: &mut NodeDesign) {
+pub(in crate::figures) fn summarise_faults(design: &mut NodeDesign) {
     let replicas = &mut design.replicas;
     let total = replicas.iter().filter(|replica| replica.presence != Presence::Absent).count();
     while let Some(first) = replicas.iter().find(|replica| !replica.state.text.is_empty()).cloned()

@@ -1,5 +1,9 @@
 //! Shows a design's diagnosis in its architecture: the path to the cause is dark, and harmless faults are quiet.
 
+use netsplit_base::sort;
+use netsplit_engine::kernel::Effect;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::Recording;
 use netsplit_scenario::internal::cause::{Cause, Harm};
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +26,8 @@ pub struct Highlight {
     pub nodes: Vec<u32>,
     /// The routes of that chain.
     pub routes: Vec<u32>,
+    /// The clients whose requests suffer.
+    pub victims: Vec<u32>,
     /// The faults of the run.
     pub faults: Vec<DiagnosedFault>,
 }
@@ -41,6 +47,31 @@ pub struct DiagnosedFault {
     pub is_harmless: bool,
 }
 
+impl DiagnosedFault {
+    /// The faults that act in a run. `harmless` has the indices of those that the reruns have cleared.
+    pub fn all(plan: &Plan, recording: &Recording, harmless: &[u32]) -> Vec<Self> {
+        let faults = (0..).zip(&plan.faults);
+        let acting = faults.filter(|(_, fault)| fault.from < fault.to && fault.does_something());
+        let diagnosed = acting.map(|(index, fault)| {
+            let mut processes = fault.processes.clone();
+            let mut links = fault.links.clone();
+            for target in recording.resolved_targets.iter().filter(|target| target.fault == index) {
+                processes.extend(&target.processes);
+                links.extend(&target.links);
+            }
+            sort::ascending(&mut links);
+            Self {
+                period: (fault.from.as_secs(), fault.to.as_secs()),
+                processes,
+                links,
+                is_partition: fault.effect == Some(Effect::Cut),
+                is_harmless: harmless.contains(&fault.origin),
+            }
+        });
+        diagnosed.collect()
+    }
+}
+
 impl Highlight {
     /// Highlights nothing.
     pub const NONE: &'static Self = &Self {
@@ -50,6 +81,7 @@ impl Highlight {
         root_node: None,
         nodes: Vec::new(),
         routes: Vec::new(),
+        victims: Vec::new(),
         faults: Vec::new(),
     };
 
@@ -120,42 +152,5 @@ impl Graph {
             chain.extend(cards.iter().filter(|card| !is_any || has_problem(card)));
         }
         chain
-    }
-
-    /// Makes the way from the clients to the cards of a `chain` the only dark path, unless the chain is empty.
-    pub(in crate::figures) fn darken_path(
-        &self,
-        drawing: &mut Drawing,
-        highlight: &Highlight,
-        chain: &[u32],
-    ) {
-        for wire in &mut drawing.wires {
-            if wire.emphasis == Emphasis::OnPath && !chain.is_empty() {
-                wire.emphasis = Emphasis::Usual;
-            }
-        }
-        let mut pending = chain.to_vec();
-        while let Some(card) = pending.pop() {
-            let cards = &drawing.cards;
-            let inbound = drawing.wires.iter_mut().zip(&self.edges).filter(|(wire, _)| {
-                let [from, to] = wire.ends;
-                to == card && from < to && cards[from as usize].node != cards[to as usize].node
-            });
-            let best = inbound.min_by_key(|(wire, edge)| {
-                let caller = &cards[wire.ends[0] as usize];
-                [
-                    wire.emphasis == Emphasis::Idle,
-                    !highlight.routes.contains(&(edge.route as u32)),
-                    caller.is_down,
-                    !chain.contains(&wire.ends[0]),
-                    wire.label.style != Style::Bad,
-                    wire.is_event,
-                ]
-            });
-            if let Some((wire, _)) = best.filter(|(wire, _)| wire.emphasis == Emphasis::Usual) {
-                wire.emphasis = Emphasis::OnPath;
-                pending.push(wire.ends[0]);
-            }
-        }
     }
 }

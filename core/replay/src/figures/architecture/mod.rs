@@ -6,10 +6,12 @@
 //! rank:        the column of each node
 //! order:       the order within columns, with few crossings
 //! arrangement: all of these, from the topology alone
+//! rearrange:   other columns for a finished drawing: the author's positions, or stacked chains
 //! graph:       the cards and wires of the nodes that a figure shows
 //! blueprint:   the roles and policies of a design
 //! annotate:    those labels, and a row for each replica, on the cards and wires
 //! conditions:  the faults and sliders, each at its own part
+//! path:        the way from an incident to its victims
 //! snapshot:    the diagram: the state of a `Frame` on those cards
 //! ```
 //!
@@ -19,13 +21,15 @@ pub(super) mod annotate;
 mod arrangement;
 mod bands;
 pub(crate) mod blueprint;
-mod conditions;
+pub(super) mod conditions;
 mod detail;
 pub(super) mod graph;
 pub(crate) mod highlight;
 mod order;
 pub(super) mod partition;
+pub(super) mod path;
 mod rank;
+mod rearrange;
 pub(super) mod replicas;
 pub(crate) mod snapshot;
 mod spans;

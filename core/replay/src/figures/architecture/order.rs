@@ -1,9 +1,11 @@
 //! Crossing reduction by the barycentre heuristic and sifting, from several starting orders.
+//!
+//! The trees that hang off a graph are ordered after the rest of it, so that a new leaf reorders nothing.
 
 use netsplit_base::sort;
 
 /// The maximum number of starting orders, and of sweeps over the columns from each.
-const MAX_STARTS: usize = 24;
+pub(super) const MAX_STARTS: usize = 24;
 const MAX_SWEEPS: usize = 8;
 
 /// The number of starting orders times the number of items stays below this.
@@ -11,6 +13,9 @@ const START_BUDGET: usize = 2400;
 
 /// The number of positions by which sifting moves an item at most.
 const MAX_SIFT: usize = 10;
+
+/// An order that a new leaf could change must save this many crossings.
+pub(super) const MIN_SAVING: usize = 3;
 
 /// A part of a node, or a passage that lets a call cross a column.
 #[derive(Clone, Debug, Default)]
@@ -31,15 +36,53 @@ struct Ordering<'a> {
     positions: Vec<usize>,
 }
 
-/// The number of crossings, and the items of each column in order. Their own order is kept unless another has fewer crossings.
-pub(super) fn reduce_crossings(items: &[Item]) -> (usize, Vec<Vec<usize>>) {
-    let mut columns = vec![Vec::new(); items.iter().map(|item| item.column + 1).max().unwrap_or(0)];
-    for (index, item) in items.iter().enumerate() {
-        columns[item.column].push(index);
+/// The number of crossings, and the items of each column in order.
+type Order = (usize, Vec<Vec<usize>>);
+
+/// Orders the items, from at most `starts` starting orders. Their own order is kept unless another has fewer crossings.
+pub(super) fn reduce_crossings(items: &[Item], starts: usize) -> Order {
+    let is_in_tree = tree_items(items);
+    let core: Vec<_> = (0..items.len()).filter(|item| !is_in_tree[*item]).collect();
+    let in_core = |item: &usize| {
+        let neighbours = items[*item]
+            .neighbours
+            .each_ref()
+            .map(|side| side.iter().filter_map(|other| core.binary_search(other).ok()).collect());
+        Item { neighbours, ..items[*item] }
+    };
+    let (_, core_columns) = search(&core.iter().map(in_core).collect::<Vec<_>>(), starts);
+    let mut ordering = Ordering::new(items);
+    for column in 0..ordering.columns.len() {
+        let fixed = core_columns.get(column).into_iter().flatten().map(|item| core[*item]);
+        ordering.insert_trees(column, &fixed.collect::<Vec<_>>(), &is_in_tree);
     }
-    let mut ordering = Ordering { items, columns, positions: vec![0; items.len()] };
+    let stable = (ordering.crossings(), ordering.columns);
+    if stable.0 < MIN_SAVING || core.len() == items.len() {
+        return stable;
+    }
+    Some(search(items, starts)).filter(|free| free.0 + MIN_SAVING <= stable.0).unwrap_or(stable)
+}
+
+/// By item: true if it has one link to the column before, no row, and only such items after it.
+fn tree_items(items: &[Item]) -> Vec<bool> {
+    let mut last_first: Vec<_> = (0..items.len()).collect();
+    sort::by_key(&mut last_first, |item| !items[*item].column);
+    let mut is_in_tree = vec![false; items.len()];
+    for index in last_first {
+        let Item { row, neighbours: [before, after], .. } = &items[index];
+        is_in_tree[index] = row.is_none()
+            && !before.is_empty()
+            && before.iter().all(|other| *other == before[0])
+            && after.iter().all(|next| is_in_tree[*next]);
+    }
+    is_in_tree
+}
+
+/// The order with the fewest crossings that the sweeps find.
+fn search(items: &[Item], starts: usize) -> Order {
+    let mut ordering = Ordering::new(items);
     let mut best = (usize::MAX, Vec::new());
-    for start in 0..(START_BUDGET / items.len().max(1)).clamp(1, MAX_STARTS) {
+    for start in 0..(START_BUDGET / items.len().max(1)).clamp(1, starts) {
         for column in 0..ordering.columns.len() {
             ordering.sort(column, &|_, item| if start == 0 { item } else { shuffled(item, start) });
         }
@@ -63,7 +106,55 @@ fn shuffled(item: usize, start: usize) -> usize {
     ((product ^ product >> 15).wrapping_mul(0x85eb_ca6b) >> 8) as usize
 }
 
-impl Ordering<'_> {
+impl<'a> Ordering<'a> {
+    fn new(items: &'a [Item]) -> Self {
+        let count = items.iter().map(|item| item.column + 1).max().unwrap_or(0);
+        let mut columns = vec![Vec::new(); count];
+        for (index, item) in items.iter().enumerate() {
+            columns[item.column].push(index);
+        }
+        Self { items, columns, positions: vec![0; items.len()] }
+    }
+
+    /// Orders a column whose `core` items have their order. The items of trees go between them, in the order of their parents.
+    fn insert_trees(&mut self, column: usize, core: &[usize], is_in_tree: &[bool]) {
+        let parents = column.checked_sub(1).map_or(&[][..], |before| &self.columns[before]);
+        let core_count = parents.iter().filter(|parent| !is_in_tree[**parent]).count();
+        let mut keys = Vec::new();
+        let mut passed = 0;
+        for &parent in parents {
+            let is_core = usize::from(!is_in_tree[parent]);
+            let mut children = self.items[parent].neighbours[1].clone();
+            children.retain(|child| is_in_tree[*child]);
+            if !children.is_empty() {
+                let gap = self.best_gap(parent, core, 2 * passed + is_core < core_count);
+                keys.extend(children.iter().map(|child| (2 * gap, self.positions[parent], *child)));
+            }
+            passed += is_core;
+        }
+        keys.extend(core.iter().enumerate().map(|(index, item)| (2 * index + 1, 0, *item)));
+        sort::ascending(&mut keys);
+        for (position, (.., item)) in keys.into_iter().enumerate() {
+            self.positions[item] = position;
+        }
+        self.sort(column, &|ordering, item| ordering.positions[item]);
+    }
+
+    /// The number of `core` items before the place at which a link from `parent` crosses the fewest of theirs.
+    fn best_gap(&self, parent: usize, core: &[usize], prefers_start: bool) -> usize {
+        let mut best = (0, 0);
+        let mut crossings = 0;
+        for (index, item) in core.iter().enumerate() {
+            let sources = self.items[*item].neighbours[0].iter();
+            let sides = sources.map(|source| self.positions[*source].cmp(&self.positions[parent]));
+            crossings += sides.map(|side| side as isize).sum::<isize>();
+            if crossings < best.0 || crossings == best.0 && !prefers_start {
+                best = (crossings, index + 1);
+            }
+        }
+        best.1
+    }
+
     fn sort(&mut self, column: usize, key: &dyn Fn(&Self, usize) -> usize) {
         let keys = self.columns[column].iter().map(|item| (key(self, *item), *item));
         let mut keyed: Vec<_> = keys.collect();
@@ -211,7 +302,7 @@ mod tests {
         for index in [0, 1, 4, 5] {
             items[index].row = Some(index as f64);
         }
-        let columns = reduce_crossings(&items).1.concat();
+        let columns = reduce_crossings(&items, MAX_STARTS).1.concat();
         let placed: Vec<_> =
             columns.into_iter().filter(|item| items[*item].row.is_some()).collect();
         assert_eq!(placed, [0, 1, 4, 5]);

@@ -20,20 +20,33 @@ pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)], surplus: isiz
             caller_counts[*callee] += 1;
         }
     }
+    // A tree follows its root and moves no other node, so that a new leaf changes no column.
+    let mut is_in_tree = vec![false; order.len()];
     for &node in order.iter().rev() {
-        let may_move = callees[node].len().cast_signed() - caller_counts[node] >= surplus
+        let others = callees[node].iter().filter(|callee| !is_in_tree[**callee]);
+        let may_move = others.clone().count().cast_signed() - caller_counts[node] >= surplus
             && topology.nodes[node].kind != "client";
-        if let Some(depth) =
-            callees[node].iter().map(|callee| depths[*callee] - 1).min().filter(|_| may_move)
-        {
-            depths[node] = depth;
+        match others.map(|callee| depths[*callee] - 1).min() {
+            Some(depth) if may_move => depths[node] = depth,
+            Some(_) => {}
+            None => is_in_tree[node] = caller_counts[node] == 1,
+        }
+    }
+    for &node in &order {
+        for &callee in callees[node].iter().filter(|callee| is_in_tree[**callee]) {
+            depths[callee] = depths[node] + 1;
         }
     }
     let column_of = |(node, depth): (&NodeShape, usize)| {
         let column = node.place.map(|place| place.0).filter(|column| column.is_finite());
-        (column.unwrap_or(depth as f64) * 1e3).round() as i64
+        column.unwrap_or(depth as f64)
     };
-    let columns: Vec<_> = topology.nodes.iter().zip(depths).map(column_of).collect();
+    numbered(&topology.nodes.iter().zip(depths).map(column_of).collect::<Vec<_>>())
+}
+
+/// Numbers the distinct values from 0, in ascending order.
+pub(super) fn numbered(columns: &[f64]) -> Vec<usize> {
+    let columns: Vec<_> = columns.iter().map(|column| (column * 1e3).round() as i64).collect();
     let mut distinct = columns.clone();
     sort::ascending(&mut distinct);
     distinct.dedup();

@@ -1,7 +1,7 @@
 //! The replicas of a card: their health, their zones, their protocol and their leader.
 
 use netsplit_base::sort;
-use netsplit_base::topology::Topology;
+use netsplit_base::topology::{NodeShape, Topology};
 
 use super::bands::region;
 use super::graph::{Graph, Vertex};
@@ -97,11 +97,14 @@ impl Card {
 
 /// [`Style::Bad`] if all processes of a region or zone are down.
 pub(super) fn zone_style(topology: &Topology, name: &str, is_down: &dyn Fn(u32) -> bool) -> Style {
-    // An outage of a zone spares the clients, which stand for its users.
-    let is_server =
-        |node: u32| topology.nodes.get(node as usize).is_some_and(|node| node.kind != "client");
-    let mut members = (0..).zip(&topology.processes).filter(|(_, process)| {
-        (process.zone == name || region(&process.zone) == name) && is_server(process.node)
+    // An outage spares the clients, which stand for the users, and a failover monitor, which stands for a quorum of zones.
+    let is_server = |index: u32, node: &NodeShape| {
+        node.kind != "client"
+            && (node.auxiliaries.take_calls || node.member_processes().contains(&index))
+    };
+    let mut members = (0..).zip(&topology.processes).filter(|(index, process)| {
+        (process.zone == name || region(&process.zone) == name)
+            && topology.nodes.get(process.node as usize).is_some_and(|node| is_server(*index, node))
     });
     let has_failed = members.clone().next().is_some() && members.all(|(index, _)| is_down(index));
     if has_failed { Style::Bad } else { Style::Plain }

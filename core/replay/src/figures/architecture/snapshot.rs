@@ -12,14 +12,13 @@ use super::blueprint::Blueprint;
 use super::graph::{Edge, Graph, Vertex};
 use super::highlight::Highlight;
 use super::partition::Partition;
+use super::path::Path;
 use super::replicas::Health;
+use crate::figures::design::{DesignView, HIGH_UTILISATION, busy_label};
 use crate::figures::drawing::{Card, Drawing, Label, Stop, Style, Tag, Token, Wire};
 
 /// The maximum number of messages that are drawn.
 const MAX_MESSAGES: usize = 60;
-
-/// A card states its utilisation from this ratio on.
-const HIGH_UTILISATION: f64 = 0.9;
 
 /// A wire states its failures from this ratio on. A lower one would flicker, because a frame counts few requests.
 const NOTABLE_FAILURES: f64 = 0.25;
@@ -71,7 +70,6 @@ impl Architecture {
         let rank = |card: &u32| (!is_selected(card), chain.first() != Some(card), !has_fault(card));
         let subject = notable.iter().copied().min_by_key(rank);
         drawing.subject = subject.or((!drawing.cards.is_empty()).then_some(0));
-        graph.darken_path(&mut drawing, highlight, &chain);
         let mut flights: Vec<_> = frame.messages.iter().collect();
         // The sample keeps the messages of a request together, whatever their outcome.
         sort::by_key(&mut flights, |flight| flight.request.wrapping_mul(0x9e37_79b9));
@@ -86,7 +84,9 @@ impl Architecture {
             state_of: &|process| state.replica(process),
             are_separated: &|processes| state.partition.divides(processes),
         };
-        annotator.annotate(&mut drawing, false);
+        annotator
+            .annotate(&mut drawing, DesignView { keeps_detail: true, ..DesignView::default() });
+        Path::of(topology, (highlight, &highlight.faults), &|_| 0).mark(graph, &mut drawing);
         drawing
     }
 
@@ -185,11 +185,10 @@ impl<'a> FrameState<'a> {
         let utilisation = running.clone().map(|state| state.utilisation).sum::<f64>()
             / running.count().max(1) as f64;
         let queued = states.clone().map(|state| state.queued).fold(0, u32::saturating_add);
+        card.design.busy = (utilisation > HIGH_UTILISATION).then(|| busy_label(utilisation));
         if queued > SHORT_QUEUE {
             card.notes.push(Style::Waiting.label(format!("{queued} queued")));
             card.name.style = card.name.style.or(Style::Waiting);
-        } else if utilisation >= HIGH_UTILISATION {
-            card.notes.push(Style::Waiting.label(format!("{:.0} % busy", utilisation * 100.0)));
         }
         card.notes.extend(self.partition.inner_cut_note(&vertex.processes));
         card

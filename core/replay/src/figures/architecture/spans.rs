@@ -80,15 +80,25 @@ pub(super) fn divide(
     if !fits || zones.len() > MAX_ZONES + 1 {
         return None;
     }
-    let first_inside = (0..parts.len())
-        .filter(|node| !places[*node].is_empty())
-        .map(|node| columns[node])
-        .min()?;
-    for part in parts.iter_mut().filter(|part| columns[part.node] < first_inside) {
-        part.band = zones.len();
-    }
+    move_outside(&mut parts, &columns, zones.len());
     *ranks = columns;
     Some((zones.into_iter().map(str::to_owned).collect(), parts))
+}
+
+/// Gives the band that spans the others to the parts before all regions, and to a region that comes before all others.
+pub(super) fn move_outside(parts: &mut [Part], columns: &[usize], zone_count: usize) {
+    let start = |skipped: usize| {
+        let inside = parts.iter().filter(|part| ![OUTER_BAND, skipped].contains(&part.zone));
+        inside.map(|part| columns[part.node]).min().unwrap_or(0)
+    };
+    let leads = |zone: &usize| {
+        let is_early = |part: &Part| part.zone != *zone || columns[part.node] < start(*zone);
+        parts.iter().all(|part| !part.spans(*zone) && is_early(part))
+    };
+    let first_inside = start((1..zone_count).find(leads).unwrap_or(OUTER_BAND));
+    for part in parts.iter_mut().filter(|part| columns[part.node] < first_inside) {
+        part.band = zone_count;
+    }
 }
 
 impl Part {
@@ -99,7 +109,7 @@ impl Part {
 }
 
 /// The column of each node, such that no card stands in a band that another card of its column spans.
-fn separated(parts: &[Part], ranks: &[usize]) -> Vec<usize> {
+pub(super) fn separated(parts: &[Part], ranks: &[usize]) -> Vec<usize> {
     let mut order: Vec<_> = (0..parts.len()).collect();
     sort::by_key(&mut order, |node| (ranks[*node], parts[*node].extra_bands));
     let mut columns = vec![0; parts.len()];

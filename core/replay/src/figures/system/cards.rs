@@ -216,7 +216,7 @@ impl CardBuilder<'_> {
         {
             self.record_symptom(Symptom::Partition);
         }
-        if unready > 0 && self.system.blueprint.is_none() {
+        if unready > 0 && self.system.design.is_none() {
             let total = processes
                 .iter()
                 .filter(|process| shown_status(moment, **process) != Status::Absent)
@@ -248,7 +248,7 @@ impl CardBuilder<'_> {
             self.card.rows.push(std::mem::take(&mut self.row));
         }
         let health = |process| system.health(moment, self.partition, process);
-        if has_chips && system.blueprint.is_none() {
+        if has_chips && system.design.is_none() {
             system.graph.show_replicas(
                 &moment.plan.shape.topology,
                 (self.vertex, &mut self.card),

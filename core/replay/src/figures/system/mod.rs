@@ -1,7 +1,8 @@
 //! The system figure: real requests on their way through all nodes. Other families show a part of it, and add their own state.
 //!
 //! `selection` chooses the cards, `requests` picks a fair sample of requests, and `script` turns each into moves. `tokens`, `cards`
-//! and `wires` add the state at the cursor, and `callout` sums it up. For the user's own design, `design` adds the diagram's labels.
+//! and `wires` add the state at the cursor, and `callout` sums it up. For the user's own design, `design` adds the diagram's labels and
+//! the path, and `load` the meters.
 
 mod bulkheads;
 mod callout;
@@ -9,6 +10,7 @@ pub(super) mod cards;
 mod clients;
 mod design;
 mod gates;
+mod load;
 mod partition;
 mod reason;
 mod requests;
@@ -42,6 +44,7 @@ use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::Episode;
 use bulkheads::Bulkheads;
+use design::DesignIndex;
 use requests::RequestIndex;
 use script::Leg;
 
@@ -72,7 +75,7 @@ pub(super) struct SystemSource {
     pub history: History,
     pub graph: Graph,
     /// Set if the figure shows the whole of a user's design.
-    blueprint: Option<Blueprint>,
+    design: Option<DesignIndex>,
     requests: RequestIndex,
     /// By request: the range of `attempts` that holds all of its attempts.
     attempt_ranges: Vec<Range<u32>>,
@@ -145,7 +148,8 @@ impl SystemSource {
             outages: OnceLock::new(),
             bulkheads: Bulkheads::of((plan, recording), &graph, &attempts)
                 .filter(|_| blueprint.is_none()),
-            blueprint,
+            design: blueprint
+                .map(|blueprint| DesignIndex::new((plan, recording), blueprint, &history)),
             attempts,
             caches,
             history,
@@ -189,7 +193,8 @@ impl SystemSource {
             drawing.cards.push(super::drawing::Card { side, ..card });
         }
         self.add_wires(moment, &mut drawing, &mut symptoms);
-        self.add_requests(moment, &mut drawing, &symptoms);
+        let path = self.path(moment);
+        self.add_requests(moment, &mut drawing, &symptoms, &path);
         let chain = self.graph.mark_causes(&mut drawing, highlight, at);
         self.set_callout(moment, &mut drawing, &symptoms);
         let problems = symptoms
@@ -202,11 +207,11 @@ impl SystemSource {
             .chain(chain.iter().copied())
             .chain(subject_cards.iter().copied())
             .collect();
-        match &self.blueprint {
-            Some(blueprint) => self.show_design(moment, blueprint, &partition, &mut drawing),
+        match &self.design {
+            Some(design) => self.show_design(moment, (design, &path), &partition, &mut drawing),
             None => self.graph.close_other_cards(&mut drawing, notable),
         }
-        self.graph.darken_path(&mut drawing, highlight, &chain);
+        path.mark(&self.graph, &mut drawing);
         if let Some(bulkheads) = &self.bulkheads {
             bulkheads.color_names(&mut drawing);
         }

@@ -10,12 +10,19 @@ use netsplit_engine::vocabulary::BreakerState;
 use super::SystemSource;
 use super::callout::{LocatedSymptom, Symptom};
 use super::script::{self, Leg};
+use crate::figures::architecture::path::Path;
 use crate::figures::cursor::{Cursor, Focus, playback_second};
 use crate::figures::drawing::{Drawing, Label, Stop, Style};
 use crate::figures::episode::Episode;
 
 /// The maximum number of requests in a paused figure, besides the run's sample and the focused request.
 const MAX_IN_FLIGHT: usize = 3;
+
+/// The longest time without a request at the end of a design's path, in playback seconds.
+const MAX_PATH_GAP: f64 = 1.0;
+
+/// A path with more ends gets further requests for only this many.
+const MAX_PATH_ENDS: usize = 2;
 
 impl SystemSource {
     /// The animation moves of requests. Short moves are slowed to fractions of `playback_second`.
@@ -57,6 +64,7 @@ impl SystemSource {
         cursor: &Cursor<'_>,
         drawing: &mut Drawing,
         symptoms: &[LocatedSymptom],
+        path: &Path,
     ) {
         let run = (cursor.plan, cursor.recording);
         let playback_second = playback_second(cursor.plan);
@@ -75,7 +83,8 @@ impl SystemSource {
         // A slowed-down rejection would contradict a limiter that has tokens again.
         let shows_rejections = !cursor.is_playing
             || symptoms.iter().any(|(symptom, ..)| *symptom == Symptom::Rejecting);
-        for leg in others.iter().chain(sample) {
+        let on_path = self.path_legs(cursor, path).filter(|leg| Some(leg.token.serial) != witness);
+        for leg in others.iter().chain(sample).chain(on_path) {
             if (leg.from..leg.to).contains(&now)
                 && !self.is_leg_outdated(cursor, drawing, leg)
                 && !self.has_failed_before_recovery(cursor, leg)
@@ -103,6 +112,43 @@ impl SystemSource {
                 drawing.tokens.push(token);
             }
         }
+    }
+
+    /// The moves that keep requests on the path of a design while it plays. The run's sample may rarely take that path.
+    fn path_legs<'a>(
+        &'a self,
+        cursor: &'a Cursor<'_>,
+        path: &Path,
+    ) -> impl Iterator<Item = &'a Leg> {
+        let design = self.design.as_ref().filter(|_| cursor.is_playing);
+        let ends = path.last_routes(&cursor.plan.shape.topology).into_iter().take(MAX_PATH_ENDS);
+        ends.filter_map(move |route| Some((route, &design?.path_legs[route]))).flat_map(
+            |(route, legs)| {
+                legs.get_or_init(|| {
+                    let second = playback_second(cursor.plan);
+                    let requests = self.gap_fillers(route, second.scaled(MAX_PATH_GAP));
+                    self.request_legs((cursor.plan, cursor.recording), &requests, second)
+                })
+            },
+        )
+    }
+
+    /// Requests that take a route whenever none of the run's sample has for `gap`.
+    fn gap_fillers(&self, route: usize, gap: Span) -> Vec<u32> {
+        let mut requests = Vec::new();
+        let mut due = Instant::ZERO;
+        for attempt in
+            self.attempts.all.iter().filter(|attempt| usize::from(attempt.route) == route)
+        {
+            let is_sampled = self.requests.followed.binary_search(&attempt.request).is_ok();
+            let is_known = (attempt.request as usize) < self.attempt_ranges.len();
+            if is_sampled || is_known && attempt.sent >= due && !requests.contains(&attempt.request)
+            {
+                requests.extend((!is_sampled).then_some(attempt.request));
+                due = attempt.sent + gap;
+            }
+        }
+        requests
     }
 
     fn in_flight_requests(&self, cursor: &Cursor<'_>) -> Vec<u32> {

@@ -112,7 +112,7 @@ impl NodeKind for Cache {
 
     fn role(&self, _: NodeContext<'_>) -> Role {
         let ttl = self.ttl.map(|ttl| Phrase::duration("TTL ", ttl, ""));
-        let mut facts = vec![ttl.unwrap_or_else(|| Phrase::new("no TTL"))];
+        let mut facts = vec![ttl.unwrap_or_else(|| Phrase::new("no TTL")).of_setting("ttl")];
         if self.store.is_none() || self.write != WriteMode::Through {
             facts.push(Phrase::new(&self.detail("")));
         }

@@ -146,8 +146,10 @@ impl NodeKind for Database {
 
     fn role(&self, _: NodeContext<'_>) -> Role {
         let mut role = stores::of(&self.replication).role();
-        role.facts
-            .extend((!self.transactions.is_empty()).then(|| Phrase::new(self.isolation.word())));
+        role.facts.extend(
+            (!self.transactions.is_empty())
+                .then(|| Phrase::new(self.isolation.word()).of_setting("isolation")),
+        );
         role.facts.extend(self.outbox.as_ref().map(|_| Phrase::new("outbox")));
         role.facts.extend(self.idempotency.as_ref().map(|_| Phrase::new("idempotency keys")));
         role

@@ -46,7 +46,7 @@ impl NodeKind for Locks {
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {
-        Role::of(vec![Phrase::duration("lease ", self.lease, "")])
+        Role::of(vec![Phrase::duration("lease ", self.lease, "").of_setting("lease")])
     }
 
     fn detail(&self, processes: &str) -> String {

@@ -45,7 +45,7 @@ impl NodeKind for Registry {
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {
-        Role::of(vec![Phrase::duration("TTL ", self.ttl, "")])
+        Role::of(vec![Phrase::duration("TTL ", self.ttl, "").of_setting("ttl")])
     }
 
     fn detail(&self, _: &str) -> String {

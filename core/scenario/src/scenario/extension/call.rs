@@ -15,6 +15,8 @@ use crate::scenario::{Call, Failed, Scenario};
 groups! {
     /// The keys of a call that [`Call`] has no field for.
     pub struct CallKeys in [CALLS, Any] {
+        /// The key that only the diagram reads.
+        annotation: CallLabel = [];
         /// The keys of `connections`.
         connections: PoolOptions = [At("connections")];
         /// The keys of `bulkhead`.
@@ -29,6 +31,14 @@ groups! {
         health_check: HealthCheckKeys = [At("health_check")];
         /// The keys of `eject`.
         eject: EjectKeys = [At("eject")];
+    }
+}
+
+declare! {
+    /// The author's text about a call.
+    pub struct CallLabel {
+        /// What the call is for, such as `check stock`. The diagram writes it on the call's wire. It changes no result.
+        label: Option<String> = None, @fixed;
     }
 }
 
@@ -178,9 +188,10 @@ impl WholeCall {
         scenario["calls"]["call"].take()
     }
 
-    /// The paths of the extension keys that differ from their defaults, such as `retry.redispatch`.
+    /// The paths of the extension keys that differ from their defaults, such as `retry.redispatch`. A label is no policy.
     pub fn extension_paths(&self) -> Vec<String> {
-        let settings: storage::Settings = self.keys.encode("call");
+        let policies = CallKeys { annotation: CallLabel { label: None }, ..self.keys.clone() };
+        let settings: storage::Settings = policies.encode("call");
         let paths = settings.keys().map(|path| path[STANDALONE_PREFIX.len()..].to_owned());
         paths.collect()
     }

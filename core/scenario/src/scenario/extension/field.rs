@@ -1,10 +1,11 @@
 //! Implements `Field` for `Scenario` by combining the struct's own fields with its extension keys.
 
 use std::borrow::Cow;
+use std::cmp::Reverse;
 
-use netsplit_base::internal::collect_map;
-use netsplit_base::internal::{logged_keys, with_key_log};
+use netsplit_base::internal::{SortedMap, collect_map, logged_keys, with_key_log};
 use netsplit_base::params::{Field, Issues, Kind, Object, Param, Path, declared};
+use netsplit_base::sort;
 use serde_json::{Map, Value, json};
 
 use super::storage::{self, Settings};
@@ -133,18 +134,40 @@ impl Field for Scenario {
 
     fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
         declared::list(Self::DECLARED, &self.held(), prefix, into);
-        for (owner, params) in self.extension_params() {
-            // Forms expect the parameters of an owner to be adjacent.
-            let owner_prefix = owners::join_path(prefix, &owners::join_path(&owner, ""));
-            let last_index = into.iter().rposition(|(path, _)| path.starts_with(&owner_prefix));
-            let insert_at = last_index.map_or(into.len(), |last| last + 1);
-            let params = params.into_iter();
-            into.splice(
-                insert_at..insert_at,
-                params.map(|(path, param)| (owners::join_path(prefix, &path), param)),
-            );
+        insert_after_owners(prefix, self.extension_params(), into);
+    }
+}
+
+/// Puts each group of parameters after the last parameter of its owner, because forms expect those to be adjacent.
+fn insert_after_owners(
+    prefix: &str,
+    groups: Vec<(String, Vec<(String, Param)>)>,
+    params: &mut Vec<(String, Param)>,
+) {
+    let mut last_of_owner = SortedMap::new();
+    for (index, (path, _)) in params.iter().enumerate() {
+        for (end, _) in path.match_indices('.') {
+            last_of_owner.insert(&path[..end], index);
         }
     }
+    let place = |owner: &str| match last_of_owner.get(owners::join_path(prefix, owner).as_str()) {
+        Some(last) => (*last, Reverse(owner.len())),
+        None => (usize::MAX, Reverse(0)),
+    };
+    let mut groups: Vec<_> =
+        groups.into_iter().map(|(owner, group)| (place(&owner), group)).collect();
+    sort::by_key(&mut groups, |(place, _)| *place);
+    let with_prefix = |(_, group): (_, Vec<(String, Param)>)| {
+        group.into_iter().map(|(path, param)| (owners::join_path(prefix, &path), param))
+    };
+    let mut groups = groups.into_iter().peekable();
+    for (index, param) in std::mem::take(params).into_iter().enumerate() {
+        params.push(param);
+        while let Some(group) = groups.next_if(|((last, _), _)| *last == index) {
+            params.extend(with_prefix(group));
+        }
+    }
+    params.extend(groups.flat_map(with_prefix));
 }
 
 /// Adds extension keys to the schema of a handler step. This is separate because the scenario schema only references the step schema.

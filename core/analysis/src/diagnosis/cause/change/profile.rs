@@ -38,6 +38,9 @@ const MAX_WITNESSES: usize = 400;
 /// The maximum number of traced witnesses of a harm whose mechanism is known, but results from a failed attempt.
 const MAX_SEQUELS: usize = 40;
 
+/// The time that holds a thread is followed through this many nested calls. Without a limit, the cost would be quadratic in a chain.
+const MAX_THREAD_DEPTH: usize = 10;
+
 /// A traced request.
 #[derive(Debug)]
 pub(super) struct Trace {
@@ -398,7 +401,12 @@ impl TracedRun<'_> {
             {
                 let (segments, count) =
                     &mut nodes[usize::from(shape.processes[task.process as usize].node)];
-                segments.extend(self.thread_segments(journey, task, task.left));
+                segments.extend(self.thread_segments_within(
+                    journey,
+                    task,
+                    task.left,
+                    MAX_THREAD_DEPTH,
+                ));
                 *count += 1;
             }
         }

@@ -168,9 +168,9 @@ fn opposed_effect<'a>(
 ) -> Result<Option<&'a Effect<'a>>, RequiredRun> {
     // Only a change of the design can trade requests for latency, by shedding load.
     let [before, after] = [0, 1].map(|side| &study.shown_run(side).plan);
-    let is_external = is_degraded(before, after) || is_degraded(after, before);
+    let is_from_fault = is_degraded(before, after) || is_degraded(after, before);
     let hides_latency = Harm::of(split_metric_id(stated.subject.id()).0) == Some(Harm::Failures)
-        && (is_external || stated.is_worse() && !sheds_load(study, stated)?);
+        && (is_from_fault || stated.is_worse() && !sheds_load(study, stated)?);
     let mut opposed: Vec<_> = confirmed.to_vec();
     opposed.retain(|effect| {
         // The gain that a harm buys matters only if the reader watches it.

@@ -184,15 +184,18 @@ impl CauseTotals {
                 high_amount: high,
             })
         });
-        let rank = |growth: &CauseGrowth| {
+        let mut totals = SortedMap::new();
+        let ranked = growths.map(|growth| {
             let mechanism = growth.cause.mechanism;
-            [
-                self.origin_total(mechanism) - low.origin_total(mechanism),
-                self.mechanism_total(mechanism) - low.mechanism_total(mechanism),
-                growth.amount(),
-            ]
-        };
-        growths.reduce(|best, growth| if rank(&growth) >= rank(&best) { growth } else { best })
+            let [of_origin, of_mechanism] = *totals.entry(mechanism).or_insert_with(|| {
+                [Self::origin_total, Self::mechanism_total]
+                    .map(|total| total(self, mechanism) - total(low, mechanism))
+            });
+            ([of_origin, of_mechanism, growth.amount()], growth)
+        });
+        ranked
+            .reduce(|best, next| if next.0 >= best.0 { next } else { best })
+            .map(|(_, growth)| growth)
     }
 }
 
