@@ -69,7 +69,9 @@ fn a_removal_shows_the_cause_but_the_mean_rate_is_no_suspect() {
     let answer = answer(FAST, "limit: { by: token-bucket, rate: 2/s, burst: 2 }", "");
     let cause = answer["cause"].as_str().unwrap_or_default();
     assert!(
-        cause.contains("Without the rate limit on calls from app to dep, availability is 100 %."),
+        cause.contains(
+            "Without the rate limit on calls from app to dep, availability is 100 %. With it, "
+        ),
         "{cause}"
     );
     assert_eq!(answer["fix"], Value::Null);

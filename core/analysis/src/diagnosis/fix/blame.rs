@@ -7,6 +7,7 @@ use super::cures::Class;
 use super::leads::candidates;
 use super::retune;
 use super::trials::{Grade, TestedFix, Trial, Trials};
+use crate::diagnosis::cause::change::Blame;
 use crate::distinct::distinct;
 
 /// Blames a setting that `fix` has to change for the target at `index`, or another whose retuning is enough, or else a policy without which the target
@@ -17,7 +18,7 @@ pub(super) fn blame(
     fix: Option<&TestedFix>,
     partial_fix: Option<&Candidate>,
     tried: &[Candidate],
-) -> Option<Sentence> {
+) -> Option<Blame> {
     let target = &trials.goal.targets[index];
     let trial = trials.unchanged().marks[index].weakness;
     let is_last_resort = fix.is_none_or(|fix| fix.candidate.class() > Class::Redundancy);
@@ -25,9 +26,10 @@ pub(super) fn blame(
     blame
         .or_else(|| beside_fix(trials, index, trial, tried))
         .or_else(|| in_partial_fix(trials, partial_fix?))
+        .map(Blame::Value)
         .or_else(|| {
             (is_last_resort && !target.check.is_about_data())
-                .then(|| retune::removal::blame(trials, target, trial))?
+                .then(|| retune::removal::blame(trials, target, trial).map(Blame::Presence))?
         })
 }
 

@@ -14,6 +14,7 @@ use super::leads::candidates;
 use super::side_effects::Objection;
 use super::trials::{Grade, TestedFix, Trial, Trials};
 use super::{Candidate, mitigation};
+use crate::diagnosis::cause::change::Blame;
 use crate::diagnosis::goal::Target;
 use crate::guidance::simulator::{Run, Sample};
 use crate::internal::CauseChain;
@@ -42,7 +43,7 @@ pub(crate) struct SearchResult {
     /// The objections to the changes that met a target, each with its index.
     pub(super) objections: Vec<(usize, Objection)>,
     /// For each target, the sentence on the user's setting that the reruns have shown to cause its failure.
-    blames: Vec<Option<Sentence>>,
+    blames: Vec<Option<Blame>>,
     pub(crate) tried_count: usize,
     /// The path of a trigger's strength or length.
     pub(super) trigger_setting: Option<String>,
@@ -59,9 +60,9 @@ impl SearchResult {
     /// The cause of the target at `index`: the settings that are to blame, and then the measured chain.
     pub(crate) fn cause_text(&self, index: usize, chain: Option<&CauseChain>) -> Option<Sentence> {
         let blame = self.blames.get(index).and_then(Option::as_ref);
-        match (blame.cloned().map(Sentence::without_stop), chain) {
-            (Some(blame), Some(chain)) => Some(chain.with_setting(&blame)),
-            (blame, chain) => blame.map(Sentence::stop).or(chain.map(|chain| chain.text.clone())),
+        match (blame, chain) {
+            (Some(blame), Some(chain)) => Some(chain.with_setting(blame)),
+            (blame, chain) => blame.map(Blame::sentence).or(chain.map(|chain| chain.text.clone())),
         }
     }
 

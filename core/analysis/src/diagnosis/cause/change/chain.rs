@@ -64,7 +64,7 @@ pub struct CauseChain {
 
 impl CauseChain {
     /// The text with one more sentence, about a setting that is at fault. It still starts at the root and ends at the victims.
-    pub(crate) fn with_setting(&self, setting: &Sentence) -> Sentence {
+    pub(crate) fn with_setting(&self, setting: &Blame) -> Sentence {
         self.story.text(self.occasion.as_ref(), Some(setting))
     }
 
@@ -77,6 +77,21 @@ impl CauseChain {
         self.occasion = triggers.occasion.clone().filter(|_| !is_reached);
         self.text = self.story.text(self.occasion.as_ref(), None);
         self
+    }
+}
+
+/// A sentence on a setting of the user's that is at fault.
+pub(crate) enum Blame {
+    /// It says what is wrong with the setting's value.
+    Value(Sentence),
+    /// It gives the result without the setting.
+    Presence(Sentence),
+}
+
+impl Blame {
+    pub(crate) fn sentence(&self) -> Sentence {
+        let (Self::Value(text) | Self::Presence(text)) = self;
+        text.clone().without_stop().stop()
     }
 }
 

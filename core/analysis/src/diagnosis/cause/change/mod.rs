@@ -40,6 +40,7 @@ mod tally;
 use netsplit_scenario::internal::cause::{Cause, Witness};
 use netsplit_scenario::internal::sentence::Sentence;
 
+pub(crate) use chain::Blame;
 pub use chain::CauseChain;
 pub(super) use chain::most_common;
 pub use evidence::MAX_SEEDS;

@@ -2,6 +2,8 @@
 
 use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
+use super::Blame;
+
 /// The most words of a cause.
 const MAX_WORDS: usize = 50;
 
@@ -37,7 +39,7 @@ pub(super) struct Story {
 
 impl Story {
     /// The text, which starts with `occasion`. The sentence `setting` goes between the causes and their effect.
-    pub(super) fn text(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
+    pub(super) fn text(&self, occasion: Option<&Sentence>, setting: Option<&Blame>) -> Sentence {
         let mut story = self.clone();
         loop {
             let text = story.join(occasion, setting);
@@ -70,7 +72,7 @@ impl Story {
         Some(())
     }
 
-    fn join(&self, occasion: Option<&Sentence>, setting: Option<&Sentence>) -> Sentence {
+    fn join(&self, occasion: Option<&Sentence>, setting: Option<&Blame>) -> Sentence {
         let is_queued = self.causes.last().is_some_and(|(role, _)| *role == Role::Threads);
         let effect = self.queued_effects.first().filter(|_| is_queued).unwrap_or(&self.effect);
         let effect = sentence![effect, self.timeout.as_ref().filter(|_| setting.is_none())];
@@ -81,11 +83,12 @@ impl Story {
         let is_short = matches!(self.causes[..], [_] | [_, (Role::Condition, _)])
             && !joined.has_detail()
             && joined.nominal_word_count() <= MAX_JOINED_WORDS;
-        let setting = setting.map(|setting| setting.clone().stop());
+        let link = if let Some(Blame::Presence(_)) = setting { "with it," } else { "as a result," };
+        let setting = setting.map(Blame::sentence);
         let text = match rest {
             _ if first.is_empty() => sentence![opening, setting, effect],
             _ if is_short && setting.is_none() => joined,
-            [] => sentence![causes.stop(), setting, "as a result,", effect],
+            [] => sentence![causes.stop(), setting, link, effect],
             [_, (Role::Result | Role::Threads, _), ..] => {
                 sentence![causes.stop(), setting, join_clauses(rest), ", and", effect]
             }
