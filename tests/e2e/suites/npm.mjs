@@ -72,7 +72,7 @@ export const tests = {
   },
 
   "the examples of the package and the manual run in Node": async () => {
-    const pages = ["bindings/npm/README.md", "docs/npm.md"].map(read).join("\n");
+    const pages = ["bindings/npm/README.md", "docs/javascript-api.md"].map(read).join("\n");
     const examples = [...pages.matchAll(/^```mjs\n(.*?)^```/gms)].map(([, source]) => source);
     assert.ok(examples.some((source) => source.includes('"netsplit/embed"')));
     for (const source of examples) {
