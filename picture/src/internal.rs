@@ -8,6 +8,8 @@ use netsplit_session::internal::Finding;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{Drawing, Tag};
 
+pub use crate::chart::bounded::{PlottedLines, series_of};
+pub use crate::chart::value_range::{Series, ValueRange, format_axis_value, round_up};
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;
 pub use crate::layout::seats::Seats;

@@ -13,9 +13,10 @@ use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::{self, Run};
 use netsplit_scenario::scenario::Document;
 use netsplit_session::internal::{
-    Clip, Differences, EarlierRun, Finder, Finding, Lesson, Progress, Race, RaceKind, Results,
-    Screen, Statement, Step, TradeOffRequest, Venue, design_of, introduction, preparation_edit,
-    race_metrics, step_comparison, step_document, story_cue, worst_run,
+    Clip, Differences, EarlierRun, Finder, Finding, FindingOptions, Lesson, Progress, Race,
+    RaceKind, Results, Screen, Statement, Step, TradeOffRequest, Venue, design_of,
+    has_same_results, introduction, preparation_edit, race_metrics, step_comparison, step_document,
+    story_cue, worst_run,
 };
 use netsplit_session::session::{Design, Documents, OpenedLink, SpeedProfile};
 
@@ -95,6 +96,7 @@ impl Designs {
             prepared: None,
             has_story_seed: *seed == if link.lab.is_some() { DEFAULT_SEED } else { link.first.1 },
             lab: link.lab.as_ref().map(|_| &*link.original),
+            is_readers: false,
             venue,
         }
     }
@@ -120,6 +122,9 @@ impl LinkedScreen {
         });
         // A step's other settings may be invalid without its main change.
         let earlier_run = earlier.and_then(|(document, seed)| runner::run(document, *seed).ok());
+        let earlier_run = earlier_run.filter(|run| {
+            !lesson.shows_scorecard() || !has_same_results(&run.summary, &main.run.summary)
+        });
         let summaries: Vec<_> = sides.iter().map(|side| &side.run.summary).collect();
         let differences = differences(sides)?;
         let metrics = race_metrics(&summaries, &lesson.design.outline.tiles);
@@ -140,14 +145,7 @@ impl LinkedScreen {
             }),
             ..Results::default()
         };
-        let mut options = lesson.options(&view, lesson.subject(&view, &results));
-        options.metrics = match (&results.race, &view.tiles) {
-            (Some(_), _) => Screen::of(&view, &lesson, &results).numbers,
-            (None, Some(chosen)) => chosen.clone(),
-            (None, None) => {
-                lesson.preferred_metrics(results.earlier.map_or(summaries[0], |run| run.summary))
-            }
-        };
+        let options = finding_options(&view, &lesson, &results);
         let worst = sides[worst_run(summaries.iter().copied(), options.metrics.first())];
         let before = earlier.filter(|_| results.are_compared(&options));
         let before = before.map(|(document, seed)| (document, *seed));
@@ -171,6 +169,20 @@ impl LinkedScreen {
             is_about_whole_run: !matches!(elsewhere, Statement::Headline(_)),
         })
     }
+}
+
+fn finding_options(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> FindingOptions {
+    let options = lesson.options(view, results);
+    let metrics = match (&results.race, &view.tiles) {
+        _ if options.scorecard.is_some() => return options,
+        (Some(_), _) => Screen::of(view, lesson, results).numbers,
+        (None, Some(chosen)) => chosen.clone(),
+        (None, None) => {
+            let summary = results.earlier.map(|run| run.summary).or(results.summary);
+            summary.map_or_else(Vec::new, |summary| lesson.preferred_metrics(summary))
+        }
+    };
+    FindingOptions { metrics, ..options }
 }
 
 /// Adds the results that only some statements need: those of other seeds in a race, and otherwise the figure and the cue at the cursor.

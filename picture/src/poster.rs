@@ -6,7 +6,7 @@ use netsplit_formats::internal::variant_document;
 use netsplit_model::internal::{View, ViewStep};
 use netsplit_model::link::Link;
 use netsplit_scenario::internal::{question, value_text};
-use netsplit_session::internal::{RaceKind, Venue, step_document};
+use netsplit_session::internal::{RaceKind, Screen, Venue, step_document};
 
 use crate::geometry::Point;
 use crate::scene::Anchor;
@@ -60,6 +60,11 @@ impl Poster {
         Ok(Self { stage, times, has_captions: true, statement })
     }
 
+    /// What the poster shows.
+    pub fn screen(&self) -> &Screen {
+        &self.stage.linked.screen
+    }
+
     /// The text above the figure.
     pub fn statement(&self) -> &str {
         &self.statement
@@ -99,6 +104,7 @@ impl Poster {
             label: figures[0][times.still].label.clone(),
             heading,
             sides: captions.into_iter().zip(figures).collect(),
+            chart: Vec::new(),
             footer: Band::default(),
             columns,
             cell,
@@ -108,8 +114,13 @@ impl Poster {
         Ok(svg::with_fragments(&composition.to_svg(None, 1.0)))
     }
 
-    /// The design's name on the left and its headline metric on the right.
+    /// The tiles of an own design, or else the design's name on the left and its headline metric on the right.
     fn caption(&self, panel: &Panel, width: f64) -> Band {
+        if self.has_captions && self.stage.linked.screen.scorecard.is_some() {
+            let mut band = Band::of_height(MARGIN / 2.0);
+            self.stage.numbers(panel).draw(&mut band, MARGIN, width - 2.0 * MARGIN);
+            return band;
+        }
         let metric =
             self.stage.linked.screen.numbers.iter().find_map(|id| panel.run.summary.metric(id));
         let number = metric

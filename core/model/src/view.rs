@@ -47,6 +47,8 @@ pub struct View {
     pub to: Option<Span>,
     /// The ids of the numbers.
     pub tiles: Option<Vec<String>>,
+    /// The id of the metric or verdict whose tile is selected, in an own design.
+    pub tile: Option<String>,
     /// The names of the sliders.
     pub controls: Option<Vec<String>>,
     /// The id of the open chart.
@@ -141,6 +143,7 @@ impl View {
             from: time("from"),
             to: time("to"),
             tiles: list("tiles"),
+            tile: text("tile"),
             controls: list("controls"),
             chart: text("chart"),
             tab: value("tab").and_then(Tab::named),
@@ -177,6 +180,7 @@ impl View {
             ("chart", self.chart.clone()),
             ("figure", self.figure.clone()),
             ("tiles", self.tiles.as_ref().map(|ids| ids.join(","))),
+            ("tile", self.tile.clone()),
             ("controls", self.controls.as_ref().map(|names| names.join(","))),
             (step_name, self.step.map(|step| (step.index + 1).to_string())),
             (INTRO, self.intro.map(|number| number.to_string())),
@@ -242,7 +246,7 @@ mod tests {
             "",
             "embed=1&heading=A+%26+B&view=charts&theme=dark&autoplay=0&from=1s&to=2.5s",
             "explore=events&tab=operations&select=app/1->db&proof=linearizable&stretch=3.1s-3.4s",
-            "chart=latency&figure=diagram&tiles=p99,availability&controls=&step=2",
+            "chart=latency&figure=diagram&tiles=p99,availability&tile=p99&controls=&step=2",
             "controls=rate,nodes.db.concurrency&in-step=1&name-a=Old&name-b=New&baseline=seed%3D2",
             "baseline=&fix=Retry+once.&check=availability",
             "changed-from=&example=5-t7&acted=5.85s,5.82s,37&follow=5.82s,37",

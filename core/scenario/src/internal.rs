@@ -106,6 +106,7 @@ pub use crate::stores::paxos::observer::decrees::Decrees;
 pub use crate::stores::quorum::observer::under_replicated::stored_version;
 
 pub mod tested;
+pub use crate::evaluation::metric_series::is_metric_series;
 pub use crate::planner::faults::has_service_time;
 
 /// The sliders of single parts that are above zero in a plan, with their values.

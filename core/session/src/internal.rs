@@ -4,6 +4,7 @@ pub use crate::editor::adjustment::Adjustment;
 pub use crate::editor::controls::apply_fix;
 pub use crate::editor::form::{FormButton, FormField, PartForm};
 pub use crate::editor::operations::{OperationChoice, operation_choices};
+pub use crate::editor::slo_choices::{SloChoice, SloRow, SloTable, slo_choices, topic_metrics};
 pub use crate::editor::steps::StepCall;
 pub use crate::editor::workspace_edit::WorkspaceEdit;
 pub use crate::editor::zones::fault_domains;
@@ -13,7 +14,7 @@ pub use crate::finding::opening::ShownDiagnosis;
 pub use crate::finding::outcome::OperationResult;
 pub use crate::finding::statement::StatementTopic;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
-pub use crate::finding::{Finder, Finding, FindingOptions, step_comparison};
+pub use crate::finding::{Finder, Finding, FindingOptions, ScorecardFocus, step_comparison};
 pub use crate::message_fault::opening::{block_address, retimed_block, retimed_link};
 pub use crate::message_fault::{MessageTiming, is_message_fault, seen_with_faults};
 pub use crate::race::differences::{Difference, Differences};
@@ -26,7 +27,9 @@ pub use crate::screen::check_line::Topics;
 pub use crate::screen::cue::story_cue;
 pub use crate::screen::heading::Heading;
 pub use crate::screen::lesson::{Lesson, Step, Venue};
-pub use crate::screen::results::{EarlierRun, Progress, Race, RaceKind, Results};
+pub use crate::screen::plot::{Bound, Plot};
+pub use crate::screen::results::{EarlierRun, Progress, Race, RaceKind, Results, has_same_results};
+pub use crate::screen::scorecard::{Scorecard, Tile, TileSlo, bound_parts, split_bound};
 pub use crate::screen::statement::{Statement, Words};
 pub use crate::screen::target::{
     Target, clicked_part, find_control, preparation_edit, scripted_faults, step_settings,

@@ -1,5 +1,6 @@
 //! Time series charts: lines, areas or stacks, with faults and the cursor.
 
+pub(crate) mod bounded;
 mod distribution;
 mod frontier;
 mod heat;
@@ -9,6 +10,7 @@ mod scale;
 mod sweep;
 mod table;
 mod trace;
+pub(crate) mod value_range;
 
 use std::fmt::Write as _;
 

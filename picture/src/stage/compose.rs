@@ -16,6 +16,8 @@ pub struct Composition {
     pub(crate) heading: Band,
     /// The caption of each side, and the frames of its figure.
     pub(crate) sides: Vec<(Band, Vec<Scene>)>,
+    /// The frames of the chart below the figures; empty without one.
+    pub(crate) chart: Vec<Scene>,
     pub(crate) footer: Band,
     pub(crate) columns: usize,
     /// The room for each figure, in pixels.
@@ -35,7 +37,8 @@ impl Composition {
     pub fn size(&self) -> (f64, f64) {
         let rows = self.sides.len().div_ceil(self.columns) as f64;
         let sides = (self.caption_height() + self.cell.1) * rows;
-        (self.cell.0 * self.columns as f64, self.heading.height + sides + self.footer.height)
+        let below = self.chart.first().map_or(0.0, |chart| chart.height) + self.footer.height;
+        (self.cell.0 * self.columns as f64, self.heading.height + sides + below)
     }
 
     /// Gives each part at least the room that it has in `other`, so that nothing jumps between two frames.
@@ -86,6 +89,12 @@ impl Composition {
                     svg::write_frames(out, scenes, still);
                 });
                 place(x + (cell.0 - width * scale) / 2.0, y + top, &figure);
+            }
+            if let Some(scenes) = self.chart.get(frames.clone()) {
+                let chart = svg::render_root(&scenes[still], 1.0, |out| {
+                    svg::write_frames(out, scenes, still);
+                });
+                place(0.0, height - self.footer.height - scenes[still].height, &chart);
             }
             place(0.0, height - self.footer.height, self.footer.markup());
         })

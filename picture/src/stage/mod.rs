@@ -12,7 +12,7 @@ pub(crate) mod compose;
 pub(crate) mod drag;
 pub(crate) mod panel;
 pub(crate) mod picture;
-mod results;
+pub(crate) mod results;
 pub(crate) mod value;
 
 use netsplit_base::internal::Caveat;

@@ -1,7 +1,8 @@
-//! The picture of a screen: its title, numbers, outcome, statement, figures and the sliders' values.
+//! The picture of a screen: its title, numbers, outcome, statement, figures, chart and the sliders' values.
 
 use netsplit_base::params::{Issue, Kind};
 use netsplit_base::time::Span;
+use netsplit_model::internal::Pictures;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::internal::{Statement, Words, heading, question};
@@ -13,9 +14,10 @@ use super::panel::Panel;
 use super::results::{Badge, Numbers};
 use super::value::spaced;
 use super::{FigureRoom, Stage, Times};
+use crate::chart::bounded;
 use crate::export::with_timestamp;
 use crate::geometry::Point;
-use crate::scene::{Anchor, Element};
+use crate::scene::{Anchor, Element, Scene};
 use crate::typography::display_text;
 
 const MARGIN: f64 = 24.0;
@@ -106,6 +108,7 @@ impl Stage {
             label: label.join(" "),
             heading,
             sides: captions.zip(figures).collect(),
+            chart: if framing.is_figure_alone { Vec::new() } else { self.chart(width, times) },
             footer,
             columns,
             cell,
@@ -122,15 +125,24 @@ impl Stage {
             && (times.instants.len() == 1 || is_in_loop || self.linked.is_about_whole_run)
     }
 
-    fn numbers(&self, panel: &Panel) -> Numbers {
-        let screen = &self.linked.screen;
+    /// The frames of an own design's chart, unless the link asks for another in place of the figure.
+    fn chart(&self, width: f64, times: &Times) -> Vec<Scene> {
+        let plot = self.linked.screen.scorecard.as_ref().and_then(|card| card.plot.as_ref());
+        let runs = (&self.panels[0].run.summary, self.linked.earlier.as_ref());
+        plot.filter(|_| self.view.pictures != Pictures::Charts)
+            .map_or_else(Vec::new, |plot| bounded::draw(plot, runs, width, &times.instants))
+    }
+
+    pub(crate) fn numbers(&self, panel: &Panel) -> Numbers {
+        let (screen, earlier) = (&self.linked.screen, self.linked.earlier.as_ref());
         let metric =
             |id: &String| self.panels.iter().find_map(|panel| panel.run.summary.metric(id));
         let shown: Vec<_> = screen.numbers.iter().filter_map(metric).collect();
-        screen.operation.as_ref().map_or_else(
-            || Numbers::of(panel, &shown, self.linked.earlier.as_ref()),
-            Numbers::of_operation,
-        )
+        match (&screen.scorecard, &screen.operation) {
+            (Some(scorecard), _) => Numbers::of_scorecard(panel, scorecard, earlier),
+            (None, Some(operation)) => Numbers::of_operation(operation),
+            (None, None) => Numbers::of(panel, &shown, earlier),
+        }
     }
 
     /// As on the page, a design with a question goes by the part of its title before the colon.
@@ -164,8 +176,7 @@ impl Stage {
                 if left > MARGIN { left - 3.0 * MARGIN } else { right - MARGIN },
             );
         }
-        let lines: Vec<_> =
-            paragraphs(statement).iter().flat_map(|line| line.wrapped(right - left)).collect();
+        let lines = paragraph(statement).wrapped(right - left);
         let height = track
             .map_or((STATEMENT_SIZE * LEADING).round() * lines.len() as f64, |_| Track::HEIGHT);
         let bottom = band.height;
@@ -257,22 +268,18 @@ fn rule(band: &mut Band, width: f64) {
     band.height += 12.0;
 }
 
-fn paragraphs(statement: &Statement) -> Vec<Line> {
+fn paragraph(statement: &Statement) -> Line {
     let (plain, bold) = (Font::plain(STATEMENT_SIZE), Font::bold(STATEMENT_SIZE));
     let add = |line: Line, words: &Words| {
         line.and(if matches!(words, Words::Name(_)) { bold } else { plain }, words.text())
     };
     match statement {
-        Statement::Cause(words) | Statement::Change(words, _) | Statement::Race(words) => {
-            vec![words.iter().fold(Line::default(), add)]
-        }
-        Statement::Diagnosis(parts) => parts
-            .iter()
-            .map(|(label, text)| {
-                Line::of(bold, label).and(bold, ": ").and(plain, &text.to_string())
-            })
-            .collect(),
-        other => vec![Line::of(plain, &other.text())],
+        Statement::Diagnosis(words)
+        | Statement::Impact(words)
+        | Statement::Cause(words)
+        | Statement::Change(words, _)
+        | Statement::Race(words) => words.iter().fold(Line::default(), add),
+        other => Line::of(plain, &other.text()),
     }
 }
 

@@ -1,11 +1,10 @@
 //! Draws the results of one side: its numbers, its SLOs and its outcome.
 
-use netsplit_base::internal::COMPARISON_SIGNS;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::cause::Harm;
-use netsplit_scenario::internal::is_lab;
-use netsplit_session::internal::{Check, DOES_NOT_APPLY, OperationResult, Topics, checks};
+use netsplit_session::internal::{
+    Check, DOES_NOT_APPLY, OperationResult, Scorecard, Topics, checks,
+};
 
 use super::band::{Band, Font, Line};
 use super::panel::Panel;
@@ -62,7 +61,7 @@ pub(super) struct Badge(Tone, Line);
 impl Badge {
     fn chip(check: &Check<'_>, text: &str) -> Self {
         let tone = Tone::of(check);
-        Self(tone, Line::of(Font::plain(12.5).colored(tone.classes()[0]), &spaced(text)))
+        Self(tone, Line::of(Font::plain(12.5).colored(tone.classes()[0]), text))
     }
 
     /// `None` for a run without checks.
@@ -100,11 +99,11 @@ impl Badge {
     }
 }
 
-/// A number with its name and its SLOs.
+/// A number with its name and its SLO.
 struct Tile {
     name: Line,
     value: Line,
-    slos: Vec<Badge>,
+    slo: Option<Badge>,
 }
 
 impl Tile {
@@ -118,7 +117,7 @@ impl Tile {
         Self {
             name: Line::of(Font::soft(13.0), name),
             value: line.and(small, " ").and(small, value.symbol),
-            slos: Vec::new(),
+            slo: None,
         }
     }
 
@@ -138,7 +137,7 @@ impl Tile {
 
     /// There is room for a usual value, so that a drag moves no tile.
     fn width(&self) -> f64 {
-        self.slos
+        self.slo
             .iter()
             .map(Badge::chip_width)
             .chain([self.name.width(), self.value.width()])
@@ -146,86 +145,67 @@ impl Tile {
     }
 }
 
-/// The numbers of a side, and the SLOs that bound none of them.
-pub(super) struct Numbers {
-    tiles: Vec<Tile>,
-    other_slos: Vec<Badge>,
-}
+/// The numbers of a side.
+pub(crate) struct Numbers(Vec<Tile>);
 
 impl Numbers {
     pub(super) fn of(panel: &Panel, shown: &[&Metric], earlier: Option<&Summary>) -> Self {
         let summary = &panel.run.summary;
         let checks = checks(summary, &panel.caveats);
-        // A lab has only its outcome line, as on the page.
-        let slos = || checks.iter().filter(|check| check.is_slo && !is_lab(&panel.document));
-        let is_about = |slo: &Check<'_>, metric: &Metric| {
-            slo.subject() == metric.id || Harm::metric_of_verdict(slo.subject()) == Some(&metric.id)
-        };
         let tile = |shown: &&Metric| {
             let Some(metric) = summary.metric(&shown.id) else {
-                return Tile::new(
-                    &shown.name,
-                    &ValueText { symbol: DOES_NOT_APPLY, ..ValueText::default() },
-                    false,
-                );
-            };
-            let chip = |slo: &Check<'_>| {
-                let Some(bound) = slo.id.find(COMPARISON_SIGNS).map(|sign| &slo.id[sign..]) else {
-                    return Badge::chip(slo, &slo.name);
-                };
-                Badge::chip(
-                    slo,
-                    &format!("SLO {}", bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}")),
-                )
+                let value = ValueText { symbol: DOES_NOT_APPLY, ..ValueText::default() };
+                return Tile::new(&shown.name, &value, false);
             };
             let is_failing = checks.iter().any(|check| check.fails_on(metric));
-            Tile {
-                slos: slos().filter(|slo| is_about(slo, metric)).map(chip).collect(),
-                ..Tile::new(&metric.name, &ValueText::of(metric, earlier), is_failing)
-            }
+            Tile::new(&metric.name, &ValueText::of(metric, earlier), is_failing)
         };
-        let others = slos().filter(|slo| shown.iter().all(|metric| !is_about(slo, metric)));
-        Self {
-            tiles: shown.iter().map(tile).collect(),
-            other_slos: others.map(|slo| Badge::chip(slo, &slo.name)).collect(),
-        }
+        Self(shown.iter().map(tile).collect())
+    }
+
+    pub(super) fn of_scorecard(
+        panel: &Panel,
+        scorecard: &Scorecard,
+        earlier: Option<&Summary>,
+    ) -> Self {
+        let summary = &panel.run.summary;
+        let checks = checks(summary, &panel.caveats);
+        let tiles = scorecard.tiles.iter().map(|tile| {
+            let check = tile.check(summary, &checks);
+            let (name, value) = ValueText::of_tile(tile, check, summary, earlier);
+            let slo =
+                check.zip(tile.slo.as_ref()).map(|(check, slo)| Badge::chip(check, &slo.label));
+            let is_failing = check.is_some_and(|check| check.holds == CheckOutcome::No);
+            Tile { slo, ..Tile::new(&name, &value, is_failing) }
+        });
+        Self(tiles.collect())
     }
 
     pub(super) fn of_operation(operation: &OperationResult) -> Self {
-        Self { tiles: Tile::of_operation(operation), other_slos: Vec::new() }
+        Self(Tile::of_operation(operation))
     }
 
     /// The width with all tiles in one row.
     pub(super) fn width(&self) -> f64 {
-        let row = self.tiles.iter().map(|tile| tile.width() + GAP).sum::<f64>() - GAP;
-        self.other_slos.iter().map(Badge::chip_width).fold(row.max(0.0), f64::max)
+        (self.0.iter().map(|tile| tile.width() + GAP).sum::<f64>() - GAP).max(0.0)
     }
 
     /// Adds the numbers at the bottom of a band, in as many rows as `width` needs.
-    pub(super) fn draw(&self, band: &mut Band, left: f64, width: f64) {
-        let place = |next: &mut Point, bottom: f64, needed: f64, gap: f64| {
-            if next.x > left && next.x + needed > left + width + 1.0 {
-                *next = Point::new(left, bottom);
+    pub(crate) fn draw(&self, band: &mut Band, left: f64, width: f64) {
+        let mut corner = Point::new(left, band.height);
+        for tile in &self.0 {
+            if corner.x > left && corner.x + tile.width() > left + width + 1.0 {
+                corner = Point::new(left, band.height);
             }
-            std::mem::replace(next, next.shifted(needed + gap, 0.0))
-        };
-        let mut next = Point::new(left, band.height);
-        for tile in &self.tiles {
-            let corner = place(&mut next, band.height, tile.width(), GAP);
             band.text(corner.shifted(0.0, 13.0), Anchor::Start, &tile.name);
             band.text(corner.shifted(0.0, 41.0), Anchor::Start, &tile.value);
             let mut bottom = corner.y + NUMBER_HEIGHT;
-            for slo in &tile.slos {
+            if let Some(slo) = &tile.slo {
                 slo.draw_chip(band, Point::new(corner.x, bottom));
                 bottom += CHIP_HEIGHT + CHIP_GAP;
             }
             band.height = band.height.max(bottom);
-        }
-        next = Point::new(left, band.height);
-        for slo in &self.other_slos {
-            let corner = place(&mut next, band.height, slo.chip_width(), CHIP_GAP);
-            slo.draw_chip(band, corner);
-            band.height = corner.y + CHIP_HEIGHT + CHIP_GAP;
+            corner = corner.shifted(tile.width() + GAP, 0.0);
         }
     }
 }

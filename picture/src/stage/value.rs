@@ -3,6 +3,7 @@
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::internal::{bound_prefix, has_lower_bound, is_lower_bound};
+use netsplit_session::internal::{Check, Tile, outcome_word};
 
 /// The parts of a value, in reading order. All but the number may be empty.
 #[derive(Default)]
@@ -28,6 +29,21 @@ impl ValueText {
             )
         });
         Self::changed(metric.unit, (metric.value, is_lower_bound(metric)), before)
+    }
+
+    /// The name and the value of a tile whose SLO is `check`. Without a metric, the value is the SLO's outcome.
+    pub fn of_tile(
+        tile: &Tile,
+        check: Option<&Check<'_>>,
+        summary: &Summary,
+        before: Option<&Summary>,
+    ) -> (String, Self) {
+        if let Some(metric) = tile.metric.as_ref().and_then(|id| summary.metric(id)) {
+            return (metric.name.clone(), Self::of(metric, before));
+        }
+        let number = check.map_or("\u{2013}", |check| outcome_word(check.holds)).to_owned();
+        let name = summary.verdict(&tile.subject).map_or(&tile.subject, |verdict| &verdict.name);
+        (name.clone(), Self { number, ..Self::default() })
     }
 
     /// Each value comes with whether it is a lower bound.

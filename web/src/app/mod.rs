@@ -31,6 +31,7 @@ use crate::simple::controls::{use_default_curves, use_path_controls};
 use crate::simple::{self, Slots};
 use crate::store::{Dialog, Dispatch, Follows, StateHandle, use_store};
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
+use crate::ui::layer::Layer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_is_on_screen;
@@ -137,6 +138,7 @@ fn Page(props: &SessionProps) -> Html {
             { simple::draw(&state, slots, &glossary, paint_stage, on_step) }
             { explore::draw(&state, is_narrow) }
             { active_dialog(&state, on_write) }{ paste_dialog }
+            <Layer />
         </div>
     }
 }

@@ -19,7 +19,7 @@ pub(crate) fn changed_value(
     draw(ValueText::changed(unit, now, before))
 }
 
-fn draw(ValueText { was, prefix, number, symbol }: ValueText) -> Html {
+pub(crate) fn draw(ValueText { was, prefix, number, symbol }: ValueText) -> Html {
     html! {
         <>
             if !was.is_empty() { <span class="was">{ was }</span> }

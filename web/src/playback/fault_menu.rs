@@ -12,7 +12,8 @@ use yew::prelude::*;
 
 use super::fault_popover::PartPopover;
 use crate::store::{Action, Dispatch, FieldInput, StateHandle};
-use crate::ui::popover::{bounds, use_layer};
+use crate::ui::layer::use_layer;
+use crate::ui::popover::bounds;
 use crate::ui::shared::Shared;
 
 /// The room that the popover leaves on a line, for the value of its slider, in pixels.
@@ -65,10 +66,10 @@ pub(crate) struct DisplayedRun {
     pub dispatch: Dispatch,
 }
 
-/// Returns a callback that opens the popover, and the rendered popover. Playback pauses until it closes or its slider moves, so a fault starts at the
+/// Returns a callback that opens the popover. Playback pauses until it closes or its slider moves, so a fault starts at the
 /// instant that the user saw.
 #[hook]
-pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> (Callback<MenuTarget>, Html) {
+pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> Callback<MenuTarget> {
     let open_target = use_state(|| None::<MenuTarget>);
     let has_paused = use_mut_ref(|| false);
     let setter = open_target.setter();
@@ -93,7 +94,8 @@ pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> (Callback<MenuTarget>
         let key = target.label.clone();
         html! { <PartPopover {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
     });
-    (on_pick, use_layer(popover))
+    use_layer(popover);
+    on_pick
 }
 
 impl DisplayedRun {

@@ -64,7 +64,7 @@ struct InteractiveProps {
 
 #[component]
 fn InteractiveFigure(props: &InteractiveProps) -> Html {
-    let (open_menu, menu) = use_fault_menu(props.run.clone());
+    let open_menu = use_fault_menu(props.run.clone());
     let dispatch = props.dispatch.clone();
     let on_pick = use_callback(
         (open_menu, props.goal.clone(), props.goal_setting.clone()),
@@ -81,7 +81,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
-    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }{ menu }</> }
+    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }</> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -2,6 +2,7 @@
 
 use js_sys::futures::spawn_local;
 use netsplit_base::params::Kind;
+use netsplit_base::sort;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, Widget};
 use netsplit_scenario::internal::PartSlider;
@@ -11,7 +12,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use super::curve::{self, SliderSamples};
+use super::curve::{self, Remarks, SliderSamples};
 use super::race::curves::RaceCurves;
 use crate::browser::{self, address, download};
 use crate::controls::field::Control;
@@ -29,11 +30,19 @@ use netsplit_session::internal::Target;
 pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.defaults().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
-            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} race={RaceCurves::of(&state.race)} trigger={state.race.trigger().cloned()}
+            curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={curve_metrics(state)} race={RaceCurves::of(&state.race)} trigger={state.race.trigger().cloned()}
             in_use={state.slider_in_use()} open={state.sliders.open().clone()} added={state.pins.added_sliders().to_vec()} addable={state.addable_controls()}
-            is_compact={state.settings.step_index().is_none() && !state.view.is_embed}
+            is_compact={state.settings.step_index().is_none() && !state.view.is_embed} names_checks={state.screen.scorecard.is_some()}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
+}
+
+/// The metrics that a slider's curve may show: the selected tile's, and then the others on display.
+fn curve_metrics(state: &StateHandle) -> Vec<Metric> {
+    let selected = state.screen.scorecard.as_ref().and_then(|card| card.selected.as_ref());
+    let mut metrics: Vec<_> = state.shown_metrics().into_iter().cloned().collect();
+    sort::by_key(&mut metrics, |metric| Some(&metric.id) != selected);
+    metrics
 }
 
 #[derive(Properties, PartialEq)]
@@ -53,6 +62,8 @@ struct ControlsProps {
     /// The name and label of each control that can be added; `None` in an embed.
     addable: Option<Vec<(String, String)>>,
     is_compact: bool,
+    /// True if a track names the SLO that fails.
+    names_checks: bool,
     /// The current curves, and the curves from before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
     /// The metrics on display.
@@ -99,7 +110,8 @@ fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scal
         _ => scale.last(),
     };
     let is_immune = is_immune(&props.original, control);
-    curve::draw([&current, &previous], &props.metrics, position, is_immune, ends)
+    let remarks = Remarks { is_immune, names_checks: props.names_checks };
+    curve::draw([&current, &previous], &props.metrics, position, remarks, ends)
 }
 
 /// The menu that adds a control to the row.

@@ -1,5 +1,6 @@
 //! The curve behind the slider in use, which shows a metric's value at each position and the positions at which a check fails.
 
+use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
 use netsplit_scenario::internal::bound_prefix;
@@ -38,9 +39,20 @@ impl<'a> SliderSamples<'a> {
         values.collect()
     }
 
-    /// The positions at which the checks start or stop failing, each on the failing side and with its label.
-    fn failure_boundaries(&self) -> Vec<(u32, String)> {
-        let fails = |sample: &(u32, &str, &Point)| !sample.2.failed.is_empty();
+    /// The positions at which a check starts or stops failing, each on the failing side and with its label.
+    /// Unless `names_checks`, all checks count as one, because a lab's reader may not have met them.
+    fn failure_boundaries(&self, names_checks: bool) -> Vec<(u32, String)> {
+        if !names_checks {
+            return self.boundaries_of("A check fails", &|point| !point.failed.is_empty());
+        }
+        let failures = distinct(self.points.iter().flat_map(|(.., point)| &point.failed));
+        let of_check =
+            |failure: &String| self.boundaries_of(failure, &|point| point.failed.contains(failure));
+        failures.into_iter().flat_map(of_check).collect()
+    }
+
+    fn boundaries_of(&self, failure: &str, fails: &dyn Fn(&Point) -> bool) -> Vec<(u32, String)> {
+        let fails = |sample: &(u32, &str, &Point)| fails(sample.2);
         let mut boundaries = Vec::new();
         for (index, sample) in self.points.iter().enumerate().filter(|(_, sample)| fails(sample)) {
             let below = &self.points[..index];
@@ -53,7 +65,7 @@ impl<'a> SliderSamples<'a> {
                 if neighbour.is_some_and(is_passing_neighbour) {
                     let fails_beyond = !beyond.is_empty() && beyond.iter().all(fails);
                     let extent = if fails_beyond { extent } else { "at" };
-                    boundaries.push((sample.0, format!("A check fails {extent} {}", sample.1)));
+                    boundaries.push((sample.0, format!("{failure} {extent} {}", sample.1)));
                 }
             }
         }
@@ -104,8 +116,12 @@ impl<'a> SliderSamples<'a> {
 }
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
-fn nearest_boundary_label(current: &SliderSamples<'_>, position: u32) -> Option<(String, f64)> {
-    let boundaries = current.failure_boundaries().into_iter();
+fn nearest_boundary_label(
+    current: &SliderSamples<'_>,
+    position: u32,
+    names_checks: bool,
+) -> Option<(String, f64)> {
+    let boundaries = current.failure_boundaries(names_checks).into_iter();
     let (boundary, label) = boundaries.min_by_key(|(boundary, _)| boundary.abs_diff(position))?;
     Some((label, current.track_fraction(boundary.into())))
 }
@@ -137,7 +153,7 @@ pub(super) fn legend(
     };
     let corners = [(false, false), (false, true), (true, false), (true, true)];
     let (is_left, is_above) = corners.into_iter().min_by_key(point_count).unwrap_or_default();
-    let [low, high] = [range.0, range.1].map(|end| plot::format_axis_value(metric.unit, end));
+    let [low, high] = [range.low, range.high].map(|end| plot::format_axis_value(metric.unit, end));
     html! {
         <span class={classes!("c-legend", is_headline.then_some("is-headline"), is_left.then_some("is-left"), is_above.then_some("is-above"))} aria-hidden="true">
             <span>{ &metric.name }{ ", " }</span>{ format!("{low} to {high}") }
@@ -156,12 +172,21 @@ pub(super) fn plain_track(caption: Html) -> Html {
     html! { <div class="c-curve"><div class="c-track" />{ caption }</div> }
 }
 
+/// What the note below a track may say.
+#[derive(Clone, Copy)]
+pub(super) struct Remarks {
+    /// True if the scenario declares that the slider has no effect.
+    pub is_immune: bool,
+    /// True if the note names the check that fails.
+    pub names_checks: bool,
+}
+
 /// Renders the plot and track of a slider at `position`, above a note or else the labels `ends`.
 pub(super) fn draw(
     [samples, old_samples]: [&SliderSamples<'_>; 2],
     metrics: &[Metric],
     position: u32,
-    is_immune: bool,
+    Remarks { is_immune, names_checks }: Remarks,
     ends: Html,
 ) -> Html {
     let varying_index = first_varying_metric([samples, old_samples], metrics);
@@ -179,7 +204,7 @@ pub(super) fn draw(
             </>
         }
     });
-    let (note, at) = nearest_boundary_label(samples, position).unzip();
+    let (note, at) = nearest_boundary_label(samples, position, names_checks).unzip();
     let is_flat = is_immune
         && varying_index.is_none()
         && samples.points.len() > samples.last_position as usize;
@@ -191,7 +216,7 @@ pub(super) fn draw(
                 { samples.draw_track() }
                 if at.is_some() { <b /> }
             </div>
-            if let Some(note) = note { <p class="c-note">{ note }</p> } else { { ends } }
+            if let Some(note) = note { <p class="c-note" title={note.clone()}>{ note }</p> } else { { ends } }
         </div>
     }
 }
@@ -216,7 +241,16 @@ mod tests {
         let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
         let curve = curve_from_pattern(pattern);
         let samples = SliderSamples::of(Some(&curve), Kind::Count, &scale);
-        nearest_boundary_label(&samples, position).map(|(text, _)| text)
+        nearest_boundary_label(&samples, position, false).map(|(text, _)| text)
+    }
+
+    #[test]
+    fn an_slo_that_starts_to_fail_is_named_although_another_fails_throughout() {
+        let scale = Scale::new(Kind::Count, (1.0, 5.0), false, None);
+        let mut curve = curve_from_pattern("...xx");
+        curve.points.iter_mut().for_each(|(_, point)| point.failed.push("Lost events".to_owned()));
+        let samples = SliderSamples::of(Some(&curve), Kind::Count, &scale);
+        assert_eq!(samples.failure_boundaries(true), [(3, "Stale reads from 4".to_owned())]);
     }
 
     #[test]

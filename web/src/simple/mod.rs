@@ -7,9 +7,11 @@ mod operation;
 mod plot;
 pub(crate) mod race;
 mod results;
+mod slo_choices;
 mod slos;
 mod stage;
 mod statement;
+mod tiles;
 mod timeline;
 
 use netsplit_session::internal::question;
@@ -46,7 +48,7 @@ pub(crate) fn draw(
 ) -> Html {
     let statement = statement::draw(state, glossary);
     html! {
-        <main class={classes!("simple", state.shows_own_design().then_some("is-own"))} aria-busy={state.is_pending().then_some("true")}>
+        <main class={classes!("simple", state.shows_own_design().then_some("is-own"), (state.place().shows_scorecard() && !state.race.is_active()).then_some("has-tiles"))} aria-busy={state.is_pending().then_some("true")}>
             { slots.heading }
             { race::buttons::toolbar(state) }
             <div class="c-card">

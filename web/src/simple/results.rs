@@ -7,7 +7,6 @@ use netsplit_scenario::internal::cause::Harm;
 use netsplit_session::internal::{Check, NO_RESULT, Statement, Venue, checks};
 use yew::prelude::*;
 
-use super::slos::Chips;
 use crate::evidence::change;
 use crate::evidence::notices::warning_list;
 use crate::evidence::value::value_with_previous;
@@ -33,7 +32,7 @@ fn results(state: &StateHandle, statement: Html) -> Html {
         && state.panel.tab() == Tab::Charts
         && state.view.applied_step().is_none();
     html! {
-        <section class={classes!("c-results", (state.findings.opened_with_symptoms(&state.place()) && !state.shows_own_design()).then_some("has-symptoms"))} data-statement={super::statement::tone(state)} aria-label="Results">
+        <section class="c-results" data-statement={super::statement::tone(state)} aria-label="Results">
             if let Some(operation) = &state.screen.operation {
                 { super::operation::draw(operation, state.screen.statement != Statement::Pending) }
             } else {
@@ -66,11 +65,8 @@ fn metric_tiles(state: &StateHandle, summary: &Summary) -> Html {
             is_failing(state, summary, metric),
         )
     };
-    if state.shows_own_design() {
-        let mut chips = Chips::of(state, summary, state.runs.caveats());
-        let column = |metric: &Metric| html! { <div key={metric.id.clone()} class="c-measure">{ tile(metric) }{ chips.below(&metric.id).unwrap_or_default() }</div> };
-        let columns: Html = state.shown_metrics().into_iter().map(column).collect();
-        return html! { <div class="c-numbers">{ columns }{ chips.others() }</div> };
+    if let Some(scorecard) = &state.screen.scorecard {
+        return super::tiles::draw(state, scorecard, summary, earlier);
     }
     html! { <div class="c-numbers">{ for state.shown_metrics().into_iter().map(tile) }</div> }
 }
@@ -144,9 +140,8 @@ pub(super) fn check_summary(
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    // The chips already name the SLOs.
-    let has_chip = state.shows_own_design()
-        && !state.race.is_active()
+    // The tiles already name the SLOs.
+    let has_chip = state.screen.scorecard.as_ref().is_some_and(|card| !card.tiles.is_empty())
         && worst.is_some_and(|check| check.is_slo);
     let text = match worst.filter(|_| has_chip) {
         Some(slo) if slo.holds == CheckOutcome::No => Some("Checks".to_owned()),

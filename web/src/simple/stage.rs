@@ -95,7 +95,7 @@ struct BreakableProps {
 /// The architecture diagram, whose parts open the fault menu.
 #[component]
 fn BreakableDiagram(props: &BreakableProps) -> Html {
-    let (open_menu, menu) = use_fault_menu(props.run.clone());
+    let open_menu = use_fault_menu(props.run.clone());
     let evidence = props
         .run
         .as_ref()
@@ -107,10 +107,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
         }
     });
     html! {
-        <>
-            <Diagram gesture={props.gesture} topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
-            { menu }
-        </>
+        <Diagram gesture={props.gesture} topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
     }
 }
 

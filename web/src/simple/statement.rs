@@ -24,7 +24,7 @@ pub(super) fn tone(state: &State) -> &'static str {
         Statement::Caption(_) => "is-story",
         Statement::Opening(_) | Statement::Answer(_) => "is-answer",
         Statement::Headline(_) => "is-headline",
-        Statement::Diagnosis(_) => "is-diagnosed",
+        Statement::Diagnosis(_) | Statement::Impact(_) => "is-diagnosed",
         Statement::Change(_, Some(true)) => "is-better",
         Statement::Change(_, Some(false)) => "is-worse",
         Statement::Change(_, None) | Statement::Race(_) => "is-explained",
@@ -35,20 +35,24 @@ pub(super) fn tone(state: &State) -> &'static str {
 }
 
 pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
-    let statement = &state.screen.statement;
+    let statement = state.drawn_statement();
     let text = match statement {
-        Statement::Answer(text) => html! { <Explained text={text.clone()} place="answer" glossary={glossary.clone()} /> },
-        Statement::Task(words) | Statement::Cause(words) | Statement::Change(words, _) | Statement::Race(words) => {
-            words.iter().map(|words| draw_words(words, true)).collect()
+        Statement::Answer(text) => {
+            html! { <Explained text={text.clone()} place="answer" glossary={glossary.clone()} /> }
         }
-        Statement::Diagnosis(parts) => parts.iter().map(|(label, text)| {
-            let words = Words::of(text);
-            html! { <span class="why-part"><b>{ label }{ ":" }</b>{ " " }{ for words.iter().map(|words| draw_words(words, false)) }{ " " }</span> }
-        }).collect(),
-        Statement::Cue(at, text) => html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ text }</> },
+        Statement::Task(words)
+        | Statement::Diagnosis(words)
+        | Statement::Impact(words)
+        | Statement::Cause(words)
+        | Statement::Change(words, _)
+        | Statement::Race(words) => words.iter().map(draw_words).collect(),
+        Statement::Cue(at, text) => {
+            html! { <><time>{ Span::from_secs(*at).to_string() }</time>{ " " }{ text }</> }
+        }
         plain => html! { { plain.text() } },
     };
     let button = match (statement, state.screen.harm_example) {
+        _ if *statement != state.screen.statement => None,
         (Statement::Headline(_), _) => {
             Some(("Back to the example", state.dispatcher().callback(|()| Action::ReturnToLoop)))
         }
@@ -56,8 +60,8 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
             ("Show me", state.dispatcher().callback(move |()| Action::ShowExample(example)))
         }),
     };
-    let is_short =
-        !matches!(statement, Statement::Diagnosis(_)) && fits_statement(&statement.text());
+    let is_short = !matches!(statement, Statement::Diagnosis(_) | Statement::Impact(_))
+        && fits_statement(&statement.text());
     html! {
         <Fitted class={classes!("because", tone(state), is_short.then_some("is-short"))} role="status">
             { text }
@@ -69,11 +73,11 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
 }
 
 /// A name has its own text direction, so that a right-to-left label reorders nothing around it.
-fn draw_words(words: &Words, marks_names: bool) -> Html {
+fn draw_words(words: &Words) -> Html {
     match words {
         Words::Plain(text) => html! { { text } },
-        Words::Name(name) if marks_names => html! { <b><bdi>{ name }</bdi></b> },
-        Words::Name(name) | Words::Term(name) => html! { <bdi>{ name }</bdi> },
+        Words::Name(name) => html! { <b><bdi>{ name }</bdi></b> },
+        Words::Term(name) => html! { <bdi>{ name }</bdi> },
         Words::Quantity(text) => html! { <span class="quantity">{ text }</span> },
     }
 }

@@ -1,7 +1,9 @@
-//! The timeline row: the chart of the headline metric, with the faults and the earlier run. An open chart enlarges it.
+//! The timeline row: the chart of the headline metric or the selected tile, with the faults and the earlier run. An open chart enlarges it.
 
 use netsplit_base::summary::{Chart, FaultSpan, Line, Metric, Summary};
 use netsplit_base::unit::Unit;
+use netsplit_picture::internal::{PlottedLines, series_of};
+use netsplit_session::internal::Plot;
 use netsplit_session::session::Outline;
 use yew::prelude::*;
 
@@ -80,7 +82,9 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let cursor = state.playback.cursor();
     let duration = summary.duration;
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
-    let time_series = find_time_series(state, runs.first().unwrap_or(summary));
+    let plot = state.screen.scorecard.as_ref().and_then(|card| card.plot.clone());
+    let time_series =
+        plot.is_none().then(|| find_time_series(state, runs.first().unwrap_or(summary))).flatten();
     let metric = time_series.map(|(metric, ..)| metric);
     let reference_summary = state.comparison_run().map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
@@ -89,16 +93,20 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
         .flat_map(|run| &run.faults)
         .filter(|fault| fault.is_ever_active() && (fault.from..fault.to).contains(&cursor));
     let fault = faults.max_by(|left, right| left.from.total_cmp(&right.from));
+    let first_fault = || summary.faults.iter().find(|fault| fault.is_ever_active());
+    let fault = fault.or_else(|| plot.as_ref().and_then(|_| first_fault()));
+    let title = time_series.map(|(metric, chart, _)| caption(metric, chart));
+    let title = title.or(plot.as_ref().map(|plot| &*plot.title)).unwrap_or_default();
     let time = state.clock_time();
     let chart = html! {
         <>
             <div class="c-course">
-                <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} />
+                <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} plot={plot.clone()} />
                 if state.layout.section().is_some() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
-            <div class="c-axis">
-                <span>{ time_series.map_or("", |(metric, chart, _)| caption(metric, chart)) }</span>
+            <div class="c-axis" style={fault.map(|fault| plot::span_style(fault.from / duration, fault.to / duration))}>
+                <span>{ title }</span>
                 <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
             </div>
         </>
@@ -156,6 +164,8 @@ struct TimelinePlotProps {
     duration: f64,
     earlier: Option<Shared<Summary>>,
     metric: Option<Metric>,
+    /// The line of an own design, which takes the place of the metric's.
+    plot: Option<Plot>,
 }
 
 /// The static part of the timeline, which does not depend on the cursor.
@@ -164,20 +174,22 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     let duration = props.duration;
     let lines = props.metric.as_ref().and_then(|metric| {
         let unit = props.runs.first()?.line_of(metric)?.0.unit;
-        let series = |summary: &Summary| {
-            let (chart, line) = summary.line_of(metric)?;
-            let points = (0u32..)
-                .zip(&line.values)
-                .map(|(bin, value)| (f64::from(bin) * chart.bin / duration, *value));
-            Some(points.filter(|(x, _)| *x <= 1.0).collect::<Series>())
+        let series = |run: &Shared<Summary>| {
+            run.line_of(metric).map_or_else(Series::new, |line| series_of(line, duration))
         };
-        let series = |run: &Shared<Summary>| series(run).unwrap_or_default();
         let run_series: Vec<_> = props.runs.iter().map(series).collect();
         let earlier_series = props.earlier.as_ref().map(series).unwrap_or_default();
         let range =
             ValueRange::covering(unit, metric.better, [&run_series.concat(), &earlier_series]);
         let plots = run_series.iter().map(|points| plot::draw(points, &earlier_series, range));
-        Some(plots.chain([range.draw_labels(unit)]).collect::<Html>())
+        Some(plots.chain([plot::draw_scale(range, unit)]).collect::<Html>())
+    });
+    let lines = lines.or_else(|| {
+        let plot = props.plot.as_ref()?;
+        let PlottedLines { unit, current, earlier, range } =
+            PlottedLines::of(plot, props.runs.first()?, props.earlier.as_deref())?;
+        let bound = plot.bound.as_ref().map(|bound| plot::draw_bound(bound, &current, range));
+        Some(html! { <>{ plot::draw(&current, &earlier, range) }{ plot::draw_scale(range, unit) }{ for bound }</> })
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
     let ticks =

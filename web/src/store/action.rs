@@ -128,8 +128,8 @@ pub enum Action {
     StepMessage(bool),
     /// Pauses at a witness of the failed check on this metric or verdict.
     ShowCheck(String),
-    /// Makes the cause of the failed SLOs the statement.
-    ShowDiagnosis,
+    /// Selects an own design's tile, by the id of its metric or verdict.
+    SelectTile(String),
     /// Goes to another example of the run.
     ShowExample(Example),
     /// Returns the cursor to the loop.

@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::Caveat;
 use netsplit_replay::internal::Highlight;
-use netsplit_session::internal::{Finding, FindingKey, Lesson, Venue};
+use netsplit_session::internal::{Finding, FindingKey, Lesson};
 
 use super::message::{Effects, Message, PlaybackMessage, effects};
 use crate::ui::shared::Shared;
@@ -15,7 +15,7 @@ pub(crate) struct Findings {
     latest: Option<KeyedFinding>,
     /// The finding whose metrics and playback loop are on screen.
     displayed: Option<KeyedFinding>,
-    /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
+    /// The step's first finding. Its figure, and a lab's metrics, stay after the reader fixes the failure.
     first: Option<KeyedFinding>,
 }
 
@@ -83,16 +83,9 @@ impl Findings {
         (key.brief.figure.is_none() && place.lab.is_none()).then_some(&finding.figure)
     }
 
-    /// The path of the setting closest to the cause, for a design without controls.
-    pub(super) fn cause_setting_path(&self, place: &Lesson<'_>) -> Option<&String> {
-        self.first_of_step(place)?.1.setting.as_ref().filter(|_| place.design.controls.is_empty())
-    }
-
-    /// True if the design opened with a diagnosis. It stays true after a fix, so that the layout does not change.
-    pub(crate) fn opened_with_symptoms(&self, place: &Lesson<'_>) -> bool {
-        place.lab.is_none()
-            && place.venue != Venue::Quiz
-            && self.first_of_step(place).is_some_and(|(_, finding)| finding.diagnosis.is_some())
+    /// The setting that the step's latest finding offers as a slider.
+    pub(super) fn offered_setting(&self, place: &Lesson<'_>) -> Option<&String> {
+        self.latest_of_step(place).filter(|(key, _)| key.variant.is_none())?.1.setting.as_ref()
     }
 
     fn of_run(&self, run: u32) -> Option<&Finding> {

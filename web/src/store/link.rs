@@ -1,7 +1,7 @@
 //! Prepares the page's [`View`] for sharing: adds the runs, the step and the panel, and leaves out what the recipient gets by default.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_model::internal::{Subject, View, ViewStep};
+use netsplit_model::internal::{View, ViewStep};
 use netsplit_scenario::internal::{PartSetting, PartSlider};
 use netsplit_session::internal::{
     LinkedDesigns, Reading, has_introduction, has_part_slider, raised_part_sliders,
@@ -68,6 +68,12 @@ impl State {
             at: at.map(|at| (at * 1e6 - 1e-4).ceil() / 1e6),
             follow: at.and(self.view.follow),
             tiles: self.listed_numbers(is_embed),
+            tile: self.view.tile.clone().filter(|id| {
+                self.screen
+                    .scorecard
+                    .as_ref()
+                    .is_some_and(|card| card.selected.as_ref() == Some(id))
+            }),
             controls,
             chart: panel.linked_chart().filter(|_| panel.tab() == Tab::Charts).map(str::to_owned),
             tab: Some(panel.tab()).filter(|tab| *tab != Tab::Charts),
@@ -127,9 +133,7 @@ impl State {
             view.baseline = encoded;
             view.fix = self.race.fix_statement().map(str::to_owned);
         } else if reference.is_some_and(|run| *run.0 != *design || run.1 != seed) {
-            // Beside the earlier run, the recipient would read about the change.
-            view.earlier = encoded
-                .filter(|_| self.view.subject != Subject::Diagnosis || !self.misses_own_slo());
+            view.earlier = encoded.filter(|_| !self.hides_comparison());
         }
         view
     }
@@ -207,7 +211,10 @@ impl State {
     /// The ids of the numbers, unless the recipient gets them by default.
     fn listed_numbers(&self, is_embed: bool) -> Option<Vec<String>> {
         self.runs.summary()?;
-        let is_default = if self.race.is_of_step() {
+        let is_default = if self.screen.scorecard.is_some() {
+            // The link of an edited lab may open as that lab, which has other numbers.
+            self.settings.lab().is_none()
+        } else if self.race.is_of_step() {
             let topics = self.place().topics();
             !is_embed
                 && (self.settings.has_step_settings()

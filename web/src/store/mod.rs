@@ -35,6 +35,7 @@ mod runs;
 mod screen;
 mod settings;
 mod slider_row;
+mod slider_slots;
 pub(crate) mod sliders;
 pub mod source;
 mod stage;
@@ -89,11 +90,14 @@ pub struct State {
     pub(crate) runs: runs::Runs,
     pub(crate) settings: settings::Settings,
     pub(crate) sliders: sliders::Sliders,
+    slots: slider_slots::SliderSlots,
     pub(crate) studies: study::Studies,
     pub(crate) layout: layout::Layout,
     /// What the reader or the link has chosen to see.
     pub(crate) view: netsplit_model::internal::View,
     /// What the stage shows. It follows from the other fields.
     pub(crate) screen: crate::ui::shared::Shared<netsplit_session::internal::Screen>,
+    /// The last screen that had a statement.
+    earlier_screen: crate::ui::shared::Shared<netsplit_session::internal::Screen>,
     pub(crate) workspace: workspace::Workspace,
 }

@@ -23,6 +23,7 @@ use super::pins::Pins;
 use super::race::{Race, RaceSetup};
 use super::runs::Runs;
 use super::settings::Settings;
+use super::slider_slots::SliderSlots;
 use super::sliders::Sliders;
 use super::study::Studies;
 use super::workspace::Workspace;
@@ -84,10 +85,12 @@ impl State {
             runs: Runs::starting_at(1),
             settings: Settings::for_link(link, 0),
             sliders: Sliders::default(),
+            slots: SliderSlots::default(),
             studies: Studies::default(),
             layout: Layout::for_link(link, preferences),
             view: super::view::for_link(link),
             screen: Shared::default(),
+            earlier_screen: Shared::default(),
             workspace: Workspace::default(),
         }
     }

@@ -6,7 +6,7 @@ use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{
     all_controls, control_name, default_controls, is_slider, named_controls, opening_controls,
-    raised_part_sliders,
+    raised_part_sliders, slider_paths,
 };
 use netsplit_session::session::Design;
 
@@ -17,7 +17,7 @@ use super::slider_row::sort_part_sliders;
 const MAX_SCENARIO_CONTROLS: usize = 3;
 
 /// The number of sliders for which the row of an own design has room.
-const SLOT_COUNT: usize = 4;
+pub(super) const SLOT_COUNT: usize = 4;
 
 pub(super) fn changed_controls(design: &Design) -> Vec<String> {
     let mut controls = all_controls(design);
@@ -51,8 +51,6 @@ impl State {
             }
             self.add_named(&mut row, &others, names);
         } else {
-            let first = self.suggested_path().filter(|_| !self.shows_own_design());
-            self.add_named(&mut row, &others, first.cloned().as_slice());
             row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
         }
         self.add_named(&mut row, &others, self.pins.added_sliders());
@@ -85,13 +83,13 @@ impl State {
             });
             add_unique(&mut row, conditions, MAX_SCENARIO_CONTROLS);
         }
-        if self.shows_own_design() {
+        if self.shows_own_design() || self.place().shows_scorecard() && options.controls.is_none() {
             self.fit_to_slots(&mut row, &others);
         }
         row.into_iter().cloned().collect()
     }
 
-    /// Untouched standard sliders give way, the last first. The cause's setting arrives late, so it only fills a free slot.
+    /// Untouched standard sliders give way, the last first. The others keep their places.
     fn fit_to_slots<'a>(&'a self, row: &mut Vec<&'a ControlState>, others: &'a [ControlState]) {
         let gives_way = |control: &&ControlState| {
             control.standard.is_some()
@@ -104,17 +102,26 @@ impl State {
             let control = others.iter().find(|control| control.name == *path);
             self.design().nodes.iter().any(|(name, _)| Some(name) == control.map(|it| &it.text))
         };
+        let has_slider = |path: &String| {
+            row.iter().any(|control| slider_paths(self.design(), &control.name).contains(&&**path))
+        };
         let is_moved = |path: &String| {
             others.iter().any(|control| control.name == *path && control.is_changed())
         };
         let suggested = self.suggested_path().filter(|path| {
             (row.len() < SLOT_COUNT || is_moved(path))
+                && !has_slider(path)
                 && !names_node(path)
                 && !self.pins.removed_sliders().contains(path)
         });
         self.add_named(row, others, suggested.cloned().as_slice());
         while let Some(index) = row.iter().rposition(gives_way).filter(|_| row.len() > SLOT_COUNT) {
             row.remove(index);
+        }
+        if !self.race.is_active() {
+            let mut spare = Vec::from_iter(&self.design().standard);
+            spare.retain(|control| !self.pins.removed_sliders().contains(&control.name));
+            *row = self.slots.arrange(row, &spare, self.design());
         }
     }
 
@@ -138,10 +145,9 @@ impl State {
         }
     }
 
-    /// The setting closest to the cause, in a design without controls.
+    /// The setting of an own design's fourth slider, unless the link lists the sliders.
     pub(super) fn suggested_path(&self) -> Option<&String> {
-        let is_wanted = self.view.controls.is_none() && !self.race.is_active();
-        self.findings.cause_setting_path(&self.place()).filter(|_| is_wanted)
+        self.slots.fourth().filter(|_| self.view.controls.is_none() && !self.race.is_active())
     }
 
     /// The parameters that the stage shows although the design has no control for them.

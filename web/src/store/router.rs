@@ -3,9 +3,10 @@
 use std::rc::Rc;
 
 use netsplit_base::time::Instant;
+use netsplit_model::internal::View;
 use netsplit_replay::internal::Example;
 use netsplit_replay::internal::drawing::{self, Drawing};
-use netsplit_session::internal::{Curve, Update, WorkspaceEdit};
+use netsplit_session::internal::{Curve, Scorecard, Update, WorkspaceEdit};
 use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;
@@ -33,6 +34,7 @@ impl State {
         if action.is_experiment() {
             state.deliver_with_effects(LayoutMessage::Acted.into());
         }
+        let is_frame = matches!(action, Action::Tick(..));
         for message in self.messages_for(action) {
             state.deliver_with_effects(message);
         }
@@ -42,6 +44,9 @@ impl State {
         // A view of single events is unreadable in motion.
         if state.is_inspecting() && !self.is_inspecting() && !state.view.is_embed {
             state.deliver_with_effects(PlaybackMessage::Stop.into());
+        }
+        if !is_frame {
+            state.slots = state.next_slots();
         }
         Rc::new(state.with_screen())
     }
@@ -76,6 +81,7 @@ impl State {
             view,
             screen,
             workspace,
+            ..
         } = self;
         match message {
             Message::Open(link, mode) => return self.reopen(&link, mode),
@@ -159,7 +165,7 @@ impl State {
             Action::Ran(result) => self.messages_for_run(result),
             Action::Updated(update) => messages_for_update(update),
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
-            Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
+            Action::PathControls(design, found) => self.path_controls(design, found),
             Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => enqueue(PendingChange::Rerun),
@@ -173,7 +179,7 @@ impl State {
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => self.select(selection),
             Action::Popover(action) => effects![InspectorMessage::Popover(action)],
-            Action::ShowDiagnosis => effects![PlaybackMessage::ShowDiagnosis],
+            Action::SelectTile(id) => self.select_tile(id),
             Action::ShowState(node) => effects![InspectorMessage::Select(node)],
             Action::Figure(id) => self.choose_figure(id),
             Action::Tab(tab) => effects![PanelMessage::OpenTab(tab)],
@@ -228,6 +234,18 @@ impl State {
         let default = self.stage().default_figure();
         let is_default = id == self.figures.find(default).map_or(default, |name| &name.id);
         effects![ViewMessage::Figure((!is_default).then_some(id))]
+    }
+
+    /// The statement is then about the tile, so the comparison ends. The default selection is no choice, so that links need no `tile`.
+    fn select_tile(&self, id: String) -> Effects {
+        let view = View { tile: None, ..self.view.clone() };
+        let default = self.runs.summary().map(|run| Scorecard::of(&view, self.design(), run));
+        let is_default = default.is_some_and(|card| card.selected.as_ref() == Some(&id));
+        effects![
+            ViewMessage::Tile((!is_default).then_some(id)),
+            ComparisonMessage::ForgetEarlier,
+            PlaybackMessage::ShowDiagnosis
+        ]
     }
 
     fn pin_number(&self, id: String, is_pinned: bool) -> Effects {

@@ -3,9 +3,10 @@
 use std::mem::discriminant;
 
 use netsplit_base::summary::Metric;
+use netsplit_model::internal::Subject;
 use netsplit_session::internal::{
-    EarlierRun, FindingKey, FindingRequest, Lesson, Progress, Results, Screen, Venue,
-    misses_own_slo, story_cue, worst_run,
+    EarlierRun, FindingKey, FindingRequest, Lesson, Progress, Results, Screen, Statement, Venue,
+    has_same_results, misses_own_slo, story_cue, worst_run,
 };
 
 use super::message::Effects;
@@ -31,10 +32,20 @@ impl State {
             || self.runs.is_current()
                 && *reference.design == **self.design()
                 && reference.seed == self.seed();
-        (!is_same && !self.race.is_active()).then_some(reference)
+        (!is_same && !self.race.is_active() && !self.hides_comparison()).then_some(reference)
     }
 
-    /// The ids of the metrics that were preferred when the current step began.
+    /// An own design is not compared with equal results, nor while it explains an SLO that an edit has left failed.
+    pub(super) fn hides_comparison(&self) -> bool {
+        let runs = self.comparison.reference_run().zip(self.runs.summary());
+        runs.is_some_and(|(reference, summary)| {
+            self.place().shows_scorecard()
+                && (has_same_results(&reference.summary, summary)
+                    || self.view.subject == Subject::Diagnosis && self.misses_own_slo())
+        })
+    }
+
+    /// The ids of the metrics that were preferred when a lab's current step began.
     fn initial_metrics(&self, place: &Lesson<'_>) -> Vec<String> {
         let first = self.findings.first_of_step(place).filter(|_| self.view.tiles.is_none());
         first.map_or_else(|| self.preferred_metrics(), |(key, _)| key.brief.metrics.clone())
@@ -94,9 +105,20 @@ impl State {
             screen = Screen::of(&self.view, &place, &results);
         }
         if screen != *self.screen {
-            self.screen = Shared::new(screen);
+            let earlier = std::mem::replace(&mut self.screen, Shared::new(screen));
+            if earlier.statement != Statement::Pending {
+                self.earlier_screen = earlier;
+            }
         }
         self
+    }
+
+    /// The statement to draw. An own design keeps its last one until the next arrives.
+    pub(crate) fn drawn_statement(&self) -> &Statement {
+        let screens = [&self.screen, &self.earlier_screen];
+        let is_kept = self.screen.statement == Statement::Pending
+            && screens.iter().all(|screen| screen.scorecard.is_some());
+        &screens[usize::from(is_kept)].statement
     }
 
     /// The runs and the numbers that the statement of a race weighs.
@@ -119,8 +141,10 @@ impl State {
         if !self.is_settled() || results.progress != Progress::Simulated {
             return None;
         }
-        let mut brief = place.options(&self.view, place.subject(&self.view, results));
-        brief.metrics = self.view.tiles.clone().unwrap_or_else(|| self.initial_metrics(place));
+        let mut brief = place.options(&self.view, results);
+        if brief.scorecard.is_none() {
+            brief.metrics = self.view.tiles.clone().unwrap_or_else(|| self.initial_metrics(place));
+        }
         let (mut run, mut variant) = (self.runs.shown_id(), None);
         if self.race.is_active() {
             let sides: Vec<_> =
@@ -193,5 +217,7 @@ impl State {
 /// True if two findings have one sentence. It does not depend on the example.
 fn says_the_same(a: &FindingKey, b: &FindingKey) -> bool {
     let facts = |key: &FindingKey| (key.run, key.before, discriminant(&key.brief.subject));
-    facts(a) == facts(b) && a.brief.subject.check() == b.brief.subject.check()
+    facts(a) == facts(b)
+        && a.brief.subject.check() == b.brief.subject.check()
+        && a.brief.scorecard == b.brief.scorecard
 }

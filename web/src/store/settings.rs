@@ -147,7 +147,7 @@ impl Settings {
                 self.history.current_mut().lesson_position.step = step;
                 return self.effects_since(&next, None, false);
             }
-            SettingsMessage::Undo => return self.step_history(UndoHistory::undo),
+            SettingsMessage::Undo => return self.undo(workspace),
             SettingsMessage::Redo => return self.step_history(UndoHistory::redo),
             SettingsMessage::EndGesture => {
                 self.history.end_gesture();
@@ -231,6 +231,15 @@ impl Settings {
             self.history.record_edit(next, input.gesture.as_deref());
         }
         self.effects_since(&before, input.control, is_new_gesture)
+    }
+
+    /// An own design is not compared with a change that has been taken back.
+    fn undo(&mut self, workspace: &Workspace) -> Effects {
+        let mut effects = self.step_history(UndoHistory::undo);
+        if workspace.is_open() || self.place(self.seed()).shows_scorecard() {
+            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
+        }
+        effects
     }
 
     fn step_history(&mut self, undo_or_redo: fn(&mut UndoHistory)) -> Effects {
@@ -448,6 +457,7 @@ impl Settings {
             prepared: position.prepared.as_deref().filter(|_| !has_left),
             has_story_seed: self.seed() == story_seed,
             lab: self.lab().map(|_| &**self.original()),
+            is_readers: self.origin().is_user_design.get(),
             venue: Venue::Lesson,
         }
     }

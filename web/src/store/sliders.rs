@@ -23,6 +23,8 @@ pub(crate) struct Sliders {
     previous_curves: Shared<Vec<Curve>>,
     /// The controls of the parameters that are shown by their paths.
     by_path: Shared<Vec<ControlState>>,
+    /// The paths that were asked for, but that this design lacks.
+    missing_paths: Option<(Shared<Design>, Vec<String>)>,
     /// The names of the sliders in a part's popover or inspector.
     open: Shared<Vec<String>>,
     /// The first run with the current settings.
@@ -42,8 +44,8 @@ pub(super) enum SlidersMessage {
         is_new_gesture: bool,
     },
     ClearGhosts,
-    /// The controls of parameters, with their values in this design.
-    Paths(Shared<Design>, Vec<ControlState>),
+    /// The controls of parameters with their values in this design, and the paths that it lacks.
+    Paths(Shared<Design>, Vec<ControlState>, Vec<String>),
     /// The worker has accepted this value of a control.
     Assigned(String, String),
     /// Points that were computed from the settings of this run.
@@ -74,9 +76,10 @@ impl Sliders {
             SlidersMessage::Outdate { moved, is_new_gesture } => {
                 self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture);
             }
-            SlidersMessage::Paths(design, controls) => {
+            SlidersMessage::Paths(design, controls, missing) => {
                 if design == *settings.design() {
                     self.by_path = Shared::new(controls);
+                    self.missing_paths = Some((design, missing));
                 }
             }
             SlidersMessage::Assigned(name, text) => {
@@ -133,6 +136,12 @@ impl Sliders {
 
     pub(crate) fn by_path(&self) -> &[ControlState] {
         &self.by_path
+    }
+
+    /// True once the worker has found no parameter at this path of the design.
+    pub(super) fn lacks_path(&self, path: &String, design: &Shared<Design>) -> bool {
+        let missing = self.missing_paths.as_ref();
+        missing.is_some_and(|(other, paths)| paths.contains(path) && other == design)
     }
 
     /// Drops the curves that a change has invalidated. Only the curve of the `moved` control stays valid.

@@ -11,6 +11,8 @@ pub(super) enum ViewMessage {
     Figure(Option<String>),
     /// Chooses the numbers, in the step with this index.
     Numbers(Vec<String>, Option<u32>),
+    /// Selects the tile of a metric or verdict; `None` stands for the default.
+    Tile(Option<String>),
     Title(String),
 }
 
@@ -27,8 +29,8 @@ pub(super) fn reopened(old: &View, link: &OpenedLink) -> View {
     if !old.is_embed {
         return new;
     }
-    let View { subject, at, follow, figure, title, .. } = new;
-    View { subject, at, follow, figure, title, ..old.clone() }
+    let View { subject, at, follow, figure, title, tile, .. } = new;
+    View { subject, at, follow, figure, title, tile, ..old.clone() }
 }
 
 pub(super) fn update(view: &mut View, message: ViewMessage) -> Effects {
@@ -44,6 +46,7 @@ pub(super) fn update(view: &mut View, message: ViewMessage) -> Effects {
                 view.step = step.map(|index| ViewStep { index, is_applied: true });
             }
         }
+        ViewMessage::Tile(id) => view.tile = id,
         ViewMessage::Title(title) => view.title = Some(title),
     }
     Effects::new()

@@ -5,6 +5,7 @@ pub(crate) mod first_paint;
 pub(crate) mod fitted;
 pub(crate) mod focus;
 pub(crate) mod icon;
+pub(crate) mod layer;
 pub(crate) mod listener;
 pub(crate) mod lock;
 pub(crate) mod modal;

@@ -77,19 +77,6 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
     }
 }
 
-/// Renders a popover at the end of the body, because an ancestor of its source may be dimmed or clipped.
-/// Yew never frees a portal's listeners, so the portal stays for the next popover.
-#[hook]
-pub(crate) fn use_layer(popover: Option<Html>) -> Html {
-    let host = use_mut_ref(|| None);
-    let mut host = host.borrow_mut();
-    if popover.is_some() {
-        host.get_or_insert_with(|| browser::find("body").unwrap_or_else(browser::root));
-    }
-    host.clone()
-        .map_or_else(Html::default, |host| create_portal(popover.into_iter().collect(), host))
-}
-
 /// Opens the dialog once it is ready, and keeps it in place. Returns the handler for a pointer that leaves it.
 #[hook]
 fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {

@@ -1,4 +1,4 @@
-//! The trigger and the cause of a run's first answer, computed in slices so that a drag can preempt them.
+//! The trigger and the cause of each failed SLO of a run, computed in slices so that a drag can preempt them.
 //!
 //! It leaves out the fix, whose search would enlarge the page's binary.
 
@@ -31,6 +31,16 @@ pub struct RunDiagnosis {
     /// The indices of the scenario's faults that the reruns have cleared for every failed SLO.
     pub harmless_faults: Vec<u32>,
     pub(super) cleared: ClearedFaults,
+    /// The diagnoses of the other failed SLOs, each with the id of its metric or verdict.
+    others: Vec<(String, RunDiagnosis)>,
+}
+
+impl RunDiagnosis {
+    /// The diagnosis of the failed SLO on this metric or verdict, or else this one.
+    pub fn about(&self, id: Option<&str>) -> &Self {
+        let mut others = self.others.iter();
+        others.find(|(other, _)| Some(other.as_str()) == id).map_or(self, |(_, found)| found)
+    }
 }
 
 /// A [`RunDiagnosis`] in progress.
@@ -118,26 +128,34 @@ impl DiagnosisJob {
 
     fn finish(&mut self, failures: &[(Check, Triggers)]) -> RunDiagnosis {
         let profile = self.profiler.take().map(FocusedProfiler::finish);
-        let (subjects, triggers) = match failures.first() {
-            Some((check, triggers)) => (vec![check.id().to_owned()], triggers.clone()),
-            None => (self.symptoms.clone(), Triggers::default()),
-        };
-        let cause =
-            subjects.iter().find_map(|id| profile.as_ref()?.explain_without(id, &triggers.cleared));
-        let cause = cause.map(|chain| chain.starting_at(&triggers));
-        let mut harmless_faults = triggers.cleared.clone();
-        harmless_faults
-            .retain(|fault| failures.iter().all(|(_, other)| other.cleared.contains(fault)));
-        let subject = cause.as_ref().map_or(&subjects[0], |chain| &chain.subject).clone();
         let cleared = failures
             .iter()
             .map(|(check, triggers)| (check.id().to_owned(), triggers.cleared.clone()));
-        RunDiagnosis {
-            subject,
-            triggers,
-            cause,
-            harmless_faults,
-            cleared: ClearedFaults(cleared.collect()),
+        let cleared = ClearedFaults(cleared.collect());
+        let diagnose = |subjects: &[String], triggers: &Triggers| {
+            let explain = |id: &String| profile.as_ref()?.explain_without(id, &triggers.cleared);
+            let cause = subjects.iter().find_map(explain).map(|chain| chain.starting_at(triggers));
+            let mut harmless_faults = triggers.cleared.clone();
+            harmless_faults
+                .retain(|fault| failures.iter().all(|(_, other)| other.cleared.contains(fault)));
+            RunDiagnosis {
+                subject: cause.as_ref().map_or(&subjects[0], |chain| &chain.subject).clone(),
+                triggers: triggers.clone(),
+                cause,
+                harmless_faults,
+                cleared: cleared.clone(),
+                others: Vec::new(),
+            }
+        };
+        let mut of_slos = failures.iter().map(|(check, triggers)| {
+            (check.id().to_owned(), diagnose(&[check.id().to_owned()], triggers))
+        });
+        match of_slos.next() {
+            Some((first_id, first)) => RunDiagnosis {
+                others: of_slos.filter(|(id, _)| *id != first_id).collect(),
+                ..first
+            },
+            None => diagnose(&self.symptoms, &Triggers::default()),
         }
     }
 }

@@ -28,6 +28,7 @@ use serde::{Deserialize, Serialize};
 
 use super::seeds::{Design, RunResults};
 use crate::diagnosis::cause::change::{Profile, Profiler};
+use crate::diagnosis::review::Review;
 use crate::diagnosis::sliced::RunDiagnosis;
 use crate::guidance::simulator::Run as MeasuredRun;
 use crate::views::Viewer;
@@ -163,6 +164,8 @@ pub struct StoredRun {
     pub profile: Option<Arc<Profile>>,
     /// The run's diagnosis, once a caller has computed it.
     pub diagnosis: Option<Arc<RunDiagnosis>>,
+    /// The run's Impact without its further seeds, once a caller has computed it.
+    pub review: Option<Arc<Review>>,
     /// The result of the last [`Self::draw`].
     pub picture: Option<Picture>,
     /// The results that advice and the search for a fix compare.

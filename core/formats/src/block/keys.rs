@@ -14,10 +14,11 @@ use super::Source;
 const MAX_ITEMS: usize = 100;
 
 /// The link parameters that `screen` takes. Authors rarely write them, so they share one line.
-pub(super) const SCREEN_PARAMETERS: [&str; 12] = [
+pub(super) const SCREEN_PARAMETERS: [&str; 13] = [
     "intro",
     "in-step",
     "changed-from",
+    "tile",
     "example",
     "follow",
     "acted",

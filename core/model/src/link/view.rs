@@ -22,7 +22,7 @@ pub const LONGEST_NAME: usize = 40;
 /// The maximum length of the statement of a fix, in characters.
 const LONGEST_FIX: usize = 400;
 
-/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow`, `acted`, `check` and `fix` are not listed.
+/// The names of URL parameters that control presentation, such as `theme`. `figure`, `heading`, `explore`, `example`, `intro`, `in-step`, `changed-from`, `follow`, `acted`, `check`, `fix` and `tile` are not listed.
 ///
 /// The first nine names are reserved: a scenario's controls (sliders and switches) cannot use them.
 pub const VIEW_NAMES: [&str; 17] = [
@@ -32,7 +32,7 @@ pub const VIEW_NAMES: [&str; 17] = [
 
 /// True if `name` is a view setting. The length of [`VIEW_NAMES`] is part of the released API, so newer names are listed here.
 pub fn is_view_name(name: &str) -> bool {
-    ["figure", "heading", "explore", "example", "check", "fix"].contains(&name)
+    ["figure", "heading", "explore", "example", "check", "fix", "tile"].contains(&name)
         || [INTRO, IN_STEP, CHANGED_FROM, FOLLOW, ACTED].contains(&name)
         || VIEW_NAMES.contains(&name)
 }
@@ -129,7 +129,7 @@ impl Link {
             "example" => Example::parse(value).is_none().then(|| {
                 "an example from a shared link, such as 5820000000-n37-k5e1f0a".to_owned()
             }),
-            "check" => {
+            "check" | "tile" => {
                 let catalogue = netsplit_scenario::runner::catalogue();
                 let is_known =
                     catalogue.verdicts.contains(&value) || catalogue.unit_of(value).is_some();

@@ -134,7 +134,7 @@ impl HarmList {
             self.flows.entry(requests_of_type(facts.plan, number)).or_default().work = work;
         }
         for topic in &facts.plan.shape.topics {
-            let times = topics::delivery_times(facts, topic).into_iter();
+            let times = topics::delivery_times(facts, Some(topic)).into_iter();
             let work = times.map(|(from, to)| Work {
                 from,
                 to: to.unwrap_or(from),

@@ -20,6 +20,7 @@ mod idle_nodes;
 pub(crate) mod incident;
 mod losses;
 mod lower_bounds;
+pub(crate) mod metric_series;
 mod missed_faults;
 mod processes;
 mod proportion;
@@ -73,7 +74,13 @@ pub const ALL: [&[Observer]; 8] = [
     crate::stores::OBSERVERS,
     node_kinds::OBSERVERS,
     policies::OBSERVERS,
-    &[accounting::ACCOUNTING, effects::FAULT_EFFECTS, health::HEALTH, forgery::FORGERY],
+    &[
+        accounting::ACCOUNTING,
+        effects::FAULT_EFFECTS,
+        health::HEALTH,
+        forgery::FORGERY,
+        metric_series::METRIC_SERIES,
+    ],
 ];
 
 /// Iterates over every observer (a set of metric, check and chart definitions), in display order.

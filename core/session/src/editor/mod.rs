@@ -19,6 +19,7 @@ mod references;
 mod refusal;
 mod regions;
 mod side_effects;
+pub(crate) mod slo_choices;
 pub(crate) mod steps;
 #[cfg(test)]
 mod tests;

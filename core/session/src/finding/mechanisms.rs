@@ -5,9 +5,13 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_replay::figures::FigureName;
 use netsplit_scenario::internal::cause::{Cause, Delay, Family, Harm, Mechanism, Place};
-use netsplit_scenario::scenario::{Document, parameters};
+use netsplit_scenario::internal::{PartSlider, fault_values};
+use netsplit_scenario::scenario::{ControlState, Document, parameters};
 
 use crate::session::simple_view::is_slider;
+
+/// The keys of a fault's strength, and then of its duration.
+const FAULT_SETTINGS: [&str; 4] = ["factor", "share", "add", "lasts"];
 
 const STORE_FIGURES: &[&str] = &["consensus", "replicas"];
 const PROTOCOL_FIGURES: &[&str] = &["transaction", "consensus", "replicas", "log", "request"];
@@ -53,12 +57,23 @@ impl<'a> CauseLocation<'a> {
             owner_paths.each_ref().map(|owner| parameters(document, document, owner)).concat();
         let settings = mechanism_settings(self.mechanism, self.node, self.call);
         let mut paths = settings.into_iter().map(|(path, _)| path);
-        paths.find(|path| {
-            controls.iter().any(|control| {
-                control.name == *path && is_slider(control) && control.text != "none"
-            })
-        })
+        paths.find(|path| has_slider(&controls, path))
     }
+}
+
+/// The path of a fault's strength, or else of its duration. The fault of a part's slider already has that slider.
+pub(super) fn fault_setting_path(document: &Document, index: u32) -> Option<String> {
+    let fault = fault_values(document).get(index as usize)?;
+    let name = fault["name"].as_str().map_or_else(|| index.to_string(), str::to_owned);
+    let owner = Some(format!("faults.{name}")).filter(|_| PartSlider::of_fault(fault).is_none())?;
+    let controls = parameters(document, document, &owner);
+    let mut paths = FAULT_SETTINGS.iter().map(|key| format!("{owner}.{key}"));
+    paths.find(|path| has_slider(&controls, path))
+}
+
+fn has_slider(controls: &[ControlState], path: &str) -> bool {
+    let mut sliders = controls.iter().filter(|control| is_slider(control));
+    sliders.any(|control| control.name == path && control.text != "none")
 }
 
 /// The figure families that can show a harm, the best first.

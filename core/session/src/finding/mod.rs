@@ -16,11 +16,13 @@
 //! | `outcome` | says what happened to that operation |
 //! | `statement` | pairs the text with the number and the cause that it speaks of |
 //! | `opening` | diagnoses a custom design, as `netsplit run` does |
+//! | `impact` | measures what the incidents of a custom design did |
 
 pub(crate) mod action;
 pub(crate) mod clip;
 mod endings;
 mod example;
+mod impact;
 mod mechanisms;
 pub(crate) mod opening;
 pub(crate) mod outcome;
@@ -37,6 +39,7 @@ use netsplit_analysis::internal::{
 };
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
+use netsplit_base::sort;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::internal::Subject;
 use netsplit_replay::internal::{Example, Highlight, set_highlight};
@@ -50,6 +53,7 @@ use serde::{Deserialize, Serialize};
 use crate::session::Design;
 use crate::session::simple_view::default_metrics;
 use clip::Clip;
+use impact::ImpactJob;
 use opening::{DiagnosedRun, Diagnosing, ShownDiagnosis};
 use search::FindingSearch;
 use statement::StatementTopic;
@@ -65,10 +69,19 @@ pub struct FindingOptions {
     pub subject: Subject,
     /// The ids of the preferred metrics. The screen has the first two that the run measures.
     pub metrics: Vec<String>,
+    /// What an own design's screen asks for. It shows all of `metrics`.
+    pub scorecard: Option<ScorecardFocus>,
     /// The figure, if it is not the step's or the story's.
     pub figure: Option<String>,
     /// The time range to play, in seconds.
     pub window: Option<(f64, f64)>,
+}
+
+/// The selection among the tiles of an own design.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct ScorecardFocus {
+    /// The id of the metric or verdict of the selected SLO, if that has failed.
+    pub failed_slo: Option<String>,
 }
 
 impl Default for FindingOptions {
@@ -80,7 +93,20 @@ impl Default for FindingOptions {
 impl FindingOptions {
     /// No choice but the subject.
     pub fn about(subject: Subject) -> Self {
-        Self { step: None, page: None, subject, metrics: Vec::new(), figure: None, window: None }
+        Self {
+            step: None,
+            page: None,
+            subject,
+            metrics: Vec::new(),
+            scorecard: None,
+            figure: None,
+            window: None,
+        }
+    }
+
+    /// The id of the metric or verdict of an own design's selected SLO, if that has failed.
+    pub fn failed_slo(&self) -> Option<&str> {
+        self.scorecard.as_ref()?.failed_slo.as_deref()
     }
 
     /// True if the loop follows the reader's fault or check, or the author's time range.
@@ -120,14 +146,14 @@ pub struct Finding {
     pub is_cure: bool,
     /// The id or family of the figure.
     pub figure: String,
-    /// The path of the setting at the place of the cause.
+    /// The path of the setting at the place of the cause, or else that of the incident's strength or duration.
     pub setting: Option<String>,
     /// Notices about default settings that the document omits and on which the run's causes depend.
     pub defaults: Vec<Caveat>,
     /// The diagnosis of a custom design that fails an SLO or, unless it is compared, has another symptom. It takes the place of `says`.
     pub diagnosis: Option<ShownDiagnosis>,
-    /// True if the last change has clearly moved a result, or the operation that the reader's fault hits.
-    pub has_effect: bool,
+    /// The Impact of an own design's incidents, unless the screen is about a change or a failed SLO.
+    pub impact: Option<Sentence>,
     /// An example of the harm that the statement speaks of, if the kept example does not show it.
     pub harm_example: Option<Example>,
     /// The first operation that the last change has affected, if it has left the kept example as it was.
@@ -174,6 +200,7 @@ pub(crate) struct FindingJob {
     inputs: FindingInputs,
     study: ChangeStudy,
     diagnosing: Diagnosing,
+    impact: ImpactJob,
     /// False while no sentence is needed, so that no other seed has to confirm the change.
     confirms_change: bool,
 }
@@ -195,6 +222,23 @@ impl FindingInputs {
     /// True for a custom design, unless it passes its SLOs and the screen explains a change.
     fn needs_diagnosis(&self, summary: &Summary) -> bool {
         !is_lab(&self.document) && (!self.is_comparison() || summary.outcome() == CheckOutcome::No)
+    }
+
+    fn needs_impact(&self) -> bool {
+        let is_passing = self.brief.scorecard.is_some() && self.brief.failed_slo().is_none();
+        is_passing && !self.is_comparison() && !is_lab(&self.document)
+    }
+
+    /// The ids of the metrics on screen, the headline first.
+    fn shown_metrics(&self, summary: Option<&Summary>) -> Vec<String> {
+        let mut preferred = self.brief.metrics.clone();
+        sort::by_key(&mut preferred, |id| Some(id.as_str()) != self.brief.failed_slo());
+        match summary.filter(|_| self.brief.scorecard.is_none() || preferred.is_empty()) {
+            Some(summary) => {
+                default_metrics(summary, &preferred).iter().map(|it| it.id.clone()).collect()
+            }
+            None => preferred,
+        }
     }
 }
 
@@ -264,7 +308,13 @@ impl FindingJob {
         let before = before.map(|(document, seed)| (document.clone(), seed));
         let confirms_change = !brief.subject.is_written();
         let inputs = FindingInputs { document: document.clone(), design, brief, before };
-        Ok(Self { inputs, study, diagnosing: Diagnosing::NotStarted, confirms_change })
+        Ok(Self {
+            inputs,
+            study,
+            diagnosing: Diagnosing::NotStarted,
+            impact: ImpactJob::default(),
+            confirms_change,
+        })
     }
 
     /// The runs on further seeds that may have to confirm the change, each with its side.
@@ -280,7 +330,7 @@ impl FindingJob {
 
     /// Simulates up to `events` events, and returns the finding once it is complete.
     pub(crate) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Finding> {
-        let Self { inputs, study, diagnosing, confirms_change } = self;
+        let Self { inputs, study, diagnosing, impact, confirms_change } = self;
         let shown_side = usize::from(inputs.is_comparison());
         let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
         let recording = &shown.recorded.as_ref()?.recording;
@@ -288,6 +338,7 @@ impl FindingJob {
         let run = (&inputs.document, study.shown_run(1).key.seed);
         if inputs.needs_diagnosis(&shown.summary.as_ref()?.0)
             && !diagnosing.advance(run, shown, events)
+            || inputs.needs_impact() && !impact.advance(run.1, shown, events)
         {
             return None;
         }
@@ -295,14 +346,8 @@ impl FindingJob {
             return None;
         }
         if study.focus.is_empty() {
-            let preferred = &inputs.brief.metrics;
-            study.focus = match study.shown_profile(shown_side).map(Profile::summary) {
-                Some(summary) => default_metrics(summary, preferred)
-                    .iter()
-                    .map(|metric| metric.id.clone())
-                    .collect(),
-                None => preferred.clone(),
-            };
+            study.focus =
+                inputs.shown_metrics(study.shown_profile(shown_side).map(Profile::summary));
         }
         let is_on_message = study.shown_profile(shown_side).is_some_and(|profile| {
             action::is_on_message(&inputs.document, &inputs.brief, profile.summary())
@@ -320,13 +365,14 @@ impl FindingJob {
         if let Some(profile) = profiles[1].filter(|_| is_complete) {
             profile.annotate(replay);
         }
-        let diagnosed = DiagnosedRun::of(shown);
+        let diagnosed = DiagnosedRun::of(shown, inputs.brief.failed_slo());
         if let Some(run) = diagnosed {
             set_highlight(replay, &run.shown().highlight);
         }
         let search = FindingSearch::new(inputs, replay, profiles, study.focus.first())
             .with_diagnosis(diagnosed);
-        let finding = search.build_finding(&change, study.focus.clone(), store);
+        let mut finding = search.build_finding(&change, study.focus.clone(), store);
+        finding.impact = impact::text_of(shown).filter(|_| inputs.needs_impact());
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
         if !*confirms_change
             && inputs.brief.step.is_some()

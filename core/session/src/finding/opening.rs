@@ -63,7 +63,7 @@ impl Diagnosing {
     }
 }
 
-fn run_of(stored: &StoredRun) -> Option<Run> {
+pub(super) fn run_of(stored: &StoredRun) -> Option<Run> {
     let recorded = stored.recorded.as_ref()?;
     Some(Run {
         plan: Arc::clone(&recorded.plan),
@@ -81,10 +81,11 @@ pub(super) struct DiagnosedRun<'a> {
 }
 
 impl<'a> DiagnosedRun<'a> {
-    pub(super) fn of(stored: &'a StoredRun) -> Option<Self> {
+    /// The diagnosis of the failed SLO on the metric or verdict `id`, or else of the first.
+    pub(super) fn of(stored: &'a StoredRun, id: Option<&str>) -> Option<Self> {
         let recorded = stored.recorded.as_ref()?;
         Some(Self {
-            diagnosis: stored.diagnosis.as_ref()?,
+            diagnosis: stored.diagnosis.as_ref()?.about(id),
             plan: &recorded.plan,
             recording: &recorded.recording,
         })

@@ -127,8 +127,6 @@ impl<'a> FindingSearch<'a> {
         let outcome = action
             .as_ref()
             .and_then(|action| action.statement(&figure, scene.as_ref(), before, store));
-        let has_effect =
-            outcome.is_some() || change.subject.is_some() && !self.has_only_other_slos();
         let Stated { says, is_better, topic } = outcome
             .unwrap_or_else(|| self.run_statement(change, explained_cause))
             .with_missing_message_notice(document);
@@ -156,20 +154,25 @@ impl<'a> FindingSearch<'a> {
                 .filter(|mechanism| mechanism.delay() != Some(Delay::Unknown))
                 .map(Mechanism::name),
             is_cure: selected.is_some_and(|(attribution, _)| attribution.is_before),
-            setting: location.and_then(|location| location.relevant_setting_path(document)),
+            setting: location
+                .and_then(|location| location.relevant_setting_path(document))
+                .or_else(|| self.incident_setting()),
             changed_example: self.changed_example(&picker, store),
             figure,
-            has_effect,
+            impact: None,
             harm_example,
             clip,
         }
     }
 
-    /// True if the last change has edited the SLOs of the same run. That moves the error budget, which is no result of the design.
-    fn has_only_other_slos(&self) -> bool {
-        let summaries = self.baseline_profile.map(Profile::summary).zip(self.summary());
-        summaries
-            .is_some_and(|(old, new)| old.routes == new.routes && old.objectives != new.objectives)
+    /// The strength or the duration of an own design's first incident that the diagnosis has not cleared.
+    fn incident_setting(&self) -> Option<String> {
+        let summary = self.summary().filter(|_| self.inputs.brief.scorecard.is_some())?;
+        let cleared = self.diagnosed.map_or(&[][..], |run| &run.diagnosis.triggers.cleared);
+        let spans = summary.faults.iter();
+        spans
+            .filter(|span| span.is_ever_active() && !cleared.contains(&span.origin))
+            .find_map(|span| mechanisms::fault_setting_path(&self.inputs.document, span.origin))
     }
 
     /// The operation to follow after a drag that has not changed the kept example. A page of an introduction is about its own.

@@ -1,12 +1,15 @@
 //! The reader's place in a lesson, and the text that is written for it.
 
+use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::internal::{Pictures, Subject, View};
 
+use super::scorecard::Scorecard;
 use super::{Race, RaceKind, Results, Statement};
-use crate::finding::FindingOptions;
 use crate::finding::subjects::{highlighted_ids, opening_metrics};
+use crate::finding::{FindingOptions, ScorecardFocus};
 use crate::session::checks::{Check, checks};
+use crate::session::design::is_lab_design;
 use crate::session::introduction::Page;
 use crate::session::simple_view::{opening_statement, simple_figure};
 use crate::session::steps::StepScene;
@@ -63,6 +66,8 @@ pub struct Lesson<'a> {
     pub has_story_seed: bool,
     /// The unchanged lab, if the design was opened as one.
     pub lab: Option<&'a Design>,
+    /// True if the reader has edited the design in the workspace, or has saved it.
+    pub is_readers: bool,
     /// What surrounds the stage.
     pub venue: Venue,
 }
@@ -80,6 +85,22 @@ impl<'a> Lesson<'a> {
     /// True if the settings and the seed are those that the step describes.
     pub fn is_described_run(&self) -> bool {
         self.design == self.described && self.has_story_seed
+    }
+
+    /// True for an own design, whose screen follows from its SLOs. A step or a page of a lesson has its own numbers.
+    pub fn shows_scorecard(&self) -> bool {
+        let is_own = self.is_readers || self.lab.is_none() && !is_lab_design(self.design);
+        self.design.locks().is_none()
+            && match self.venue {
+                Venue::Editor => true,
+                Venue::Lesson => is_own && matches!(self.step, Step::Introduction(_)),
+                Venue::Quiz => false,
+            }
+    }
+
+    pub(super) fn scorecard(&self, view: &View, results: &Results<'_>) -> Option<Scorecard> {
+        let summary = results.summary.filter(|_| self.shows_scorecard() && results.race.is_none());
+        Some(Scorecard::of(view, self.design, summary?))
     }
 
     /// The ids of the metrics and verdicts that the step is about.
@@ -152,14 +173,17 @@ impl<'a> Lesson<'a> {
         }
     }
 
-    /// The options of a finding about `subject` in this step.
-    pub fn options(&self, view: &View, subject: Subject) -> FindingOptions {
+    /// The options of the screen's finding. Only an own design has its metrics yet.
+    pub fn options(&self, view: &View, results: &Results<'_>) -> FindingOptions {
+        let scorecard = self.scorecard(view, results);
         FindingOptions {
             step: self.step.step_index(),
             page: self.step.page_index(),
+            subject: self.subject(view, results),
+            metrics: distinct(scorecard.iter().flat_map(Scorecard::metrics)),
+            scorecard: scorecard.map(|card| ScorecardFocus { failed_slo: card.failed_slo }),
             figure: view.figure.clone(),
             window: view.window(),
-            ..FindingOptions::about(subject)
         }
     }
 }

@@ -6,6 +6,7 @@
 //! | `target` | finds the change that a step asks for |
 //! | `results` | holds what the runs have produced |
 //! | `cue` | finds the story's cue at an instant |
+//! | `scorecard`, `plot` | choose the tiles and the chart of an own design |
 //! | `statement` | words the statement |
 //! | `heading` | chooses the heading |
 //! | `check_line` | sums up the checks |
@@ -14,7 +15,9 @@ pub(crate) mod check_line;
 pub(crate) mod cue;
 pub(crate) mod heading;
 pub(crate) mod lesson;
+pub(crate) mod plot;
 pub(crate) mod results;
+pub(crate) mod scorecard;
 pub(crate) mod statement;
 pub(crate) mod target;
 
@@ -24,6 +27,7 @@ use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::{CauseKey, Example, drawing};
+use netsplit_scenario::internal::sentence::Sentence;
 
 use crate::finding::Finding;
 use crate::finding::clip::Clip;
@@ -37,12 +41,15 @@ use check_line::Topics;
 use heading::Heading;
 pub(crate) use lesson::{Lesson, Step, Venue};
 use results::{Progress, Race, RaceKind, Results};
+use scorecard::Scorecard;
 use statement::{Statement, Words};
 use target::Target;
 
 /// The statement of settings whose run was stopped.
 pub const NO_RESULT: &str =
     "These settings have no result. The dimmed results are from an earlier run.";
+
+const NO_INCIDENT: &str = "This run has no incident. Select a node or a call to break it.";
 
 /// What the stage shows.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -57,6 +64,8 @@ pub struct Screen {
     pub harm_example: Option<Example>,
     /// The ids of the numbers, the headline first.
     pub numbers: Vec<String>,
+    /// The tiles and the chart of an own design, outside a race.
+    pub scorecard: Option<Scorecard>,
     /// The operation whose result takes the place of the numbers.
     pub operation: Option<OperationResult>,
     /// The checks that the outcome line names.
@@ -138,7 +147,11 @@ impl Screen {
             topic = None;
         }
         let topics = if is_about_answer { lesson.topics() } else { Vec::new() };
-        let numbers = numbers(view, lesson, results, (&topics, topic));
+        let scorecard = lesson.scorecard(view, results);
+        let numbers = match &scorecard {
+            Some(scorecard) => distinct(scorecard.metrics()),
+            None => numbers(view, lesson, results, (&topics, topic)),
+        };
         let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
         Self {
             callout: match (&statement, topic.and_then(|topic| topic.cause.clone())) {
@@ -157,7 +170,10 @@ impl Screen {
             heading: Heading::of(view, lesson, is_elsewhere),
             topics: Topics::new(view, lesson, topics, &numbers),
             numbers,
-            operation: topic.and_then(|topic| topic.operation.clone()),
+            operation: topic
+                .filter(|_| scorecard.is_none())
+                .and_then(|topic| topic.operation.clone()),
+            scorecard,
             figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
             subject,
             statement,
@@ -204,28 +220,20 @@ fn race_statement(race: &Race<'_>, task: Option<Statement>) -> Statement {
 fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -> Statement {
     let is_check = view.subject.check().is_some();
     let is_changed = results.earlier.is_some() && !is_check;
-    let fails = results.summary.is_some_and(|summary| misses_own_slo(lesson.design, summary));
     let remark = if is_changed {
         results.incomparable_reason().map(Statement::Notice)
     } else {
         task(lesson).filter(|_| !is_check)
     };
     let Some(finding) = current_finding(results) else {
-        return remark.filter(|_| !fails).unwrap_or_default();
+        let fails = results.summary.is_some_and(|summary| misses_own_slo(lesson.design, summary));
+        return remark.filter(|_| is_changed || !fails).unwrap_or_default();
     };
-    let is_about_failure =
-        !is_changed || fails && (view.subject == Subject::Diagnosis || !finding.has_effect);
-    let diagnosis = finding.diagnosis.as_ref().filter(|diagnosis| {
-        is_about_failure
-            && !is_check
-            && !diagnosis.parts.is_empty()
-            && is_own(lesson.design)
-            && lesson.venue != Venue::Quiz
-    });
+    let is_about_design = !is_changed && !is_check && lesson.venue != Venue::Quiz;
+    let of_design = is_about_design.then(|| design_statement(finding, lesson, results)).flatten();
     let passes =
         |summary: &Summary| checks(summary, results.caveats).iter().all(Check::is_plain_pass);
-    let diagnosis = diagnosis.map(|diagnosis| Statement::Diagnosis(diagnosis.parts.clone()));
-    diagnosis.or(remark).unwrap_or_else(|| match results.cue {
+    of_design.or(remark).unwrap_or_else(|| match results.cue {
         _ if is_changed => {
             let is_better = finding
                 .is_better
@@ -237,6 +245,25 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
         None if view.controls.as_ref().is_some_and(Vec::is_empty) => Statement::Notice(""),
         None => Statement::Notice("Change a setting to see what it does, and why."),
     })
+}
+
+/// The Impact of an own design, or the trigger and the cause of its selected SLO.
+fn design_statement(
+    finding: &Finding,
+    lesson: &Lesson<'_>,
+    results: &Results<'_>,
+) -> Option<Statement> {
+    let summary = results.summary.filter(|_| is_own(lesson.design))?;
+    let parts = finding.diagnosis.iter().flat_map(|diagnosis| &diagnosis.parts);
+    let diagnosis: Sentence = parts.map(|(_, text)| text.clone()).collect();
+    let is_untested = lesson.shows_scorecard()
+        && summary.outcome() == CheckOutcome::Yes
+        && summary.faults.iter().all(|fault| !fault.is_ever_active());
+    match &finding.impact {
+        Some(impact) => Some(Statement::Impact(Words::of(impact))),
+        None if !diagnosis.is_empty() => Some(Statement::Diagnosis(Words::of(&diagnosis))),
+        None => is_untested.then_some(Statement::Notice(NO_INCIDENT)),
+    }
 }
 
 /// What a measured statement speaks of. While the next one is pending, that is the last one's topic, so that a drag makes nothing flicker.
@@ -272,12 +299,6 @@ fn belongs_to_loop(statement: &Statement, topic: Option<&StatementTopic>, view: 
     }
 }
 
-fn slo_numbers(summary: &Summary) -> Vec<String> {
-    let slos = checks(summary, &[]).into_iter().filter(|check| check.is_slo);
-    let bounded: Vec<_> = slos.map(|slo| slo.subject().to_owned()).collect();
-    default_metrics(summary, &bounded).iter().map(|metric| metric.id.clone()).collect()
-}
-
 /// The numbers that the link or the reader has chosen, or else those of the answer, the page or the finding; then those that are `stated`.
 fn numbers(
     view: &View,
@@ -301,10 +322,6 @@ fn numbers(
             RaceKind::Step if lesson.topics().iter().any(is_measured) => lesson.topics(),
             RaceKind::Step | RaceKind::Authors => [&lesson.topics(), race.metrics].concat(),
         },
-        // The workspace keeps the numbers of its first SLOs in place, whatever an edit changes.
-        (None, None, _) if lesson.venue == Venue::Editor && is_own(lesson.design) => {
-            return results.summary.map(slo_numbers).unwrap_or_default();
-        }
         (None, None, Some(page)) if !page.tiles.is_empty() => page.tiles.clone(),
         (None, None, _) => {
             let defaults =

@@ -61,6 +61,16 @@ pub struct EarlierRun<'a> {
     pub has_same_design: bool,
 }
 
+/// True if a change has left the results as they were, as a new label or SLO does. An own design then shows no comparison.
+pub fn has_same_results(before: &Summary, after: &Summary) -> bool {
+    let cost = |summary: &Summary| summary.metric("cost").map(|metric| metric.value);
+    before.events == after.events
+        && before.routes == after.routes
+        && before.latencies == after.latencies
+        && before.nodes == after.nodes
+        && cost(before) == cost(after)
+}
+
 /// Who has opened a race.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RaceKind {

@@ -56,8 +56,10 @@ pub enum Statement {
     Headline(String),
     /// The change that a step asks for.
     Task(Vec<Words>),
-    /// The labelled trigger and cause of a custom design's failure.
-    Diagnosis(Vec<(String, Sentence)>),
+    /// The trigger and the cause of a custom design's failure.
+    Diagnosis(Vec<Words>),
+    /// What the incidents of a custom design did.
+    Impact(Vec<Words>),
     /// The cause of a result of the run.
     Cause(Vec<Words>),
     /// The effect of the last change, and whether the run is better for it.
@@ -79,14 +81,12 @@ impl Statement {
             | Self::Opening(text)
             | Self::Answer(text)
             | Self::Headline(text) => text.clone(),
-            Self::Task(words) | Self::Cause(words) | Self::Change(words, _) | Self::Race(words) => {
-                words.iter().map(Words::text).collect()
-            }
-            Self::Diagnosis(parts) => parts
-                .iter()
-                .map(|(label, text)| format!("{label}: {text}"))
-                .collect::<Vec<_>>()
-                .join(" "),
+            Self::Task(words)
+            | Self::Diagnosis(words)
+            | Self::Impact(words)
+            | Self::Cause(words)
+            | Self::Change(words, _)
+            | Self::Race(words) => words.iter().map(Words::text).collect(),
             Self::Cue(at, text) => format!("{} {text}", Span::from_secs(*at)),
             Self::Notice(text) => (*text).to_owned(),
         }

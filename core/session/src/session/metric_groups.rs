@@ -1,9 +1,9 @@
 //! The group under which the page lists a metric, and the chart that the metric opens.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::summary::{Chart, Summary};
-use netsplit_scenario::internal::Declaration;
+use netsplit_base::summary::{Chart, Line, Metric, Summary};
 use netsplit_scenario::internal::cause::Family;
+use netsplit_scenario::internal::{Declaration, is_metric_series};
 
 /// The declarations are ordered by subject. Each entry names the first metric of a range of them, and the group of that range.
 const RANGES: &[(&str, &str)] = &[
@@ -68,6 +68,14 @@ pub fn has_values(chart: &Chart) -> bool {
 
 /// The chart with a metric's time series, or else with that of a metric of the same symptom.
 pub fn chart_of<'a>(summary: &'a Summary, id: &str) -> Option<&'a Chart> {
+    series_of(summary, id).map(|(_, chart, _)| chart)
+}
+
+/// Like [`chart_of`], with the line and the metric that it belongs to.
+pub(crate) fn series_of<'a>(
+    summary: &'a Summary,
+    id: &str,
+) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
     let related_id = match Family::of(id) {
         Family::Latency => Some("p99"),
         Family::Failures | Family::Resilience | Family::Leaderless => Some("availability"),
@@ -77,8 +85,16 @@ pub fn chart_of<'a>(summary: &'a Summary, id: &str) -> Option<&'a Chart> {
         }
     };
     [id, split_metric_id(id).0].into_iter().chain(related_id).find_map(|id| {
-        Some(summary.line_of(summary.metric(id)?)?.0).filter(|chart| has_values(chart))
+        let metric = summary.metric(id)?;
+        let (chart, line) = line_named_after(summary, metric).or(summary.line_of(metric))?;
+        has_values(chart).then_some((metric, chart, line))
     })
+}
+
+/// The line that a user's design has for a metric of its SLOs, request types or events.
+fn line_named_after<'a>(summary: &'a Summary, metric: &Metric) -> Option<(&'a Chart, &'a Line)> {
+    let mut charts = summary.charts.iter().filter(|chart| is_metric_series(&chart.id));
+    charts.find_map(|chart| Some((chart, chart.lines.iter().find(|line| line.name == metric.id)?)))
 }
 
 #[cfg(test)]

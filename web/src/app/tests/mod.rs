@@ -5,6 +5,7 @@ mod introduction;
 mod links;
 mod playground;
 mod race;
+mod scorecard;
 mod sequences;
 mod sliders;
 mod source;

@@ -118,7 +118,7 @@ fn Pane(props: &PaneProps) -> Html {
         displayed.figure.clone_from(&figure);
         displayed
     });
-    let (open_popover, popover) = use_fault_menu(displayed);
+    let open_popover = use_fault_menu(displayed);
     let dispatch = props.dispatch.clone();
     let on_pick = use_callback((open_popover, variant.id), move |target, (open_popover, side)| {
         // The part or message may exist only on this side.
@@ -148,5 +148,5 @@ fn Pane(props: &PaneProps) -> Html {
         }
         (_, None, None) => Html::default(),
     };
-    html! { <div class="c-pane">{ content }{ popover }</div> }
+    html! { <div class="c-pane">{ content }</div> }
 }

@@ -11,7 +11,7 @@ use netsplit_scenario::internal::{
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
 use netsplit_session::internal::{
     Lineup, LineupRequest, LinkedDesigns, OperationChoice, Pair, PartForm, SplitRequest, TradeOff,
-    TradeOffRequest, fault_domains, operation_choices,
+    TradeOffRequest, fault_domains, operation_choices, topic_metrics,
 };
 use netsplit_session::session::Documents;
 use serde::de::DeserializeOwned;
@@ -70,6 +70,7 @@ queries!(
     LineupRequest,
     TradeOffRequest,
     IncidentCost,
+    TopicMetrics,
     EqualExcept,
     Addresses,
     Variables
@@ -351,6 +352,23 @@ impl Query for IncidentCost {
         let mut metrics = summarise(&*documents.read(&self.scenario)?, self.seed)?.metrics;
         metrics.retain(|metric| is_incident_metric(&metric.id));
         Ok(metrics)
+    }
+}
+
+/// Requests the metrics of each topic, which a run has only for its SLOs.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct TopicMetrics {
+    /// The scenario.
+    pub scenario: String,
+    /// The seed.
+    pub seed: u32,
+}
+
+impl Query for TopicMetrics {
+    type Answer = Vec<Metric>;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        topic_metrics(&*documents.read(&self.scenario)?, self.seed)
     }
 }
 

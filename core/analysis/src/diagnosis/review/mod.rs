@@ -127,6 +127,7 @@ pub struct ReviewJob {
     store: RunStore,
     reruns: Vec<(RunKey, Rc<Rerun>)>,
     pending: Option<PlannedRun>,
+    checks_seeds: bool,
 }
 
 impl ReviewJob {
@@ -139,7 +140,13 @@ impl ReviewJob {
             store: RunStore::for_studies(),
             reruns: Vec::new(),
             pending: None,
+            checks_seeds: true,
         }
+    }
+
+    /// Starts a review that measures only the Impact, which takes one rerun.
+    pub fn of_impact(run: Run, seed: u32) -> Self {
+        Self { checks_seeds: false, ..Self::new(run, seed) }
     }
 
     /// Simulates up to `events` events, and returns the review once it is complete.
@@ -162,7 +169,8 @@ impl ReviewJob {
             }
             known.map(|(_, rerun)| Rc::clone(rerun))
         };
-        let review = Review::with_runner((&self.run, self.seed), &self.baseline, &runner, true);
+        let review =
+            Review::with_runner((&self.run, self.seed), &self.baseline, &runner, self.checks_seeds);
         self.pending = missing.into_inner();
         self.pending.is_none().then_some(review)
     }

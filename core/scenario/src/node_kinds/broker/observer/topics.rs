@@ -4,7 +4,7 @@ use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::capitalize;
 use netsplit_base::summary::Metric;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::observer::{EvaluationContext, mean, quantiles};
+use netsplit_engine::observer::{EvaluationContext, TimeAxis, levels, mean, quantiles};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::RequestKind;
 use netsplit_machines::events::SubscriptionSettings;
@@ -83,14 +83,29 @@ pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> 
     })
 }
 
-/// The publication time of each delivery of a topic, and the time when it was handled: never if it is pending, and `None` if it was dropped.
+/// The publication time of each delivery of one topic or of all, and the time when it was handled: never if it is pending, and `None` if it was dropped.
 pub(crate) fn delivery_times(
     facts: &EvaluationContext<'_>,
-    topic: &str,
+    topic: Option<&str>,
 ) -> Vec<(Instant, Option<Instant>)> {
     let times =
         |history: &DeliveryHistory| (history.published_at, handled_at(history, Instant::NEVER));
-    with_histories(facts, Some(topic), &|histories| histories.iter().map(times).collect())
+    with_histories(facts, topic, &|histories| histories.iter().map(times).collect())
+}
+
+/// The consumer lag of one topic or of all, at each sample point.
+pub(crate) fn backlog_levels(facts: &EvaluationContext<'_>, topic: Option<&str>) -> Vec<f64> {
+    let time_axis = TimeAxis::of(facts.recording);
+    with_histories(facts, topic, &|histories| {
+        let mut changes = vec![0; time_axis.bins()];
+        for history in histories {
+            changes[time_axis.bin_of(history.published_at)] += 1;
+            if let Some(at) = history.finished_at() {
+                changes[time_axis.bin_of(at)] -= 1;
+            }
+        }
+        levels(0, &changes)
+    })
 }
 
 fn handled_at(history: &DeliveryHistory, if_pending: Instant) -> Option<Instant> {

@@ -1,0 +1,79 @@
+//! The tiles of an own design: one for each SLO with its value and its bound, and then the pinned numbers.
+
+use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_picture::internal::ValueText;
+use netsplit_session::internal::{Check, Scorecard, Tile, TileSlo, checks};
+use yew::prelude::*;
+
+use super::slos;
+use crate::evidence::value;
+use crate::store::{Action, StateHandle};
+use crate::ui::focus::focus_after_render;
+use crate::ui::icon::Icon;
+
+pub(super) fn draw(
+    state: &StateHandle,
+    scorecard: &Scorecard,
+    summary: &Summary,
+    earlier: Option<&Summary>,
+) -> Html {
+    let checks = checks(summary, state.runs.caveats());
+    let column = |(index, tile): (usize, &Tile)| {
+        let check = tile.check(summary, &checks);
+        let (name, text) = ValueText::of_tile(tile, check, summary, earlier);
+        let metric = tile.metric.as_ref().and_then(|id| summary.metric(id));
+        let title = metric.map(|metric| format!("{name}: {}", metric.definition));
+        let class = classes!(
+            "c-number",
+            tile.is_failed().then_some("is-failing"),
+            metric.is_none().then_some("c-outcome")
+        );
+        let subject = tile.subject.clone();
+        let onclick = state.dispatcher().callback(move |_| Action::SelectTile(subject.clone()));
+        let chip = check.zip(tile.slo.as_ref()).map(|(check, slo)| chip(state, check, slo, &name));
+        html! {
+            <div key={index} class="c-measure">
+                <button type="button" {class} data-metric={tile.metric.as_ref().unwrap_or(&tile.subject).clone()} {title} aria-pressed={scorecard.is_selected(tile).to_string()} {onclick}>
+                    <span>{ name }</span><b>{ value::draw(text) }</b>
+                </button>
+                { for chip }
+            </div>
+        }
+    };
+    let columns = scorecard.tiles.iter().enumerate().map(column);
+    let adder = state.workspace.is_open().then(|| slos::add_button(state));
+    html! { <div class="c-numbers">{ for columns.chain(adder) }</div> }
+}
+
+/// The bound and the outcome of an SLO. In the workspace, it opens the SLO's form.
+fn chip(state: &StateHandle, check: &Check<'_>, slo: &TileSlo, name: &str) -> Html {
+    let (class, icon, outcome) = match check.holds {
+        _ if state.lacks_results() => ("is-open", Icon::Unknown, "not checked"),
+        CheckOutcome::No => ("is-missed", Icon::Bad, check.outcome()),
+        _ if check.is_plain_pass() => ("is-met", Icon::Good, check.outcome()),
+        CheckOutcome::Yes => ("is-open", Icon::Good, check.outcome()),
+        CheckOutcome::Undecided => ("is-open", Icon::Unknown, check.outcome()),
+    };
+    let label = format!("{} for {name}: {outcome}", slo.label);
+    let content = html! { <>{ icon.draw() }<span>{ &slo.label }</span></> };
+    let path = slos::slo_path(Some(slo.index));
+    // The index is that of the run on screen, so it is wrong while an edit is pending.
+    let remove = state.is_settled().then(|| {
+        state.dispatcher().callback(move |_| {
+            focus_after_render(".c-slos > button");
+            Action::Set { name: path.clone(), text: String::new(), dragging: false }
+        })
+    });
+    let reasons = check.warnings.iter().map(|warning| format!(" {warning}"));
+    let title = reasons.fold(check.says.to_owned(), |text, reason| text + &reason);
+    html! {
+        <span class={classes!("c-slo", class)} {title}>
+            if state.workspace.is_open() {
+                { slos::editor(state, Some(slo.index), label, content) }
+                <button type="button" class="remove" aria-label={format!("Remove the SLO {}", check.name)} onclick={remove}>{ Icon::Close.draw() }</button>
+            } else {
+                <span role="img" aria-label={label}>{ content }</span>
+            }
+        </span>
+    }
+}

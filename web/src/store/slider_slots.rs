@@ -1,0 +1,77 @@
+//! The places of an own design's sliders, and its fourth slider. Both stay through drags, edits and fixes.
+
+use netsplit_model::scenario::ControlState;
+use netsplit_session::internal::slider_paths;
+use netsplit_session::session::Design;
+
+use super::State;
+use super::options::SLOT_COUNT;
+use crate::ui::shared::Shared;
+
+#[derive(Clone, PartialEq, Debug, Default)]
+pub(super) struct SliderSlots {
+    /// The names in the row, as it was last shown outside a race.
+    names: Shared<Vec<String>>,
+    /// The path of the setting that the first finding has offered.
+    fourth: Option<String>,
+}
+
+impl SliderSlots {
+    pub(super) fn fourth(&self) -> Option<&String> {
+        self.fourth.as_ref()
+    }
+
+    /// Puts each slider of `row` into its earlier place, and the new ones into free places. A `spare` slider keeps a place that nothing else needs.
+    pub(super) fn arrange<'a>(
+        &self,
+        row: &[&'a ControlState],
+        spare: &[&'a ControlState],
+        design: &Design,
+    ) -> Vec<&'a ControlState> {
+        let mut unplaced = row.to_vec();
+        let mut take = |is_wanted: &dyn Fn(&ControlState) -> bool| {
+            let index = unplaced.iter().position(|control| is_wanted(control))?;
+            Some(unplaced.remove(index))
+        };
+        let mut places: Vec<_> =
+            self.names.iter().map(|name| take(&|control| control.name == *name)).collect();
+        // A fix gives its setting a control, which replaces the slider of that path.
+        for (place, name) in places.iter_mut().zip(self.names.iter()) {
+            let sets_path =
+                |control: &ControlState| slider_paths(design, &control.name).contains(&&**name);
+            *place = place.or_else(|| take(&sets_path));
+        }
+        let mut room = SLOT_COUNT.saturating_sub(row.len());
+        for (place, name) in places.iter_mut().zip(self.names.iter()) {
+            let earlier = spare.iter().find(|control| control.name == *name);
+            if place.is_none() && earlier.is_some() && room > 0 {
+                (*place, room) = (earlier.copied(), room - 1);
+            }
+            *place = place.or_else(|| take(&|_| true));
+        }
+        places.into_iter().flatten().chain(unplaced).collect()
+    }
+}
+
+impl State {
+    /// The slots after an action. The fourth slider is chosen again only if an edit has removed its setting.
+    pub(super) fn next_slots(&self) -> SliderSlots {
+        let place = self.place();
+        if !place.shows_scorecard() {
+            return SliderSlots::default();
+        }
+        let mut slots = self.slots.clone();
+        if self.race.is_active() {
+            return slots;
+        }
+        let exists = |path: &String| !self.sliders.lacks_path(path, self.design());
+        let offered =
+            self.findings.offered_setting(&place).filter(|_| !self.settings.is_dragging());
+        slots.fourth = slots.fourth.filter(exists).or_else(|| offered.cloned().filter(exists));
+        let names: Vec<_> = self.own_controls().into_iter().map(|control| control.name).collect();
+        if names != *slots.names {
+            slots.names = Shared::new(names);
+        }
+        slots
+    }
+}
