@@ -26,7 +26,10 @@ const fragment = (scenario) => `#s1=${deflateRawSync(JSON.stringify(scenario)).t
 const sentence = (page) => page.locator(".because");
 
 /** @param {Page} page */
-const firstControl = (page) => page.locator(".c-controls [data-control]").first().getAttribute("data-control");
+const diagnosed = (page) => shows(page.locator(".because.is-diagnosed"), /app\/1 is down/);
+
+/** @param {Page} page */
+const controls = (page) => page.locator(".c-controls [data-control]").evaluateAll((all) => all.map((control) => control.getAttribute("data-control") ?? ""));
 
 /** @type {(page: Page, scenario: unknown, options?: object) => Promise<import("../../../static/netsplit").Diagnosis[]>} */
 const diagnose = (page, scenario, options) =>
@@ -48,16 +51,17 @@ async function applyFix(page) {
 /** @type {(query: string) => (world: World) => Promise<void>} */
 const repairs = (query) => async (world) => {
   const page = await world.open(`?seed=5${query}${fragment(OUTAGE)}`);
-  await shows(sentence(page), /Trigger:.*Cause:/);
+  await diagnosed(page);
   const requests = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   assert.doesNotMatch(requests.join(), /guidance|tools-worker|netsplit-tools-\w+(\.js|_bg)/);
   const worker = page.waitForEvent("worker");
   await button(page, "Find a fix").focus();
   await worker;
-  const [{ trigger, triggers, cause, fix }] = await diagnose(page, OUTAGE, { seed: 5 });
+  const [{ triggers, cause, fix }] = await diagnose(page, OUTAGE, { seed: 5 });
   assert.deepEqual(triggers, ["faults.outage"]);
-  assert.deepEqual(await sentence(page).locator(".why-part").allTextContents(), [`Trigger: ${trigger} `, `Cause: ${cause} `]);
-  const control = await firstControl(page);
+  assert.equal(await sentence(page).textContent(), cause);
+  await page.locator(".c-controls [data-control]").nth(3).waitFor();
+  const before = await controls(page);
 
   await button(page, "Find a fix").click();
   await page.getByText(`${fix.text.split(". ")[0]}.`).first().waitFor();
@@ -67,13 +71,18 @@ const repairs = (query) => async (world) => {
   await keepFix(page);
   await shows(page.locator("[data-metric=availability] b"), /\d.*→.*100/s);
   assert.equal(await page.locator(".c-failed, .find-fix").count(), 0);
-  assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
+  const after = await controls(page);
+  assert.ok(after.some((name) => fix.set[0].split("=")[0].endsWith(name)), `${fix.set[0]} in ${after}`);
+  /** @param {string[]} row */
+  const keepsPlaces = (row) => before.every((name, place) => [place, -1].includes(row.indexOf(name)));
+  assert.ok(keepsPlaces(after), `${before}, then ${after}`);
 
   await button(page, BUTTON.undo).click();
   await button(page, "Discard").click();
   await button(page, "Find a fix").waitFor();
   await settled(page);
-  assert.equal(await firstControl(page), control);
+  await page.locator(`.c-controls [data-control="${before[3]}"]`).waitFor();
+  assert.ok(keepsPlaces(await controls(page)), `${before}, then ${await controls(page)}`);
 };
 
 /** @type {Record<string, (world: World) => Promise<void>>} */
@@ -84,26 +93,39 @@ export const tests = {
   "a design in the workspace is diagnosed after an edit, and its fix keeps the comments": async (world) => {
     const entries = Object.entries(OUTAGE).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`);
     const page = await write(await world.open(fragment({ ...OUTAGE, faults: [] })), `# As deployed.\n${entries.join("")}`);
-    await shows(sentence(page), /Trigger:.*Cause:/);
+    await diagnosed(page);
     await applyFix(page);
     assert.match(await text(page), /^# As deployed\.[^]*controls:/);
     assert.equal(await page.locator(".find-fix").count(), 0);
   },
 
+  "a tile selects its SLO's chart and statement, also by keyboard and in the link": async (world) => {
+    const page = await world.open(fragment({ ...OUTAGE, slos: ["p99 <= 1s", ...OUTAGE.slos] }));
+    const title = page.locator(".c-axis > span").first();
+    await diagnosed(page);
+    await shows(title, "Availability");
+    await page.locator("[data-metric=p99]").press("Enter");
+    await shows(title, "p99 latency");
+    await shows(page.locator(".c-bound"), "SLO ≤ 1 s");
+    await shows(page.locator(".because:not(.is-pending)"), /from 2 to 6 s/);
+    await page.waitForURL((url) => url.searchParams.get("tile") === "p99");
+    assert.deepEqual(await violations(page), []);
+  },
+
   "a design with a lab's id and steps is still the user's own": async (world) => {
     const story = { tries: [{ text: "Add a replica.", set: { "nodes.app.replicas": 3 } }] };
     const page = await world.open(fragment({ ...OUTAGE, id: "start", story }));
-    await shows(sentence(page), /Trigger:.*Cause:/);
+    await diagnosed(page);
     await button(page, "Find a fix").waitFor();
   },
 
-  "a design without a fix says so, and one without an SLO gets only a cause": async (world) => {
+  "a design without a fix says so, and one without an SLO gets its Impact": async (world) => {
     const page = await world.open(fragment({ ...OUTAGE, faults: [], slos: ["p50 <= 1ms"] }));
     await button(page, "Find a fix").click();
     await dialog(page).getByText(/^Nothing that was tried meets the SLO/).waitFor();
     assert.equal(await button(page, "Apply the fix").count(), 0);
     const unchecked = await world.open(fragment({ ...OUTAGE, slos: [] }));
-    await shows(sentence(unchecked), /^Cause:/);
+    await shows(sentence(unchecked), /from 2 to 6 s.*requests fail/);
     assert.equal(await unchecked.locator(".find-fix").count(), 0);
   },
 

@@ -98,7 +98,7 @@ export const tests = {
   "a pasted or dropped design is not compared with the previous one": async (world) => {
     const page = await write(await world.open("?lab=start"));
     assert.equal(await earlierValues(page).count(), 0);
-    await afterRun(page, () => slider(page, "global.latency").press("End"));
+    await afterRun(page, () => slider(page, "global.errors").press("End"));
     await earlierValues(page).first().waitFor({ state: "attached" });
     const drop = (text) => {
       const dataTransfer = new DataTransfer();

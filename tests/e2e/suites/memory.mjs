@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { FULL, firefoxCannot } from "../harness.mjs";
-import { drag, edit, editing, memory, node, popover, workerCounters } from "../page.mjs";
+import { button, drag, edit, editing, memory, node, popover, workerCounters } from "../page.mjs";
 
 const PAGE_OF_WASM = 65_536;
 
@@ -26,6 +26,15 @@ const long = (test) => Object.assign(test, { minutes: 6 });
 export const tests = {
   "many moves of a slider leave nothing behind": long(async (world) => staysFlat(await world.open(), (page, moves) => drag(page, "rate", moves, 1))),
   "many edits leave only their steps of undo behind": long(async (world) => staysFlat(await editing(world, 8), edit)),
+  "a popover's owner leaves no listeners behind when it is mounted again": long(async (world) => staysFlat(await editing(world, 4), async (page, times) => {
+    for (let time = 0; time < times / 5; time++) {
+      await button(page, "Add an SLO").click();
+      await page.locator(".slo-menu input:focus").waitFor();
+      await page.keyboard.press("Escape");
+      await button(page, "Done").click();
+      await button(page, /^Edit/).click();
+    }
+  })),
   "popovers leave no listeners behind": long(async (world) => staysFlat(await editing(world, 4), async (page, times) => {
     for (let time = 0; time < times; time++) {
       await node(page, "s0").dispatchEvent("click");

@@ -39,6 +39,15 @@ export const tests = {
     assert.deepEqual(await metrics(page), atZero);
   },
 
+  "a part's controls are docked below the figure": async (world) => {
+    const page = await world.open("?lab=quorum&intro=0", { reducedMotion: "reduce" });
+    await button(page, /^Database 2$/).press("Enter");
+    await popover(page).getByRole("slider").first().and(page.locator(":focus")).waitFor();
+    const [figure, dock] = [await page.locator(".c-stage").boundingBox(), await popover(page).boundingBox()];
+    assert.ok(figure && dock && dock.y >= figure.y + figure.height);
+    assert.deepEqual(await violations(page), []);
+  },
+
   "by touch, a replica leads to its whole node, every fault and its settings": async (world) => {
     const page = await world.open("?lab=start&t=2s", { viewport: { width: 390, height: 844 }, hasTouch: true });
     await page.locator('[data-part="app/1"]').tap();

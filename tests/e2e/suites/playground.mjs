@@ -52,7 +52,7 @@ export const tests = {
     await inSight(page, ".figure");
     assert.equal(await page.locator("[data-figure]").getAttribute("data-figure"), "queue:app");
     assert.notEqual(await page.locator(".figure .f-callout").textContent(), "");
-    assert.deepEqual(Object.keys(await stageMetrics(page)), ["p50", "availability"]);
+    assert.deepEqual(Object.keys(await stageMetrics(page)), ["p99", "p50", "availability"]);
     assert.deepEqual(await violations(page), []);
     await showFigure(page, "queue:db");
     await page.locator('[data-figure="queue:db"]').waitFor();

@@ -1,4 +1,4 @@
-// Three ordinary designs are built, broken and fixed by pointer. Only names and SLO values are typed.
+// Ordinary designs are built, broken and fixed by pointer. Only names and SLO values are typed.
 
 import assert from "node:assert/strict";
 import { inflateRawSync } from "node:zlib";
@@ -214,6 +214,44 @@ export const tests = {
     const { nodes, network } = await user.scenario();
     assert.deepEqual([nodes.api.replicas, nodes.store.zones], [3, ["us/a", "eu/a", "asia/a"]]);
     assert.deepEqual(network.regions, { "us~eu": "40ms", "us~asia": "75ms", "eu~asia": "120ms" });
+  },
+
+  "a shop gets its request types, an incident and an SLO, and only names are typed": async (world) => {
+    const user = await Designer.begin(world);
+    const { page } = user;
+    await user.add("Service");
+    await popover(page).locator("input:focus").waitFor();
+    await user.change(() => page.keyboard.type("Payments\n"));
+    await user.open("users");
+    await user.name("Browse", "New request type");
+    await user.name("Checkout", "New request type");
+    await user.slide("Browse weight", "5");
+    assert.deepEqual(await violations(page), []);
+    await user.open("service->payments");
+    await user.press("Browse");
+    await user.open("payments");
+    await user.press("Pause", "Pause", "Crash");
+    const [handle, track] = [await page.locator(".c-end").boundingBox(), await page.locator(".c-course").boundingBox()];
+    assert.ok(handle && track);
+    await page.keyboard.press("Escape");
+    await user.change(async () => {
+      await page.mouse.move(handle.x + handle.width / 2, handle.y + handle.height / 2);
+      await page.mouse.down();
+      await page.mouse.move(handle.x + handle.width / 2 - track.width / 6, handle.y + handle.height / 2, { steps: 3 });
+      await page.mouse.up();
+    });
+    await button(page, "Add an SLO").click();
+    const choice = button(page.locator(".slo-menu"), /^Availability for Browse: 100/);
+    await choice.waitFor();
+    assert.deepEqual(await violations(page), []);
+    await user.change(() => choice.click());
+    await shows(page.locator(".because.is-diagnosed"), /Payments.* is down.*Checkout/);
+    const { requests, nodes, faults, objectives, duration } = await user.scenario();
+    assert.deepEqual([requests.browse.share, nodes.service.handlers.browse.length, nodes.service.handlers.any.length], [5, 1, 2]);
+    assert.deepEqual(faults.map((/** @type {{ fault: string, target: string }} */ { fault, target }) => [fault, target]), [["crash", "payments"]]);
+    const [start, length] = [faults[0].at, faults[0].lasts].map((time) => parseFloat(time) / parseFloat(duration));
+    assert.ok(Math.abs(start - 1 / 3) < 0.01 && Math.abs(length - 1 / 6) < 0.01, `${start}, ${length}`);
+    assert.equal(objectives.at(-1).want, "availability of browse >= 99.9%");
   },
 
   "the keyboard enters a popover, keeps its place in it, and returns to the part": async (world) => {

@@ -221,7 +221,7 @@ export const tests = {
     await enter(page, "nodes.db.replication.read", "3");
     assert.match(await explained(page), /no longer return stale data/);
     await shows(figure, /The read sees the write/);
-    assert.equal(await page.locator(".c-number").first().getAttribute("data-metric"), "stale_reads");
+    assert.deepEqual(await page.locator(".c-number").evaluateAll((all) => all.map((tile) => tile.dataset.metric)), ["availability", "stale_reads"]);
   },
 
   "a pass on too few requests is amber, and says why": async (world) => {

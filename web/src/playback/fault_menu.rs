@@ -3,21 +3,15 @@
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_model::figures::Figure;
-use netsplit_picture::geometry::{Point, Rect};
 use netsplit_replay::internal::drawing::Message;
 use netsplit_session::session::Design;
-use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
 
 use super::fault_popover::PartPopover;
 use crate::store::{Action, Dispatch, FieldInput, StateHandle};
 use crate::ui::layer::use_layer;
-use crate::ui::popover::bounds;
 use crate::ui::shared::Shared;
-
-/// The room that the popover leaves on a line, for the value of its slider, in pixels.
-const TAG_SIZE: (f64, f64) = (100.0, 30.0);
 
 /// The part of a figure that the user chose.
 #[derive(Clone, PartialEq)]
@@ -28,27 +22,12 @@ pub(crate) struct MenuTarget {
     pub label: String,
     /// The button in the figure.
     pub source: Element,
-    /// The box that the popover stands beside, in the viewport.
-    pub anchor: Rect,
 }
 
 impl MenuTarget {
-    /// The target of a button that `event` has pressed.
-    pub(crate) fn new(part: String, source: Element, event: &Event) -> Self {
-        let rect = bounds(&source);
-        let pointer = event.dyn_ref::<MouseEvent>().filter(|_| source.has_attribute("data-lane"));
-        let spot = match pointer {
-            Some(event) => Some(Point::new(event.client_x().into(), event.client_y().into())),
-            None => (part.is_empty() || part.contains("->")).then(|| rect.center()),
-        };
-        let anchor = spot.map_or(rect, |spot| Rect::around(spot, TAG_SIZE.0, TAG_SIZE.1));
-        Self {
-            part,
-            message: None,
-            label: source.text_content().unwrap_or_default(),
-            source,
-            anchor,
-        }
+    /// The target of a pressed button.
+    pub(crate) fn new(part: String, source: Element) -> Self {
+        Self { part, message: None, label: source.text_content().unwrap_or_default(), source }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The content of a part's popover: its sliders, which affect the whole run, and its faults, which start at the cursor.
+//! The docked controls of a part: its sliders, which affect the whole run, and its faults, which start at the cursor.
 
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::read_json;
@@ -18,9 +18,6 @@ use crate::workers::reader::queries::FaultOption;
 
 /// The fault types that stop a running process.
 const STOPPING_FAULTS: [&str; 3] = ["crash", "restart", "pause"];
-
-/// The elements that show the effect of a slider.
-const KEPT_VISIBLE: &str = ".f-card, [data-part] > .f-target, .f-message, .c-number, .because";
 
 #[derive(Properties, PartialEq)]
 pub(super) struct PartPopoverProps {
@@ -69,11 +66,11 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
         }
     });
     html! {
-        <Popover class="fault-menu" label={if ends.is_some() { target.label.clone() } else { label.clone() }} anchor={Anchor::Button(target.source.clone(), target.anchor)}
-            avoids={KEPT_VISIBLE} {is_ready} {node_ref} {on_dismiss}>
+        <Popover class="fault-menu is-docked" label={if ends.is_some() { target.label.clone() } else { label.clone() }} anchor={Anchor::Dock(target.source.clone())}
+            {is_ready} {node_ref} {on_dismiss}>
             if ends.is_some() { <h2>{ &target.label }</h2>{ faults.clone() } }
             <div class="part-controls">
-                <h2>{ label.clone() }</h2>
+                <h2 title={label.clone()}>{ label.clone() }</h2>
                 <PartSliders {controls} design={run.design.clone()} entries={run.entries.clone()} dispatch={run.dispatch.clone()} />
                 if ends.is_none() { { faults } }
                 if !run.is_embed { <button type="button" class="quiet all-settings" onclick={show_settings}>{ "All settings" }</button> }

@@ -174,7 +174,7 @@ fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
     let message = drawing::of(figure).all_messages().find(|message| Some(message.key()) == key);
     let part = button.get_attribute("data-part").or(button.get_attribute("data-lane"));
     let part = part.or(message.map(|_| String::new()))?;
-    Some(MenuTarget { message: message.cloned(), ..MenuTarget::new(part, button, event) })
+    Some(MenuTarget { message: message.cloned(), ..MenuTarget::new(part, button) })
 }
 
 /// True if `part` is `goal`, or one of its processes.

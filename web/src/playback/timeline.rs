@@ -17,6 +17,9 @@ const TRACK_SELECTOR: &str = "[data-timeline]";
 /// The pointer snaps to a cue within this many pixels.
 const SNAP_PIXELS: f64 = 5.0;
 
+/// A handle moves only if it is dragged by this fraction of the run.
+const MIN_DRAG_FRACTION: f64 = 0.005;
+
 /// Fraction of the run per Page Up, Page Down or Shift + arrow key.
 const PAGE_KEY_FRACTION: f64 = 0.1;
 
@@ -95,12 +98,14 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
     }
 }
 
-/// A fault that is being dragged to another start time.
+/// A fault whose start or end is being dragged.
 struct FaultDrag {
     /// Index of the fault in the scenario.
     index: u32,
-    /// Its original start time.
-    original_start: f64,
+    /// Its start, if its end is being dragged.
+    fixed_start: Option<f64>,
+    /// The original time of the dragged handle.
+    original_time: f64,
     /// The time under the pointer when the drag began.
     grabbed_at: f64,
 }
@@ -109,25 +114,31 @@ impl FaultDrag {
     fn from_event(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
         let fault = pointer::closest_attribute(event, "data-fault")?.parse().ok()?;
         let mut faults = summary.faults.iter();
-        let from = faults.find(|span| span.origin == fault)?.from;
-        Some(Self { index: fault, original_start: from, grabbed_at })
+        let span = faults.find(|span| span.origin == fault)?;
+        let fixed_start = pointer::closest_element(event, ".c-end").map(|_| span.from);
+        let original_time = if fixed_start.is_some() { span.to } else { span.from };
+        Some(Self { index: fault, fixed_start, original_time, grabbed_at })
     }
 
-    /// The fault's new start time if it is dropped at time `at`.
-    fn new_start(&self, at: f64, duration: f64) -> f64 {
-        round_time((self.original_start + at - self.grabbed_at).clamp(0.0, duration), duration)
+    /// The handle's new time if it is dropped at time `at`.
+    fn new_time(&self, at: f64, duration: f64) -> f64 {
+        let earliest = self.fixed_start.map_or(0.0, |start| start + MIN_DRAG_FRACTION * duration);
+        round_time(
+            (self.original_time + at - self.grabbed_at).min(duration).max(earliest),
+            duration,
+        )
     }
 
-    /// The setting that moves the fault; `None` below the drag threshold.
+    /// The setting that moves or resizes the fault; `None` below the drag threshold.
     fn move_setting(&self, at: f64, duration: f64) -> Option<(String, String)> {
-        const MIN_DRAG_FRACTION: f64 = 0.005;
-        let start = Span::from_secs(self.new_start(at, duration));
+        let time = Span::from_secs(self.new_time(at, duration) - self.fixed_start.unwrap_or(0.0));
+        let key = if self.fixed_start.is_some() { "lasts" } else { "at" };
         let is_moved = (at - self.grabbed_at).abs() > MIN_DRAG_FRACTION * duration;
-        is_moved.then(|| (format!("faults.{}.at", self.index), start.to_string()))
+        is_moved.then(|| (format!("faults.{}.{key}", self.index), time.to_string()))
     }
 }
 
-/// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
+/// Seeks to the pointer, a nearby cue, or the dragged handle of a fault.
 fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64) {
     let duration = props.summary.duration;
     let mut target = round_time(at, duration);
@@ -145,7 +156,7 @@ fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64)
         }
     }
     let at = match drag_state {
-        Some(drag_state) => drag_state.new_start(at, duration),
+        Some(drag_state) => drag_state.new_time(at, duration),
         None => target,
     };
     props.dispatch.dispatch(Action::Seek(at));

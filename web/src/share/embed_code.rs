@@ -18,9 +18,10 @@ const SLIDER_ROW_HEIGHT: usize = 70;
 const SLIDERS_PER_ROW: usize = 3;
 
 /// The parts of an own design's embed in a text column, in pixels: all but its tiles and its figure, a row of tiles, and the room for the figure.
-const SCORECARD_HEIGHT: usize = 290;
+const SCORECARD_HEIGHT: usize = 280;
 const TILE_ROW_HEIGHT: usize = 84;
 const TILES_PER_ROW: usize = 3;
+const SLOTS_PER_ROW: usize = 4;
 const FIGURE_SIZE: (f64, f64) = (640.0, 260.0);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -79,8 +80,8 @@ fn frame_height(view: &View, state: &State) -> usize {
     let more_rows = state.shown_controls().len().saturating_sub(1) / SLIDERS_PER_ROW;
     let has_detail = view.chart.is_some() || view.tab.is_some();
     let base = if view.baseline.is_some() { RACE_HEIGHT } else { FRAME_HEIGHT };
-    let base = own_height(view, state).unwrap_or(base);
-    base + more_rows * SLIDER_ROW_HEIGHT + usize::from(has_detail) * DETAIL_HEIGHT
+    own_height(view, state).unwrap_or(base + more_rows * SLIDER_ROW_HEIGHT)
+        + usize::from(has_detail) * DETAIL_HEIGHT
 }
 
 /// The height that an own design's tiles and diagram need. Its host reserves that, so that the text below never moves.
@@ -98,8 +99,11 @@ fn own_height(view: &View, state: &State) -> Option<usize> {
             draw_adjusted(&diagram, &sheet, (&frame, &highlight), &Marks::default(), &|_| {});
         figure_height = figure_height.max(drawn.scene.height);
     }
-    let height =
-        SCORECARD_HEIGHT + tiles.div_ceil(TILES_PER_ROW) * TILE_ROW_HEIGHT + figure_height as usize;
+    let more_rows = state.shown_controls().len().saturating_sub(1) / SLOTS_PER_ROW;
+    let height = SCORECARD_HEIGHT
+        + more_rows * SLIDER_ROW_HEIGHT
+        + tiles.div_ceil(TILES_PER_ROW) * TILE_ROW_HEIGHT
+        + figure_height as usize;
     Some(height.next_multiple_of(10))
 }
 

@@ -190,11 +190,11 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
     let should_fetch = !paths.is_empty() && !state.settings.is_dragging();
     let state = state.clone();
     use_effect_with(should_fetch.then(|| (paths, state.design().clone())), move |request| {
-        let Some((paths, design)) = request.clone() else {
+        let Some((mut paths, design)) = request.clone() else {
             return;
         };
         let query = PathControls {
-            paths,
+            paths: paths.clone(),
             scenario: design.json(),
             original: state.settings.defaults().json(),
         };
@@ -202,7 +202,8 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
             for control in &mut controls {
                 control.label = setting_name(&design, &control.name);
             }
-            state.dispatch(Action::PathControls(design, controls));
+            paths.retain(|path| controls.iter().all(|control| control.name != *path));
+            state.dispatch(Action::PathControls(design, controls, paths));
         });
     });
 }

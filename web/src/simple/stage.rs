@@ -114,7 +114,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
 /// The node, process or call in the diagram that a DOM event targets.
 pub(super) fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
     let part = selection_at_target(event, topology)?.name().to_owned();
-    Some(MenuTarget::new(part, pointer::closest_element(event, ".p-press")?, event))
+    Some(MenuTarget::new(part, pointer::closest_element(event, ".p-press")?))
 }
 
 #[derive(Properties, PartialEq)]

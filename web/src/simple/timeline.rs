@@ -18,6 +18,9 @@ use crate::ui::shared::Shared;
 /// The maximum number of faults that are shaded on the timeline.
 const MAX_FAULTS: usize = 60;
 
+/// A window below this fraction of the run has one handle.
+const MIN_RESIZABLE_FRACTION: f64 = 0.02;
+
 /// The maximum number of labels on the time axis.
 const MAX_TICKS: u32 = 8;
 
@@ -102,7 +105,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
         <>
             <div class="c-course">
                 <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} plot={plot.clone()} />
-                if state.layout.section().is_some() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
+                if state.layout.section().is_some() || state.workspace.is_open() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
             <div class="c-axis" style={fault.map(|fault| plot::span_style(fault.from / duration, fault.to / duration))}>
@@ -120,7 +123,7 @@ struct MarksProps {
     outline: Shared<Outline>,
 }
 
-/// The marks that come with Explore: a handle that moves each fault, the key moments, and the violations.
+/// The marks that come with Explore and the workspace: the handles that move and resize each fault, the key moments, and the violations.
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let summary = &props.summary;
@@ -131,19 +134,24 @@ fn Marks(props: &MarksProps) -> Html {
     let handles = faults
         .iter()
         .filter(|fault| fault.from > 0.0 || fault.to < summary.duration)
-        .map(|fault| {
-            mark(
-                "c-handle",
-                fault.from,
-                &format!("{}: drag to move", fault.label),
-                Some(fault.origin),
-            )
+        .flat_map(|fault| {
+            let handle = |class, at, verb| {
+                mark(class, at, &format!("{}: drag to {verb}", fault.label), Some(fault.origin))
+            };
+            let end = is_resizable(summary, fault).then(|| handle("c-end", fault.to, "resize"));
+            [handle("c-handle", fault.from, "move")].into_iter().chain(end)
         });
     let cues = props.outline.cues.iter().map(|(at, text)| mark("c-cue", *at, text, None));
     let evidence = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
     let violations =
         evidence.map(|evidence| mark("c-cue is-violation", evidence.at, &evidence.says, None));
     cues.chain(violations).chain(handles).collect()
+}
+
+/// True for a fault with one window, which is long enough for two handles.
+fn is_resizable(summary: &Summary, fault: &FaultSpan) -> bool {
+    let mut windows = summary.faults.iter().filter(|other| other.origin == fault.origin);
+    fault.to - fault.from > MIN_RESIZABLE_FRACTION * summary.duration && windows.nth(1).is_none()
 }
 
 /// The faults that take effect in any of the runs, without duplicates.

@@ -114,8 +114,8 @@ pub enum Action {
     Updated(Update),
     /// Delivers the curves of the lab with this id.
     Curves(String, DefaultCurves),
-    /// Delivers the controls of parameters, with their values in this design.
-    PathControls(Shared<Design>, Vec<ControlState>),
+    /// Delivers the controls of parameters with their values in this design, and the paths that it lacks.
+    PathControls(Shared<Design>, Vec<ControlState>, Vec<String>),
     /// Delivers the incident metrics that a summary lacks.
     Incident(Shared<Summary>, Vec<Metric>),
     /// Reports a worker failure.

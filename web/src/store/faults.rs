@@ -44,6 +44,15 @@ impl FaultList {
         readers_fault(summary, &self.0, at)
     }
 
+    /// The index of a fault of the same kind on the same target, whatever its time and strength. A part's slider does not count.
+    pub(crate) fn position_of(&self, fault: &Value) -> Option<u32> {
+        let is_same = |other: &Value| {
+            ["fault", "target", "from", "to"].iter().all(|key| other[key] == fault[key])
+                && PartSlider::of_fault(other).is_none()
+        };
+        self.0.iter().position(is_same).map(|index| index as u32)
+    }
+
     /// True if the worker must find a message again for another seed.
     pub(super) fn depends_on_seed(&self) -> bool {
         self.0.iter().any(is_message_fault)

@@ -109,7 +109,7 @@ impl State {
             others.iter().any(|control| control.name == *path && control.is_changed())
         };
         let suggested = self.suggested_path().filter(|path| {
-            (row.len() < SLOT_COUNT || is_moved(path))
+            (row.len() < SLOT_COUNT || is_moved(path) || self.slots.has_shown_fourth())
                 && !has_slider(path)
                 && !names_node(path)
                 && !self.pins.removed_sliders().contains(path)
@@ -153,7 +153,9 @@ impl State {
     /// The parameters that the stage shows although the design has no control for them.
     pub(crate) fn extra_parameter_paths(&self) -> Vec<String> {
         let listed = self.view.controls.iter().flatten();
-        let names = listed.chain(self.suggested_path()).chain(self.pins.added_sliders());
+        // The fourth slider stays loaded during a race, so that it is back in its place at once.
+        let fourth = self.slots.fourth().filter(|_| self.view.controls.is_none());
+        let names = listed.chain(fourth).chain(self.pins.added_sliders());
         let paths = names.filter(|name| PartSlider::parse(name).is_none());
         paths.filter(|name| self.design().control(name).is_none()).cloned().collect()
     }

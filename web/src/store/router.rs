@@ -46,6 +46,14 @@ impl State {
             state.deliver_with_effects(PlaybackMessage::Stop.into());
         }
         if !is_frame {
+            // A comparison that was hidden does not come back without a new run.
+            if self.hides_comparison()
+                && self.is_settled()
+                && state.is_settled()
+                && !state.hides_comparison()
+            {
+                state.deliver_with_effects(ComparisonMessage::ForgetEarlier.into());
+            }
             state.slots = state.next_slots();
         }
         Rc::new(state.with_screen())
@@ -165,7 +173,9 @@ impl State {
             Action::Ran(result) => self.messages_for_run(result),
             Action::Updated(update) => messages_for_update(update),
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
-            Action::PathControls(design, found) => self.path_controls(design, found),
+            Action::PathControls(design, found, missing) => {
+                effects![SlidersMessage::Paths(design, found, missing)]
+            }
             Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => enqueue(PendingChange::Rerun),

@@ -235,8 +235,12 @@ impl Settings {
 
     /// An own design is not compared with a change that has been taken back.
     fn undo(&mut self, workspace: &Workspace) -> Effects {
+        let before = self.history.current().clone();
         let mut effects = self.step_history(UndoHistory::undo);
-        if workspace.is_open() || self.place(self.seed()).shows_scorecard() {
+        let is_own = workspace.is_open() || self.place(self.seed()).shows_scorecard();
+        if is_own && !self.history.current().is_same_run(&before) {
+            // This also cancels the earlier run that the undoing of a fault asks for.
+            effects.push(ComparisonMessage::SettingsChanged { gesture_start: None }.into());
             effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
         }
         effects

@@ -5,14 +5,12 @@ use netsplit_base::topology::Topology;
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{all_controls, control_name, has_part_slider, slider_paths};
-use netsplit_session::session::Design;
 
 use super::change::PendingChange;
-use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage, SlidersMessage, effects};
+use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};
 use super::{State, part_control};
 use crate::ui::lock::is_locked;
 use crate::ui::setting_name::setting_name;
-use crate::ui::shared::Shared;
 
 /// Puts the sliders of parts last and in the order of their names, so that none changes its place when it reaches zero.
 pub(super) fn sort_part_sliders(row: &mut [&ControlState]) {
@@ -68,17 +66,6 @@ impl State {
             })
             .map(|slider| part_control(&slider, design, topology))
             .collect()
-    }
-
-    /// Adopts the controls that the worker has `found` for the row's paths.
-    pub(super) fn path_controls(
-        &self,
-        design: Shared<Design>,
-        found: Vec<ControlState>,
-    ) -> Effects {
-        let mut missing = self.extra_parameter_paths();
-        missing.retain(|path| found.iter().all(|control| control.name != *path));
-        effects![SlidersMessage::Paths(design, found, missing)]
     }
 
     /// Sets a control. The slider of a part also joins the row.

@@ -14,11 +14,17 @@ pub(super) struct SliderSlots {
     names: Shared<Vec<String>>,
     /// The path of the setting that the first finding has offered.
     fourth: Option<String>,
+    /// That path, once it has had a place. From then on, standard sliders give way to it.
+    shown_fourth: Option<String>,
 }
 
 impl SliderSlots {
     pub(super) fn fourth(&self) -> Option<&String> {
         self.fourth.as_ref()
+    }
+
+    pub(super) fn has_shown_fourth(&self) -> bool {
+        self.shown_fourth == self.fourth
     }
 
     /// Puts each slider of `row` into its earlier place, and the new ones into free places. A `spare` slider keeps a place that nothing else needs.
@@ -28,6 +34,11 @@ impl SliderSlots {
         spare: &[&'a ControlState],
         design: &Design,
     ) -> Vec<&'a ControlState> {
+        // Another design, as after a paste, starts with its own order.
+        let kept_count = row.iter().filter(|control| self.names.contains(&control.name)).count();
+        if 2 * kept_count < self.names.len().min(row.len()) {
+            return row.to_vec();
+        }
         let mut unplaced = row.to_vec();
         let mut take = |is_wanted: &dyn Fn(&ControlState) -> bool| {
             let index = unplaced.iter().position(|control| is_wanted(control))?;
@@ -69,6 +80,9 @@ impl State {
             self.findings.offered_setting(&place).filter(|_| !self.settings.is_dragging());
         slots.fourth = slots.fourth.filter(exists).or_else(|| offered.cloned().filter(exists));
         let names: Vec<_> = self.own_controls().into_iter().map(|control| control.name).collect();
+        if slots.fourth.as_ref().is_some_and(|path| names.contains(path)) {
+            slots.shown_fourth.clone_from(&slots.fourth);
+        }
         if names != *slots.names {
             slots.names = Shared::new(names);
         }

@@ -1,8 +1,8 @@
-//! A dialog beside the element that opened it. It is not modal, so the page behind it stays live.
+//! A dialog beside the element that opened it, or docked below the figure. It is not modal, so the page behind it stays live.
 
 use netsplit_picture::geometry::Rect;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlDialogElement, HtmlElement};
+use web_sys::{Element, HtmlDialogElement, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 use super::listener::use_listener;
@@ -26,6 +26,8 @@ const SHEET_MEDIA: &str = "(max-width: 540px)";
 pub(crate) enum Anchor {
     /// The button that opened it, and a box in the viewport.
     Button(Element, Rect),
+    /// The part of a figure that opened it. The dialog takes the place of the stage's sliders, so that it hides nothing of the figure.
+    Dock(Element),
     /// The element with this selector, in a drawing whose parts have these boxes. The popover goes as far as it must to cover none.
     /// Under the pointer, it moves only if it hides that element.
     Element(&'static str, Vec<Rect>),
@@ -36,9 +38,8 @@ pub(crate) struct PopoverProps {
     pub class: &'static str,
     pub label: String,
     pub anchor: Anchor,
-    #[prop_or(true)]
-    pub takes_focus: bool,
     /// A selector of the elements that should stay visible.
+    #[prop_or_default]
     pub avoids: &'static str,
     /// False until the content is complete. Only then can it be measured and focused.
     pub is_ready: bool,
@@ -80,16 +81,12 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
 /// Opens the dialog once it is ready, and keeps it in place. Returns the handler for a pointer that leaves it.
 #[hook]
 fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
-    let PopoverProps { avoids, takes_focus, .. } = *props;
+    let avoids = props.avoids;
     let (node_ref, anchor) = (props.node_ref.clone(), props.anchor.clone());
     // These calls cannot fail for a mounted element.
     use_effect_with(props.is_ready, move |is_ready| {
         if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
-            if takes_focus {
-                dialog.show();
-            } else {
-                dialog.set_open(true);
-            }
+            dialog.show();
             if let Anchor::Element(selector, _) = anchor
                 && browser::matches_media(SHEET_MEDIA)
             {
@@ -99,11 +96,15 @@ fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
             // The browser would focus the first text field, and open a phone's keyboard.
             let first =
                 dialog.query_selector("[data-focus], [type=range], button:enabled:not(.reset)");
-            if let Some(first) = first.ok().flatten().filter(|_| takes_focus) {
+            if let Some(first) = first.ok().flatten() {
                 let _ = first.unchecked_ref::<HtmlElement>().focus();
+                first.dyn_ref::<HtmlInputElement>().inspect(|field| field.select());
             }
         }
-        let source = if let Anchor::Button(source, _) = anchor { Some(source) } else { None };
+        let source = match anchor {
+            Anchor::Button(source, _) | Anchor::Dock(source) => Some(source),
+            Anchor::Element(..) => None,
+        };
         source.as_ref().map(|source| source.set_attribute("aria-expanded", "true"));
         move || drop(source.map(|source| source.remove_attribute("aria-expanded")))
     });
@@ -123,6 +124,10 @@ fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
             place(&dialog, &anchor, avoids);
         }
     });
+    let (dialog, is_docked) = (props.node_ref.clone(), matches!(props.anchor, Anchor::Dock(_)));
+    let follow_stage = move |_: &Event| drop(dialog.cast().filter(|_| is_docked).inspect(dock));
+    use_listener("scroll", follow_stage.clone());
+    use_listener("resize", follow_stage);
     let on_layout = make_way.clone();
     use_effect_with(props.anchor.clone(), move |_| on_layout.emit(()));
     Callback::from(move |event: PointerEvent| {
@@ -134,6 +139,7 @@ fn use_placement(props: &PopoverProps) -> Callback<PointerEvent> {
 
 fn place(dialog: &Element, anchor: &Anchor, avoids: &str) {
     let (target, may_roam) = match anchor {
+        Anchor::Dock(_) => return dock(dialog),
         Anchor::Button(_, target) => (*target, false),
         Anchor::Element(selector, _) => (boxes_of(selector).pop().unwrap_or_else(viewport), true),
     };
@@ -141,6 +147,16 @@ fn place(dialog: &Element, anchor: &Anchor, avoids: &str) {
         best_place(bounds(dialog), target, &boxes_of(avoids), viewport(), may_roam);
     // The attribute's name is valid.
     let _ = dialog.set_attribute("style", &format!("--x:{x:.0}px;--y:{y:.0}px"));
+}
+
+/// Lays a dialog over the foot of the stage, or over that of the window if the stage is taller.
+fn dock(dialog: &Element) {
+    let window = viewport();
+    let stage = boxes_of(".simple > .c-card").pop().unwrap_or(window);
+    let gap = (window.height - stage.bottom()).max(0.0);
+    let style = format!("--x:{:.0}px;--width:{:.0}px;--gap:{gap:.0}px", stage.x, stage.width);
+    // The attribute's name is valid.
+    let _ = dialog.set_attribute("style", &style);
 }
 
 /// Closes a popover before it is unmounted, so that the browser returns the focus to its source.

@@ -51,6 +51,14 @@ impl Fields<'_> {
                 let label = if call == StepCall::Action { "Action" } else { "Undo action" };
                 html! { <NameField {label} name={name.clone()} {on_change} /> }
             }
+            FormField::NewRequestType => {
+                let part = self.part.to_owned();
+                let on_change = self.dispatch.callback(move |name| {
+                    let adjustment = Adjustment::AddRequestType(name);
+                    Action::WorkspaceEdit(WorkspaceEdit::Adjust { part: part.clone(), adjustment })
+                });
+                html! { <NameField label="New request type" name="" adds_item=true {on_change} /> }
+            }
             FormField::Stepper(label, count, [less, more]) => html! {
                 <div class="stepper" role="group" aria-label={label.clone()}>
                     <span>{ label }</span>
@@ -107,6 +115,9 @@ impl Fields<'_> {
 struct NameFieldProps {
     label: &'static str,
     name: String,
+    /// True if each name adds an item, after which the field is empty again.
+    #[prop_or_default]
+    adds_item: bool,
     on_change: Callback<String>,
 }
 
@@ -115,7 +126,14 @@ fn NameField(props: &NameFieldProps) -> Html {
     let draft = use_state_eq(|| None);
     use_effect_with((props.name.clone(), draft.setter()), |(_, setter)| setter.set(None));
     let value = (*draft).clone().unwrap_or_else(|| props.name.clone());
+    let (setter, adds_item) = (draft.setter(), props.adds_item);
     let oninput = move |event: InputEvent| draft.set(Some(input_value(&event)));
-    let onchange = props.on_change.reform(|event: Event| input_value(&event));
-    html! { <label class="name-field">{ props.label }<input type="text" placeholder="optional name" autocomplete="off" spellcheck="false" {value} {oninput} {onchange} /></label> }
+    let onchange = props.on_change.reform(move |event: Event| {
+        if adds_item {
+            setter.set(None);
+        }
+        input_value(&event)
+    });
+    let placeholder = if adds_item { "such as checkout" } else { "optional name" };
+    html! { <label class={classes!("name-field", adds_item.then_some("is-new"))}>{ props.label }<input type="text" {placeholder} autocomplete="off" spellcheck="false" {value} {oninput} {onchange} /></label> }
 }

@@ -15,6 +15,9 @@ pub(super) struct InlineFieldProps {
     /// Called when editing ends. If it is set, the field also takes the focus when it appears.
     #[prop_or_default]
     pub on_close: Option<Callback<()>>,
+    /// True if its popover gives it the focus.
+    #[prop_or_default]
+    pub is_first: bool,
     pub dispatch: Dispatch,
 }
 
@@ -55,6 +58,13 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
             _ if event.is_composing() => return,
             "Escape" if is_changed => keydown_props.set(original.clone()),
             "Escape" | "Enter" => {}
+            // The field has nothing to undo, so the key takes back the new node.
+            "z" if !is_changed
+                && keydown_props.is_first
+                && (event.ctrl_key() || event.meta_key()) =>
+            {
+                keydown_props.dispatch.dispatch(Action::Undo);
+            }
             _ => return,
         }
         let _ = event.target_unchecked_into::<HtmlInputElement>().blur();
@@ -72,7 +82,7 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
         blur_props.on_close.as_ref().inspect(|on_close| on_close.emit(()));
     };
     html! {
-        <input type="text" class="inline" ref={input} aria-label={props.label} placeholder={props.label} autocomplete="off"
+        <input type="text" class="inline" ref={input} aria-label={props.label} placeholder={props.label} autocomplete="off" data-focus={props.is_first.then_some("")}
             {value} {oninput} {onkeydown} {onblur} />
     }
 }

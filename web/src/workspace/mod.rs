@@ -1,5 +1,6 @@
 //! The workspace for the user's own design: a canvas, its text, and autosave.
 
+mod break_it;
 mod canvas;
 pub(crate) mod designs;
 mod fields;

@@ -1,4 +1,4 @@
-//! The popover of the selected node, call or step: its design above the line, and its conditions below.
+//! The popover of the selected node, call or step: its design above the line, and its conditions and incidents below.
 
 use netsplit_base::summary::Summary;
 use netsplit_picture::geometry::Rect;
@@ -9,6 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlSelectElement};
 use yew::prelude::*;
 
+use super::break_it::{BreakIt, incidents_of};
 use super::fields::Fields;
 use super::inline_field::InlineField;
 use super::operations::Operations;
@@ -37,7 +38,7 @@ pub(super) struct SelectedPart {
     selection: Selection,
     /// Changes with each selection, but not when the node gets another key.
     pub serial: u32,
-    /// True for a node that was just added, which leaves the focus in the palette.
+    /// True for a node that was just added, whose name is then ready to type.
     is_automatic: bool,
     design: Shared<Design>,
     original: Shared<Design>,
@@ -72,11 +73,12 @@ pub(super) fn DesignPopover(DesignPopoverProps { part, layout }: &DesignPopoverP
     let (form, operations) = &*query.value;
     let label = PartSlider::new(PartSetting::Latency, selection.name()).part_label(topology);
     let controls = part::sliders_of(selection.name(), &faults.value, design, topology);
+    let incidents = incidents_of(&faults.value, selection.is_call());
     let is_challenge = part.original.locks().is_some();
     let anchor = Anchor::Element(SELECTED_PART, layout.clone());
     html! {
         <Popover class="fault-menu design-menu" label={format!("Settings of {}", part.label())} {anchor} avoids={KEPT_VISIBLE} {is_ready} {node_ref}
-            takes_focus={!part.is_automatic} on_dismiss={part.on_dismiss()}>
+            on_dismiss={part.on_dismiss()}>
             { part.heading(form.step) }
             <div class="part-sliders part-form">
                 { Fields { form, part: name, entries: &entries, dispatch }.draw() }
@@ -92,6 +94,10 @@ pub(super) fn DesignPopover(DesignPopoverProps { part, layout }: &DesignPopoverP
             if !controls.is_empty() && !is_challenge {
                 <h3>{ "Conditions" }if selection.name() != name { { " of " }{ label } }if selection.is_call() { { ", each way" } }</h3>
                 <PartSliders {controls} is_brief=true design={design.clone()} entries={part.entries.clone()} dispatch={dispatch.clone()} />
+            }
+            // A client could only be isolated, which its call offers too.
+            if incidents.len() > 1 && !is_challenge {
+                <BreakIt {incidents} has_regions={matches!(selection, Selection::Node(_))} design={design.clone()} dispatch={dispatch.clone()} />
             }
         </Popover>
     }
@@ -168,7 +174,7 @@ impl SelectedPart {
             <div class="part-head">
                 <h2 class={(!is_call).then_some("unseen")}>{ self.label() }</h2>
                 if let Some(step) = step { <b>{ format!("Step {step}:") }</b> }
-                if !is_call { <InlineField label="Name" path={format!("nodes.{name}.label")} value={self.label()} dispatch={self.dispatch.clone()} /> }
+                if !is_call { <InlineField label="Name" path={format!("nodes.{name}.label")} value={self.label()} is_first={self.is_automatic} dispatch={self.dispatch.clone()} /> }
                 <button type="button" class="quiet all-settings" onclick={show_all}>{ "All settings" }</button>
                 if !is_call && step.is_none() { { icon_button(Icon::Copy, "Duplicate", is_locked, on_edit(Edit::Duplicate(name.clone()))) } }
                 if !is_between_replicas { { icon_button(Icon::Bin, "Remove", is_locked, on_edit(Edit::Remove(name))) } }

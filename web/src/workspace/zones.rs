@@ -2,7 +2,7 @@
 
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
-use serde_json::json;
+use serde_json::{Value, json};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -77,8 +77,12 @@ pub(crate) struct OutagesProps {
 
 /// Returns the action that crashes the hosts of a zone or region at the current playback time.
 pub(super) fn outage_action(target: &str) -> Action {
-    let fault = json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" });
-    Action::InjectFault(fault.to_string())
+    Action::InjectFault(outage(target).to_string())
+}
+
+/// The fault that crashes the hosts of a zone or region.
+pub(super) fn outage(target: &str) -> Value {
+    json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" })
 }
 
 /// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.

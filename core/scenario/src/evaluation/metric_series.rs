@@ -1,6 +1,7 @@
 //! The time series of single metrics, by request type and topic. Each line is named by its metric's id, so that an SLO finds its own.
 //!
-//! Only a user's design has them. Work counts when it ends, and a pending event at the end of the run.
+//! Only a user's design has them. A request's latency counts when it is sent, so that a line has no gap while every request waits.
+//! An event's latency counts when it is processed. Unfinished work lasts until the end of the run.
 
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::Line;
@@ -21,7 +22,7 @@ pub(super) const METRIC_SERIES: Observer = Observer {
     charts: &[
         ChartDefinition {
             id: "latency_details",
-            title: "Latency by percentile and request type",
+            title: "Latency by the time of sending",
             unit: Unit::Seconds,
             applies: |plan| !latency_ids(plan).is_empty(),
             lines: |facts| lines(facts, latency_ids(facts.plan), request_latency),
@@ -122,7 +123,7 @@ fn percentile(id: &str) -> Option<f64> {
     PERCENTILES.iter().find(|(name, _)| *name == id).map(|(_, ratio)| *ratio)
 }
 
-/// The completed requests of one type, or of all.
+/// The requests of one type, or of all.
 fn requests<'a>(
     facts: &EvaluationContext<'a>,
     name: Option<&str>,
@@ -130,9 +131,8 @@ fn requests<'a>(
     let recording = facts.recording;
     let types = &facts.plan.request_types;
     let number = types.iter().position(|other| Some(other.as_str()) == name).map(|index| index + 1);
-    let is_wanted = move |(id, request): &(usize, &ClientRequest)| {
-        let kind = recording.kinds.get(*id).map(|kind| usize::from(kind.0));
-        request.completed != Instant::NEVER && (number.is_none() || kind == number)
+    let is_wanted = move |(id, _): &(usize, &ClientRequest)| {
+        number.is_none() || recording.kinds.get(*id).map(|kind| usize::from(kind.0)) == number
     };
     recording.operations.iter().enumerate().filter(is_wanted).map(|(_, request)| request)
 }
@@ -141,26 +141,31 @@ fn request_latency(facts: &EvaluationContext<'_>, metric: &str, name: Option<&st
     let statistic = metric.trim_end_matches("_success");
     let counted =
         requests(facts, name).filter(|request| statistic == metric || request.is_success());
-    let times = counted.map(|request| (request.arrived, request.completed));
+    let end = facts.recording.end;
+    let times =
+        counted.map(|request| (request.arrived, request.completed.min(end).since(request.arrived)));
     sliding_latency(facts, times.collect(), percentile(statistic))
 }
 
 fn event_latency(facts: &EvaluationContext<'_>, metric: &str, topic: Option<&str>) -> Vec<f64> {
     let deliveries = topics::delivery_times(facts, topic).into_iter();
-    let times = deliveries.filter_map(|(from, to)| Some((from, to?.min(facts.recording.end))));
+    let times = deliveries.filter_map(|(from, to)| {
+        let to = to?.min(facts.recording.end);
+        Some((to, to.since(from)))
+    });
     sliding_latency(facts, times.collect(), percentile(metric.trim_start_matches("event_")))
 }
 
-/// A percentile, or else the mean, of the work that ends in each window. `times` has the start and the end of each piece of work.
+/// A percentile, or else the mean, of the latencies in each window. Each comes with the time at which it counts.
 fn sliding_latency(
     facts: &EvaluationContext<'_>,
-    times: Vec<(Instant, Instant)>,
+    times: Vec<(Instant, Span)>,
     ratio: Option<f64>,
 ) -> Vec<f64> {
     let time_axis = TimeAxis::of(facts.recording);
     let mut bins: Vec<Vec<Span>> = vec![Vec::new(); time_axis.bins()];
-    for (from, to) in times {
-        bins[time_axis.bin_of(to)].push(to.since(from));
+    for (at, latency) in times {
+        bins[time_axis.bin_of(at)].push(latency);
     }
     let value_at = |moment| {
         let mut window = bins[time_axis.bins_before(moment)].concat();

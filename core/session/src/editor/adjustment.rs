@@ -34,6 +34,14 @@ pub enum Adjustment {
     ToggleUndo(u32),
     /// Names an endpoint of an orchestrator's step at this index.
     NameEndpoint(u32, StepCall, String),
+    /// Makes a client send the request type with this name, which may be new.
+    AddRequestType(String),
+    /// Stops a client from sending this request type.
+    RemoveRequestType(String),
+    /// Turns a request type that reads into one that writes, or back.
+    ToggleWrite(String),
+    /// Switches a call on or off for this request type.
+    ToggleCallOfType(String),
 }
 
 /// The scenario path of a node or call.
@@ -62,6 +70,10 @@ impl DraftDesign {
             Adjustment::NameEndpoint(index, call, name) => {
                 self.clone().name_endpoint(part, *index, *call, name)?
             }
+            Adjustment::AddRequestType(name) => self.clone().add_request_type(part, name)?,
+            Adjustment::RemoveRequestType(name) => self.clone().remove_request_type(part, name),
+            Adjustment::ToggleWrite(name) => self.clone().toggle_write(name),
+            Adjustment::ToggleCallOfType(name) => self.clone().toggle_call_of_type(part, name)?,
         };
         design.aim_faults_at_one_replica(self, part).validate_and_prune()
     }

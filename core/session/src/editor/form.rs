@@ -1,6 +1,6 @@
 //! The main settings of a node, a call or a saga step, as the workspace's popover shows them. Only names need typing.
 
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Issues, capitalize};
 use netsplit_scenario::internal::{Locks, region_title};
 use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
 use serde::{Deserialize, Serialize};
@@ -38,6 +38,8 @@ pub enum FormField {
         /// The name; empty if it has none.
         name: String,
     },
+    /// The name of a client's next request type.
+    NewRequestType,
     /// A label, a small count, and the buttons that lower and raise it.
     Stepper(String, u32, [FormButton; 2]),
     /// A setting that is on or off.
@@ -107,6 +109,7 @@ const SERVICE: &[Entry<'_>] = &[
     ("handlers.any.0.work", "Service time", MEAN_TIME),
 ];
 const AFTER_REPLICAS: &[Entry<'_>] = &[
+    ("replication.acknowledge", "Standby", Style::Choice),
     ("replication.read", "Read quorum (R)", Style::Stepper),
     ("replication.write", "Write quorum (W)", Style::Stepper),
     ("warm", "Starts warm", Style::Switch("false", "true")),
@@ -169,7 +172,46 @@ impl Builder<'_> {
             entries.extend(is_spread.then_some(NEAREST));
             self.add(call, &part_path(call), &entries);
         }
+        self.add_users_of_call(call, callee)
+    }
+
+    /// A switch for each request type that reaches the caller. The last that makes the call stays on, because the call has its own Remove.
+    fn add_users_of_call(&mut self, call: &str, callee: &str) -> Result<(), Issues> {
+        let (design, caller) = (self.design, call.split("->").next().unwrap_or(call));
+        if self.locks.is_some() || design.node_kind(caller)? != "service" {
+            return Ok(());
+        }
+        let types = design.request_types_at(caller)?;
+        let makes_call = |name: &String| design.type_makes_call(name, (caller, callee));
+        let user_count = types.iter().filter(|name| makes_call(name)).count();
+        let toggle = |name: &String| {
+            let is_last = user_count == 1 && makes_call(name);
+            let adjustment = (!is_last).then(|| Adjustment::ToggleCallOfType(name.clone()));
+            FormButton {
+                is_on: Some(makes_call(name)),
+                ..button(&capitalize(name), call, adjustment)
+            }
+        };
+        let buttons = (user_count > 0).then(|| types.iter().map(toggle).collect());
+        self.form.fields.extend(buttons.map(|all| FormField::Buttons("Used by".to_owned(), all)));
         Ok(())
+    }
+
+    /// The field for a new request type, and then the weight and the buttons of each type that a client sends.
+    fn add_request_types(&mut self, client: &str) {
+        self.form.fields.push(FormField::NewRequestType);
+        for name in self.design.request_types_of(client) {
+            let title = capitalize(&name);
+            let write = button("Write", client, Some(Adjustment::ToggleWrite(name.clone())));
+            let remove = Some(Adjustment::RemoveRequestType(name.clone()));
+            let buttons = vec![
+                FormButton { is_on: Some(self.design.is_write(&name)), ..write },
+                button("Delete", client, remove),
+            ];
+            let weight = ("share", &*format!("{title} weight"), Style::Slider(1.0, 100.0));
+            self.add(client, &format!("requests.{name}"), &[weight]);
+            self.form.fields.push(FormField::Buttons(title, buttons));
+        }
     }
 
     fn add_node(&mut self, node: &str) -> Result<(), Issues> {
@@ -185,7 +227,10 @@ impl Builder<'_> {
                 self.add(&call, &part_path(&call), CALL);
             }
         } else if kind == "client" {
-            self.add(node, &format!("workload.{node}"), WORKLOAD);
+            // The operations of its request types replace a client's read ratio.
+            let has_types = !design.request_types_of(node).is_empty();
+            let entries = &WORKLOAD[..WORKLOAD.len() - usize::from(has_types)];
+            self.add(node, &format!("workload.{node}"), entries);
         } else {
             entries.extend(if kind == "service" { SERVICE } else { NODE });
         }
@@ -207,6 +252,9 @@ impl Builder<'_> {
         self.add(node, &part_path(node), &entries);
         if self.locks.is_none() && (steps.is_empty() || !design.named_regions()?.is_empty()) {
             self.add_regions(node, kind == "client")?;
+        }
+        if kind == "client" && self.locks.is_none() {
+            self.add_request_types(node);
         }
         Ok(())
     }

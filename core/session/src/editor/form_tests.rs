@@ -3,6 +3,7 @@
 use netsplit_model::presets;
 use netsplit_scenario::scenario::Kind;
 
+use super::adjustment::Adjustment;
 use super::form::{FormButton, FormField, PartForm};
 use super::*;
 
@@ -19,7 +20,9 @@ fn drawn(kinds: &[&str]) -> Document {
 
 fn buttons(document: &Document, part: &str) -> Vec<FormButton> {
     let of_field = |field| match field {
-        FormField::Control(_) | FormField::Endpoint { .. } => Vec::new(),
+        FormField::Control(_) | FormField::Endpoint { .. } | FormField::NewRequestType => {
+            Vec::new()
+        }
         FormField::Stepper(_, _, buttons) => buttons.into(),
         FormField::Switch(button) => vec![button],
         FormField::Buttons(_, buttons) => buttons,
@@ -139,4 +142,63 @@ fn a_fault_of_an_only_instance_hits_one_of_its_new_replicas() {
             outcome.side_effects.contains(&format!("The fault now hits only {words} of Stock."))
         );
     }
+}
+
+fn adjusted(document: &Document, part: &str, adjustment: Adjustment) -> Result<Document, Issues> {
+    let edit = WorkspaceEdit::Adjust { part: part.to_owned(), adjustment };
+    Ok(edit_in_workspace(document, &edit)?.edited.document)
+}
+
+fn control_names(document: &Document, part: &str) -> Vec<String> {
+    let name =
+        |field| if let FormField::Control(control) = field { Some(control.name) } else { None };
+    PartForm::of(document, part).unwrap().fields.into_iter().filter_map(name).collect()
+}
+
+#[test]
+fn request_types_are_named_weighted_and_routed_by_buttons() {
+    let add = |document: Document, name: &str| {
+        adjusted(&document, "users", Adjustment::AddRequestType(name.to_owned()))
+    };
+    let shop = add(add(drawn(&["store"]), "Browse").unwrap(), "Check out").unwrap();
+    assert_eq!(
+        shop.value()["workload"]["users"]["mix"]["requests"],
+        json!(["browse", "check-out"])
+    );
+    assert!(control_names(&shop, "users").contains(&"requests.check-out.share".to_owned()));
+    for refused in ["browse", "write", "", "a.b"] {
+        assert!(add(shop.clone(), refused).is_err(), "{refused}");
+    }
+    let routed = press(shop.clone(), "service->store", &["Browse"]);
+    let summary = netsplit_analysis::experiment::run(&routed, 1).unwrap().summary;
+    let [requests, calls] = [0, 1].map(|route| summary.routes[route].attempts as f64);
+    let ratio = requests.min(calls) / requests.max(calls);
+    assert!((0.45..0.55).contains(&ratio), "{ratio}");
+    assert!(buttons(&routed, "service->store").iter().all(|button| button.label != "Check-out"));
+    assert_eq!(
+        press(routed.clone(), "service->store", &["Browse"]).get("nodes"),
+        shop.get("nodes")
+    );
+    let removed = adjusted(&routed, "users", Adjustment::RemoveRequestType("browse".to_owned()));
+    assert_eq!(removed.unwrap().get("nodes"), shop.get("nodes"));
+}
+
+#[test]
+fn a_cache_in_front_of_a_service_is_a_cdn_that_spares_it_reads() {
+    let add = Edit::Add { kind: "cache".to_owned(), at: Some("users->service".to_owned()) };
+    let document = edit(&drawn(&[]), &add).unwrap().document;
+    let summary = netsplit_analysis::experiment::run(&document, 1).unwrap().summary;
+    let attempts = |name| summary.routes.iter().find(|route| route.route == name).unwrap().attempts;
+    assert_eq!(document.value()["nodes"]["cdn"]["label"], "CDN");
+    assert!(attempts("cdn->service") < attempts("users->cdn"));
+}
+
+#[test]
+fn a_store_with_a_standby_offers_sync_and_async() {
+    let path = "nodes.store.replication.acknowledge".to_owned();
+    let single = drawn(&["store"]);
+    assert!(!control_names(&single, "store").contains(&path));
+    assert!(
+        control_names(&press(single, "store", &["Increase Replicas"]), "store").contains(&path)
+    );
 }

@@ -4,6 +4,7 @@
 //! Removing a node also removes the faults, controls and objectives that refer to it. `side_effects` reports all that an edit does unasked.
 
 pub(crate) mod adjustment;
+mod cdn;
 pub(crate) mod controls;
 pub(crate) mod form;
 #[cfg(test)]
@@ -18,6 +19,7 @@ mod provenance;
 mod references;
 mod refusal;
 mod regions;
+mod request_types;
 mod side_effects;
 pub(crate) mod slo_choices;
 pub(crate) mod steps;
@@ -279,6 +281,9 @@ impl DraftDesign {
         };
         let entry = template.entry.replace("$new", &name);
         let design = match (at, self.insertion_call(at)?) {
+            (_, Some((from, to))) if kind == "cache" && self.is_edge_call(&from, &to) => {
+                with_node(false).insert_cdn(&from, &name, &to)
+            }
             (_, Some((from, to))) => first_valid(&[
                 &|| with_node(false).insert_between(&from, &name, &to),
                 &|| with_node(false).connect(&to, &name),

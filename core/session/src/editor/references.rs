@@ -94,6 +94,13 @@ pub(super) fn rename_references(value: &mut Value, old: &str, new: &str) {
     }
 }
 
+/// A handler's steps without those that use the node `name`.
+pub(super) fn without(steps: &Value, name: &str) -> Value {
+    let mut steps = steps.clone();
+    remove_references(&mut steps, name);
+    steps
+}
+
 /// Removes every reference to a node, along with the step or section that holds it. Steps nested in a removed step are kept.
 pub(super) fn remove_references(value: &mut Value, name: &str) {
     match value {

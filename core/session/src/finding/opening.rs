@@ -9,7 +9,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_replay::internal::drawing::{Label, Style};
 use netsplit_replay::internal::{DiagnosedFault, Highlight};
 use netsplit_scenario::internal::cause::{Delay, Harm, Place, Witness};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::internal::sentence::{Sentence, sentence};
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,8 @@ const MIN_VICTIM_SHARE: f64 = 0.15;
 pub struct ShownDiagnosis {
     /// The labelled trigger and cause. Unknown parts are left out.
     pub parts: Vec<(String, Sentence)>,
+    /// The cause, which starts at its trigger. Several triggers, or one without a known cause, get their own sentences.
+    pub statement: Sentence,
     /// What the pictures take from it.
     pub highlight: Highlight,
 }
@@ -99,9 +101,11 @@ impl<'a> DiagnosedRun<'a> {
         ];
         let parts =
             texts.into_iter().filter_map(|(label, text)| Some((label.to_owned(), text?.clone())));
+        let listed = triggers.text.clone().filter(|_| cause.is_none() || triggers.paths.len() > 1);
         let of_cause = cause.as_ref().map(|chain| self.highlight_of(chain)).unwrap_or_default();
         ShownDiagnosis {
             parts: parts.collect(),
+            statement: sentence![listed, cause.as_ref().map(|chain| chain.text.clone())],
             highlight: Highlight { faults: self.faults(), ..of_cause },
         }
     }

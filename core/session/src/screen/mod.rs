@@ -22,12 +22,13 @@ pub(crate) mod statement;
 pub(crate) mod target;
 
 use netsplit_analysis::internal::distinct;
-use netsplit_base::summary::{CheckOutcome, Summary};
+use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::{CauseKey, Example, drawing};
-use netsplit_scenario::internal::sentence::Sentence;
+use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_scenario::internal::{bound_prefix, is_lower_bound};
 
 use crate::finding::Finding;
 use crate::finding::clip::Clip;
@@ -238,13 +239,33 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
             let is_better = finding
                 .is_better
                 .filter(|is_better| !is_better || results.summary.is_none_or(passes));
-            Statement::Change(Words::of(&finding.says), is_better)
+            let unseen = lesson
+                .scorecard(view, results)
+                .and_then(|card| unseen_effect(&card, &finding.topic, results));
+            Statement::Change(Words::of(&sentence![unseen, finding.says]), is_better)
         }
         _ if !finding.says.is_empty() => Statement::Cause(Words::of(&finding.says)),
         Some((at, text)) => Statement::Cue(*at, text.clone()),
         None if view.controls.as_ref().is_some_and(Vec::is_empty) => Statement::Notice(""),
         None => Statement::Notice("Change a setting to see what it does, and why."),
     })
+}
+
+/// The old and the new value of the metric that a change's sentence explains, if no tile shows them.
+fn unseen_effect(
+    card: &Scorecard,
+    topic: &StatementTopic,
+    results: &Results<'_>,
+) -> Option<Sentence> {
+    let id = topic.metric.as_ref().filter(|id| card.metrics().all(|shown| shown != **id))?;
+    let [old, new] = [results.earlier?.summary.metric(id)?, results.summary?.metric(id)?];
+    let value = |metric: &Metric| {
+        let bound = bound_prefix(is_lower_bound(metric)).trim_end();
+        Some(sentence![bound, Quantity::measured(metric.unit, metric.value?)])
+    };
+    let verb = if new.value > old.value { "rises from" } else { "falls from" };
+    let [from, to] = [value(old)?, value(new)?];
+    (from != to).then(|| sentence![Sentence::metric(new), verb, from, "to", to].stop())
 }
 
 /// The Impact of an own design, or the trigger and the cause of its selected SLO.
@@ -254,15 +275,14 @@ fn design_statement(
     results: &Results<'_>,
 ) -> Option<Statement> {
     let summary = results.summary.filter(|_| is_own(lesson.design))?;
-    let parts = finding.diagnosis.iter().flat_map(|diagnosis| &diagnosis.parts);
-    let diagnosis: Sentence = parts.map(|(_, text)| text.clone()).collect();
+    let diagnosis = finding.diagnosis.as_ref().map(|diagnosis| &diagnosis.statement);
     let is_untested = lesson.shows_scorecard()
         && summary.outcome() == CheckOutcome::Yes
         && summary.faults.iter().all(|fault| !fault.is_ever_active());
-    match &finding.impact {
-        Some(impact) => Some(Statement::Impact(Words::of(impact))),
-        None if !diagnosis.is_empty() => Some(Statement::Diagnosis(Words::of(&diagnosis))),
-        None => is_untested.then_some(Statement::Notice(NO_INCIDENT)),
+    match (&finding.impact, diagnosis.filter(|text| !text.is_empty())) {
+        (Some(impact), _) => Some(Statement::Impact(Words::of(impact))),
+        (None, Some(diagnosis)) => Some(Statement::Diagnosis(Words::of(diagnosis))),
+        (None, None) => is_untested.then_some(Statement::Notice(NO_INCIDENT)),
     }
 }
 

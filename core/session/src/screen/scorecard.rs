@@ -49,10 +49,12 @@ pub struct TileSlo {
 
 impl Tile {
     fn of_slo(index: usize, check: &Check<'_>, goal: Slo, summary: &Summary) -> Self {
-        let is_measured = |id: &&str| summary.metric(id).is_some();
         let (subject, metric, label, bound) = match goal {
             Slo::Verdict(id) => {
-                let metric = Harm::metric_of_verdict(&id).filter(is_measured).map(str::to_owned);
+                let has_value = |id: &&str| summary.metric(id).is_some_and(|it| it.value.is_some());
+                let time = (id == "recovers").then_some("recovery");
+                let metric =
+                    Harm::metric_of_verdict(&id).or(time).filter(has_value).map(str::to_owned);
                 let label = if metric.is_some() { check.name.clone() } else { "SLO".to_owned() };
                 (id, metric, label, None)
             }
@@ -63,7 +65,7 @@ impl Tile {
                 let label = format!("{name} {}", typeset_bound(threshold));
                 let is_upper = comparison == Comparison::AtMost;
                 let bound = Bound { value, is_upper, label: label.clone() };
-                (id.clone(), is_measured(&id.as_str()).then_some(id), label, Some(bound))
+                (id.clone(), summary.metric(&id).map(|_| id), label, Some(bound))
             }
         };
         let is_failed = check.holds == CheckOutcome::No;

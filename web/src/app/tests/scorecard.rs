@@ -105,6 +105,8 @@ fn a_design_that_passes_states_its_impact_until_a_drag_and_again_after_undo() {
     assert_eq!((&held.screen.statement, held.drawn_statement()), (&Statement::Pending, impact));
     let dragged = settle(settle(held).after(Action::EndGesture));
     assert!(matches!(dragged.screen.statement, Statement::Change(..)));
+    let text = dragged.screen.statement.text();
+    assert!(text.contains("latency") && text.contains(" rises from "), "no tile has it: {text}");
     let undone = settle(dragged.after(Action::Undo));
     assert_eq!(&undone.screen.statement, impact);
     assert!(!address_bar_link(&undone).contains("changed-from"));
@@ -117,4 +119,13 @@ fn the_fourth_slider_is_chosen_once() {
     let failing = drag(opened, "errors@api", "20%");
     let done = settle(settle(failing.after(Action::Editor(true))).after(Action::Editor(false)));
     assert_eq!(done.extra_parameter_paths(), ["faults.0.lasts"]);
+}
+
+#[test]
+fn done_keeps_the_cause_that_an_edit_has_left() {
+    let editing = settle(shop(&[LATE_EVENTS]).after(Action::Editor(true)));
+    let add = Edit::Add { kind: "store".to_owned(), at: Some("api".to_owned()) };
+    let done = settle(settle(editing.after(Action::Edit(add))).after(Action::Editor(false)));
+    assert!(done.comparison_run().is_none());
+    assert!(matches!(done.screen.statement, Statement::Diagnosis(_)));
 }
