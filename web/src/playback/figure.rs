@@ -77,7 +77,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
         },
     );
     let on_close_up = use_callback(props.dispatch.clone(), |figure, dispatch| {
-        dispatch.dispatch(Action::Figure(figure))
+        dispatch.dispatch(Action::Figure(figure));
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.

@@ -76,7 +76,7 @@ fn percentage(share: f64) -> Phrase {
 }
 
 /// By callee: how the steps of a node reach it, as far as they agree.
-fn contexts<'a>(site: NodeContext<'a>) -> SortedMap<&'a str, Context> {
+fn contexts(site: NodeContext<'_>) -> SortedMap<&str, Context> {
     let mut contexts = SortedMap::new();
     let handlers = site.kind_of(site.name).and_then(|kind| kind.handlers());
     for (callee, _, context) in handlers.into_iter().flatten().flat_map(|(_, steps)| uses_of(steps))
@@ -84,7 +84,7 @@ fn contexts<'a>(site: NodeContext<'a>) -> SortedMap<&'a str, Context> {
         contexts.entry(callee).or_insert_with(Vec::new).push(context);
     }
     let mut agreed = SortedMap::new();
-    for (callee, all) in contexts.iter() {
+    for (callee, all) in &contexts {
         let common = Context {
             is_async: all.iter().all(|context| context.is_async),
             backup: all[0].backup.filter(|_| all.iter().all(|context| context.backup.is_some())),
