@@ -173,9 +173,7 @@ impl State {
             Action::Ran(result) => self.messages_for_run(result),
             Action::Updated(update) => messages_for_update(update),
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
-            Action::PathControls(design, found, missing) => {
-                effects![SlidersMessage::Paths(design, found, missing)]
-            }
+            Action::PathControls(of, has, lacks) => effects![SlidersMessage::Paths(of, has, lacks)],
             Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => enqueue(PendingChange::Rerun),
