@@ -7,6 +7,7 @@ use netsplit_core::internal::replay::{Continuity, Gesture, SYSTEM, figure_for, s
 use netsplit_core::internal::session::{Finding, FindingOptions};
 use netsplit_core::replay::Replay;
 use netsplit_core::time::Instant;
+use netsplit_picture::geometry::Rect;
 use netsplit_picture::internal::{Sheet, draw_figure};
 use netsplit_picture::scene::Scene;
 use netsplit_tests::labs;
@@ -210,4 +211,36 @@ fn a_sample_of_random_incidents_is_drawn_whole() {
 #[ignore = "slow: cargo xtask test"]
 fn random_incidents_are_drawn_whole() {
     assert_paths_are_legible(100);
+}
+
+#[test]
+fn on_a_phone_every_call_ends_at_its_card() {
+    let caller = |callees: &[&str]| {
+        let calls: Vec<_> = callees.iter().map(|callee| json!({ "call": callee })).collect();
+        json!({ "kind": "service", "handlers": { "any": calls } })
+    };
+    let opened = Opened::of(&json!({
+        "v": 1, "duration": "4s",
+        "nodes": {
+            "users": { "kind": "client" },
+            "storefront": caller(&["recommendations", "notifications", "reservations", "subscriptions", "bank"]),
+            "recommendations": caller(&["ledger"]), "notifications": caller(&["ledger"]),
+            "reservations": caller(&["ledger"]), "subscriptions": caller(&["ledger"]),
+            "ledger": { "kind": "store" }, "bank": { "kind": "service" },
+        },
+        "workload": { "users": { "loop": "open", "to": "storefront", "rate": "20/s" } },
+        "faults": [{ "fault": "crash", "target": "bank", "at": "1s" }],
+    }));
+    let scene = opened.scene(2.0, (360.0, 900.0));
+    let cards = shapes::boxes(&scene, "f-card");
+    let lines = shapes::lines(&scene);
+    assert!(lines.iter().filter(|line| line.ends[1] == "ledger").count() >= 4);
+    for line in lines {
+        let end = line.points[line.points.len() - 1];
+        let faces = |card: &&Rect| {
+            (card.x..card.right()).contains(&end.x) || (card.y..card.bottom()).contains(&end.y)
+        };
+        let meets = cards.iter().filter(faces).any(|card| card.distance(end) < 10.0);
+        assert!(meets, "{:?} ends at {end:?}", line.ends);
+    }
 }

@@ -185,7 +185,9 @@ impl Draft {
             ));
             y = center.y + room.after;
         }
-        plan.grow_to(y - top + if row.lane.is_some() { em } else { -0.7 * em });
+        let last_branch = y - rooms.last().map_or(0.0, |room| room.after);
+        let bottom = if row.lane.is_some() { y + em } else { y - 0.7 * em };
+        plan.grow_to(bottom.max(last_branch + 0.6 * em) - top);
         self.cards[row.card] = Rect::new(left, top, plan.size.x, plan.size.y);
         self.size.y = y.max(top + plan.size.y + plan.spare_height);
         self.plan.cards[row.card] = plan;
