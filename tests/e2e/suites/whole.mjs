@@ -1,6 +1,7 @@
 // An own design opens on its whole architecture.
 
 import assert from "node:assert/strict";
+import { deflateRawSync } from "node:zlib";
 import { calling, rendered, settled } from "../page.mjs";
 
 const LEAVES = Array.from({ length: 14 }, (_, index) => `leaf${index}`);
@@ -24,7 +25,7 @@ const tall = () => ({
 
 /** Opens the design, and waits until its figure has the whole of its height. */
 async function open(world, viewport) {
-  const page = await world.open(tall(), { viewport });
+  const page = await world.open(`#s1=${deflateRawSync(JSON.stringify(tall())).toString("base64url")}`, { viewport });
   await settled(page);
   await page.locator('[data-figure^="system"]:not(.in-part) .is-incident').waitFor();
   await rendered(page);

@@ -37,7 +37,8 @@ export const tests = {
     await startEditing(page);
     const [results, app, before] = [await metrics(page), await box(page, "app"), await box(page, "db")];
     await dragBy(page, app, 20, 0);
-    assert.deepEqual(await box(page, "app"), app);
+    // The outline of the selection adds to the box, but leaves its centre.
+    for (const axis of ["x", "y"]) near(centre(await box(page, "app"))[axis], centre(app)[axis]);
     await afterRun(page, () => dragBy(page, app, centre(before).x - centre(app).x, before.y + before.height + 30 - app.y));
     const linked = await world.open(await shared(page));
     for (const view of [page, linked]) {
