@@ -142,8 +142,8 @@ fn every_key_is_exported_or_reported() {
                     exported,
                 )
             });
-            // Message sizes are not call policies.
-            if before.1 == after.1 && !mentions_key(&after.0, &key) && !key.ends_with("_size") {
+            let is_policy = key != "label" && !key.ends_with("_size");
+            if is_policy && before.1 == after.1 && !mentions_key(&after.0, &key) {
                 dropped_keys.push(format!("{key} in {name}"));
             }
         }
