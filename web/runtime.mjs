@@ -79,6 +79,7 @@ export function writeRuntime(site) {
     writeFileSync(path.join(folder, "embed.js"), script(`import { start } from "./index.js"; start(${json(options)});`));
     mkdirSync(path.join(folder, "posters"), { recursive: true });
     writeFileSync(path.join(folder, "posters", "index.json"), "[]");
+    writeFileSync(path.join(folder, "posters", "heights.json"), "{}");
     writeFileSync(path.join(folder, "embed-frame.js"), frame);
     writeFileSync(path.join(folder, "embed-frame.css"), style);
   }

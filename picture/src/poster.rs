@@ -82,11 +82,27 @@ impl Poster {
     /// # Errors
     /// If a run was truncated, or lacks the block's chart.
     pub fn files(&self) -> Result<[(&'static str, String); 2], Issue> {
-        let wide_svg = match self.stage.panels.len() {
-            1 => self.draw(WIDE_SIZE, 1),
-            _ => self.draw(NARROW_SIZE, 2),
+        let (cell, columns) = self.wide_cells();
+        Ok([(".svg", self.draw(cell, columns)?), (".narrow.svg", self.draw(NARROW_SIZE, 1)?)])
+    }
+
+    /// The height in pixels that the figure needs in a text column and on a phone, or 0 where it fits the usual room.
+    ///
+    /// # Errors
+    /// As [`Self::files`].
+    pub fn figure_heights(&self) -> Result<[u32; 2], Issue> {
+        let needed = |cell: (f64, f64)| {
+            let room = FigureRoom { width: cell.0, height: Some(cell.1), widens: false };
+            let figures = self.stage.figures(room, &self.stage.still(), false)?;
+            let heights = figures.iter().flatten().map(|scene| scene.height);
+            Ok(heights.filter(|height| *height > cell.1).fold(0.0, f64::max).ceil() as u32)
         };
-        Ok([(".svg", wide_svg?), (".narrow.svg", self.draw(NARROW_SIZE, 1)?)])
+        needed(self.wide_cells().0).and_then(|wide| Ok([wide, needed(NARROW_SIZE)?]))
+    }
+
+    /// The size of a panel in a text column, and the number of panels in a row.
+    fn wide_cells(&self) -> ((f64, f64), usize) {
+        if self.stage.panels.len() == 1 { (WIDE_SIZE, 1) } else { (NARROW_SIZE, 2) }
     }
 
     fn draw(&self, cell: (f64, f64), columns: usize) -> Result<String, Issue> {

@@ -13,6 +13,9 @@ const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title
 /** @type {Promise<string[]> | undefined} */
 let index;
 
+/** @type {Promise<Record<string, [number, number]>> | undefined} */
+let heights;
+
 /**
  * A site on another origin need not send CORS headers.
  * @param {Setup} setup
@@ -26,6 +29,14 @@ const canFetch = ({ home, isRuntime }) => isRuntime || home.origin === self.orig
 function renderedNames(setup) {
   if (!canFetch(setup)) return [];
   return (index ??= fetch(`${setup.home}posters/index.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => []));
+}
+
+/**
+ * The heights that the figures of those posters need.
+ * @param {Setup} setup
+ */
+function renderedHeights(setup) {
+  return (heights ??= fetch(`${setup.home}posters/heights.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => ({})));
 }
 
 /**
@@ -82,7 +93,10 @@ export async function preview({ url, src, source, steps }, setup) {
   if (url.hash || steps || ![...url.searchParams.keys()].every(isNeutral)) return found;
   if (file.text !== undefined) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
-    if ((await renderedNames(setup)).includes(name)) return { ...found, poster: picture(`${home}posters/${name}`) };
+    if ((await renderedNames(setup)).includes(name)) {
+      const figureHeights = labHash ? undefined : (await renderedHeights(setup))[name];
+      return { ...found, layout: { ...block.layout, figureHeights }, poster: picture(`${home}posters/${name}`) };
+    }
   }
   if (!labHash || !block.keys.every(isNeutral)) return found;
   return { ...found, poster: picture(`${home}posters/${block.lab}`), statement: await openingStatement(block.lab ?? "", setup) };

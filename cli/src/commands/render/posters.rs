@@ -1,6 +1,6 @@
 //! Writes a poster (a placeholder image) for each `netsplit` block in Markdown files, into the runtime folder.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::Path;
 
@@ -19,8 +19,8 @@ pub(super) fn is_document(name: &str) -> bool {
     source::is_file(name) && is_markdown(name)
 }
 
-/// Writes two poster files for each block, and lists the poster's name in `index.json` so that the web page can find it. The result is inconclusive if
-/// a poster cannot be drawn.
+/// Writes two poster files for each block, and lists the poster's name in `index.json` so that the web page can find it. `heights.json` tells the page
+/// how much room a tall design needs. The result is inconclusive if a poster cannot be drawn.
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
@@ -36,22 +36,25 @@ pub(super) fn write_posters(args: &Render) -> Result<CheckOutcome, Issues> {
     let draw_poster = |block: &LoadedBlock| {
         let mut block = block.resolved.clone();
         block.link.document = block.link.document.with_limits(limits);
-        progress.run_step(|| Ok(Poster::of(&block)?.files()?))
+        progress.run_step(|| {
+            let poster = Poster::of(&block)?;
+            Ok((poster.files()?, poster.figure_heights()?))
+        })
     };
     let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw_poster).collect();
     drop(progress);
-    let index_path = folder.join("index.json");
-    let existing_names =
-        fs::read(&index_path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let mut names: BTreeSet<String> = existing_names.unwrap_or_default();
+    let [index_path, heights_path] = ["index.json", "heights.json"].map(|name| folder.join(name));
+    let mut names: BTreeSet<String> = read_list(&index_path);
+    let mut heights: BTreeMap<String, [u32; 2]> = read_list(&heights_path);
     let mut written_count = 0;
     for (block, poster) in blocks.iter().zip(posters) {
         match poster {
-            Ok(poster) => {
+            Ok((poster, figure_heights)) => {
                 for (suffix, text) in poster {
                     files::write(&folder.join(format!("{}{suffix}", block.poster_name)), &text)?;
                 }
                 names.insert(block.poster_name.clone());
+                heights.insert(block.poster_name.clone(), figure_heights);
                 written_count += 1;
             }
             Err(issues) => {
@@ -64,12 +67,18 @@ pub(super) fn write_posters(args: &Render) -> Result<CheckOutcome, Issues> {
         }
     }
     files::write(&index_path, &serde_json::json!(names).to_string())?;
+    files::write(&heights_path, &serde_json::json!(heights).to_string())?;
     output::print_note(&format!(
         "Wrote {} to {}.",
         counted(written_count, "poster"),
         folder.display()
     ));
     Ok(if written_count == blocks.len() { CheckOutcome::Yes } else { CheckOutcome::Undecided })
+}
+
+/// What an earlier command has listed, or nothing.
+fn read_list<T: serde::de::DeserializeOwned + Default>(path: &Path) -> T {
+    fs::read(path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default()
 }
 
 fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path, String> {
