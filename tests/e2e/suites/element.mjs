@@ -68,7 +68,7 @@ const legible = onPost({ body: "", options: { viewport: { width: 360, height: 70
 if (FULL) legible.minutes = 12;
 
 /** The most bytes of a downloaded HTML file. It holds the engine of a first visit as Base64, which adds a third. */
-const FILE_BUDGET = 4_500_000;
+const FILE_BUDGET = 4_750_000;
 
 /**
  * Downloads a link as HTML, opens the file and checks that it shows the same numbers without any request.

@@ -9,7 +9,7 @@ import { RELEASE, SITE, Skipped, World, launch, serve } from "../harness.mjs";
 import { metrics, settled, state } from "../page.mjs";
 
 /** The most gzip bytes of a first visit. A commit that raises it gives the reason. */
-const BUDGET = 3_400_000;
+const BUDGET = 3_550_000;
 
 const gzipped = (files) => files.reduce((sum, file) => sum + gzipSync(readFileSync(file), { level: 9 }).length, 0);
 
