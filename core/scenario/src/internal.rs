@@ -38,7 +38,7 @@ pub use crate::scenario::only_instance::{Instance, stops_only_instance};
 pub use crate::scenario::part_slider::{
     PartSetting, PartSlider, differing_sliders, fault_values, remove_sliders,
 };
-pub use crate::scenario::phrase::{Phrase, Role, StepRole, Wording, region_title};
+pub use crate::scenario::phrase::{Phrase, Role, StepRole, Wording, region_title, scope_title};
 pub use crate::scenario::question::{IMMUNE_TO, SLIDERS, opening_text, question, slider_names};
 pub use crate::scenario::reserved::{RESERVED_NAMES, is_reserved};
 pub use crate::scenario::scenario_text::ScenarioText;

@@ -1,6 +1,7 @@
 //! Converts scenario paths to readable setting names.
 
 use netsplit_base::params::capitalize;
+use netsplit_scenario::internal::standard_path;
 use netsplit_session::internal::fault_title;
 use netsplit_session::session::Design;
 
@@ -19,10 +20,10 @@ pub(crate) fn setting_name(design: &Design, path: &str) -> String {
         (Some("calls"), None) => "Every call".to_owned(),
         (Some("nodes"), _) if name == "*" => "Every node".to_owned(),
         (Some("nodes" | "workload"), _) => label(name),
-        (Some("faults"), _) => fault_title(design, name),
-        _ => return capitalize(&words(path)),
+        (Some("faults"), _) => return fault_title(design, name, parts.next()),
+        _ => return capitalize(&words(&standard_path(path))),
     };
-    match parts.next() {
+    match standard_path(path).splitn(3, '.').nth(2) {
         Some(keys) => format!("{subject}: {}", words(keys)),
         None => subject,
     }

@@ -1,12 +1,11 @@
 //! What each call of a design is for, and which requests make it. The architecture diagram writes this on the call's wire.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::capitalize;
 use netsplit_base::sort;
 
 use super::contract::NodeContext;
 use crate::scenario::extension::CallKeys;
-use crate::scenario::phrase::Phrase;
+use crate::scenario::phrase::{Phrase, scope_title};
 use crate::scenario::{Kind, Scenario, Step};
 
 /// A call that more request types make does not list them.
@@ -179,7 +178,7 @@ impl<'a> Reach<'a> {
         let has_others = self.nodes.get(call.0)?.iter().any(|(name, _)| !names.contains(name));
         let title = |name: &&str| {
             if scenario.requests.contains_key(*name) {
-                capitalize(name)
+                scope_title(name)
             } else {
                 (*name).to_owned()
             }

@@ -1,6 +1,6 @@
 //! The words with which node kinds and call policies describe themselves in the architecture diagram.
 
-use netsplit_base::params::counted;
+use netsplit_base::params::{capitalize, counted};
 use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 
@@ -22,6 +22,11 @@ pub struct Wording {
     pub text: String,
     /// The text to leave room for. It stays the same while a slider moves the value.
     pub placeholder: String,
+}
+
+/// The display name of a request type or topic: `read-page` becomes "Read page".
+pub fn scope_title(name: &str) -> String {
+    capitalize(&name.replace(['-', '_'], " "))
 }
 
 /// The display name of a region.

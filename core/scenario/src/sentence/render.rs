@@ -9,6 +9,7 @@ use netsplit_base::unit::Unit;
 
 use super::{NodeName, Piece, Sentence};
 use crate::results::Declaration;
+use crate::scenario::phrase::scope_title;
 
 /// A part of a rendered sentence.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -85,7 +86,7 @@ impl Renderer {
             }
             Piece::Topic(name) => self.mention(name.clone(), Mention::Topic(name.clone())),
             Piece::RequestType(name) => {
-                self.mention(capitalize(name), Mention::RequestType(name.clone()));
+                self.mention(scope_title(name), Mention::RequestType(name.clone()));
             }
             Piece::Metric { id, name, unit } => {
                 let (article, noun) = noun_phrase(name, *unit);
@@ -183,7 +184,7 @@ fn noun_phrase(name: &str, unit: Option<Unit>) -> (&'static str, String) {
 pub(super) fn metric_phrase(metric: &Metric) -> Sentence {
     let (id, scope) = split_metric_id(&metric.id);
     // The name of a metric for one request type or topic ends with that scope, which becomes a piece.
-    let suffix = scope.map(|scope| format!(" for {}", capitalize(scope))).unwrap_or_default();
+    let suffix = scope.map(|scope| format!(" for {}", scope_title(scope))).unwrap_or_default();
     let name = metric.name.get(..metric.name.len().saturating_sub(suffix.len()));
     let name = name.unwrap_or(&metric.name);
     let (name, noun) = match name.strip_suffix(" (successes)") {

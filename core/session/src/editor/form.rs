@@ -1,7 +1,7 @@
 //! The main settings of a node, a call or a saga step, as the workspace's popover shows them. Only names need typing.
 
-use netsplit_base::params::{Issues, capitalize};
-use netsplit_scenario::internal::{Locks, region_title};
+use netsplit_base::params::Issues;
+use netsplit_scenario::internal::{Locks, region_title, scope_title};
 use netsplit_scenario::scenario::{ControlState, Document, Kind, Widget, parameters};
 use serde::{Deserialize, Serialize};
 
@@ -189,7 +189,7 @@ impl Builder<'_> {
             let adjustment = (!is_last).then(|| Adjustment::ToggleCallOfType(name.clone()));
             FormButton {
                 is_on: Some(makes_call(name)),
-                ..button(&capitalize(name), call, adjustment)
+                ..button(&scope_title(name), call, adjustment)
             }
         };
         let buttons = (user_count > 0).then(|| types.iter().map(toggle).collect());
@@ -201,7 +201,7 @@ impl Builder<'_> {
     fn add_request_types(&mut self, client: &str) {
         self.form.fields.push(FormField::NewRequestType);
         for name in self.design.request_types_of(client) {
-            let title = capitalize(&name);
+            let title = scope_title(&name);
             let write = button("Write", client, Some(Adjustment::ToggleWrite(name.clone())));
             let remove = Some(Adjustment::RemoveRequestType(name.clone()));
             let buttons = vec![

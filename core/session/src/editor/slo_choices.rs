@@ -3,12 +3,12 @@
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::params::{Issues, capitalize};
+use netsplit_base::params::Issues;
 use netsplit_base::sort;
 use netsplit_base::summary::{Metric, Polarity, Summary};
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
-use netsplit_scenario::internal::{Declaration, is_accounting, value_text};
+use netsplit_scenario::internal::{Declaration, is_accounting, scope_title, value_text};
 use netsplit_scenario::scenario::Document;
 
 use crate::session::checks::{checks, outcome_word};
@@ -95,7 +95,7 @@ fn scoped_table(
     let mut scopes = distinct(scopes.map(|(_, scope)| scope));
     sort::by(&mut scopes, Ord::cmp);
     let row = |scope: Option<&str>| SloRow {
-        name: scope.map_or_else(|| "All".to_owned(), capitalize),
+        name: scope.map_or_else(|| "All".to_owned(), scope_title),
         cells: Vec::from(columns.map(|(_, id)| {
             let id = scope.map_or_else(|| id.to_owned(), |scope| format!("{id} of {scope}"));
             metric_choice(summary, metrics.iter().find(|metric| metric.id == id)?)

@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::params::capitalize;
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Derived, EvaluationContext, MetricDefinition};
 
 use super::charts::CompletionCounts;
 use super::counts::{MeasuredRequests, Totals};
 use super::{METRICS, P95};
+use crate::scenario::phrase::scope_title;
 
 /// The metrics that are also measured per request type: availability, goodput, and the latencies p50, p99 and p95.
 pub fn measured() -> &'static [MetricDefinition] {
@@ -59,7 +59,7 @@ pub fn metrics(facts: &EvaluationContext<'_>) -> Vec<Metric> {
         for (definition, (value, note)) in measured().iter().zip(values) {
             metrics.push(Metric {
                 id: format!("{} of {name}", definition.id),
-                name: format!("{} for {}", definition.name, capitalize(name)),
+                name: format!("{} for {}", definition.name, scope_title(name)),
                 value,
                 unit: definition.unit,
                 definition: format!("For `{name}` requests only. {}", definition.text),

@@ -1,7 +1,6 @@
 //! The subscriptions of a design, and the metrics of events for one topic or for all.
 
 use netsplit_base::internal::split_metric_id;
-use netsplit_base::params::capitalize;
 use netsplit_base::summary::Metric;
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::observer::{EvaluationContext, TimeAxis, levels, mean, quantiles};
@@ -13,6 +12,7 @@ use super::histories::{DeliveryHistories, DeliveryHistory, DeliveryOutcome};
 use super::{METRICS, longest_backlog};
 use crate::censoring::censoring_time;
 use crate::node_kinds::broker::plan::Settings;
+use crate::scenario::phrase::scope_title;
 
 /// One subscriber's subscription to a topic.
 #[derive(Clone, Copy, Debug)]
@@ -73,7 +73,7 @@ pub(crate) fn metric(facts: &EvaluationContext<'_>, id: &str) -> Option<Metric> 
     let definition = METRICS.iter().find(|definition| definition.id == name)?;
     Some(Metric {
         id: id.to_owned(),
-        name: format!("{} for {}", definition.name, capitalize(topic)),
+        name: format!("{} for {}", definition.name, scope_title(topic)),
         value: value(facts, name, Some(topic)),
         unit: definition.unit,
         definition: format!("For the topic `{topic}` only. {}", definition.text),
