@@ -8,7 +8,7 @@ use netsplit_session::internal::Finding;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{Drawing, Tag};
 
-pub use crate::chart::bounded::{PlottedLines, series_of};
+pub use crate::chart::bounded::{LabelPlace, PlottedLines, series_of};
 pub use crate::chart::value_range::{Series, ValueRange, format_axis_value, round_up};
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::layout::Sheet;

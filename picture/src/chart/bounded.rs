@@ -22,6 +22,21 @@ const AXIS_HEIGHT: f64 = 22.0;
 const LEFT_MARGIN: f64 = 72.0;
 const RIGHT_MARGIN: f64 = 8.0;
 
+/// The height of a line of the SLO's label, in pixels.
+const LABEL_HEIGHT: f64 = 17.0;
+
+/// The SLO's label has this many equal steps between the plot's ends.
+const LABEL_STEPS: u32 = 20;
+
+/// The place of the SLO's label.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct LabelPlace {
+    /// From 0, where the label starts with the plot, to 1, where it ends with it.
+    pub along: f64,
+    /// True if it stands below the SLO's line.
+    pub is_below: bool,
+}
+
 /// The lines of a [`Plot`] on their value axis.
 pub struct PlottedLines {
     /// The unit of the values.
@@ -56,6 +71,31 @@ impl PlottedLines {
             ValueRange::covering(chart.unit, plot.better, [&current, &covered])
         };
         Some(Self { unit: chart.unit, current, earlier, range })
+    }
+
+    /// The place at which the lines cross the label of a bound least, preferably at an end. Its size is in fractions of the plot.
+    pub fn label_place(&self, bound: f64, (width, height): (f64, f64)) -> LabelPlace {
+        let whole = Rect::new(0.0, 0.0, 1.0, 1.0);
+        let lines = [&self.current, &self.earlier].map(|line| self.segments(line, whole)).concat();
+        let level = self.range.fraction_from_top(bound);
+        let crossings = |place: &LabelPlace| {
+            let left = place.along * (1.0 - width);
+            let top = if place.is_below { level } else { level - height };
+            let crosses = |(from, to): &(&Point, &Point)| {
+                (from.x <= left + width && to.x >= left)
+                    && (from.y.min(to.y) <= top + height && from.y.max(to.y) >= top)
+            };
+            let steps = lines.iter().flat_map(|line| line.iter().zip(line.iter().skip(1)));
+            steps.filter(crosses).count()
+        };
+        let has_room_above = level >= height;
+        let sides = [(false, has_room_above), (true, level + height <= 1.0 || !has_room_above)];
+        let places = [LABEL_STEPS, 0].into_iter().chain((1..LABEL_STEPS).rev()).flat_map(|step| {
+            let along = f64::from(step) / f64::from(LABEL_STEPS);
+            let with_room = sides.into_iter().filter(|(_, has_room)| *has_room);
+            with_room.map(move |(is_below, _)| LabelPlace { along, is_below })
+        });
+        places.min_by_key(crossings).unwrap_or(LabelPlace { along: 1.0, is_below: false })
     }
 
     /// The unbroken parts of a series, in pixels.
@@ -125,7 +165,11 @@ fn traces(plot: &Plot, lines: &PlottedLines, area: Rect) -> Vec<Element> {
     if let Some(bound) = &plot.bound {
         let y = area.y + lines.range.fraction_from_top(bound.value) * area.height;
         let end = Point::new(area.right(), y);
-        let at = end.shifted(0.0, if y < area.y + 14.0 { 14.0 } else { -5.0 });
+        let width = Face::Small.width(&bound.label);
+        let LabelPlace { along, is_below } =
+            lines.label_place(bound.value, (width / area.width, LABEL_HEIGHT / area.height));
+        let at =
+            end.shifted((along - 1.0) * (area.width - width), if is_below { 14.0 } else { -5.0 });
         elements.push(Element::line("p-bound", Point::new(area.x, y), end));
         elements.push(Element::words("p-detail", Face::Small, at, Anchor::End, &*bound.label));
         paths.push(("p-trace p-stroke-7", beyond(&current, y, bound.is_upper)));
@@ -162,6 +206,8 @@ fn beyond(segments: &[Vec<Point>], y: f64, is_above: bool) -> Vec<Vec<Point>> {
 
 #[cfg(test)]
 mod tests {
+    use netsplit_base::summary::Polarity;
+
     use super::*;
 
     #[test]
@@ -169,5 +215,23 @@ mod tests {
         let line = [vec![Point::new(0.0, 30.0), Point::new(10.0, 10.0), Point::new(20.0, 30.0)]];
         assert_eq!(polyline_path(&beyond(&line, 20.0, true)), "M5 20L10 10L15 20");
         assert_eq!(polyline_path(&beyond(&line, 20.0, false)), "M0 30L5 20M15 20L20 30");
+    }
+
+    fn place(values: [f64; 5], bound: f64) -> LabelPlace {
+        let current: Series = [0.0, 0.25, 0.5, 0.75, 1.0].into_iter().zip(values).collect();
+        let range =
+            ValueRange::covering(Unit::Count, Polarity::Lower, [&current, &vec![(0.0, 10.0)]]);
+        let lines = PlottedLines { unit: Unit::Count, current, earlier: Series::new(), range };
+        lines.label_place(bound, (0.2, 0.3))
+    }
+
+    #[test]
+    fn the_label_of_a_bound_avoids_the_line() {
+        assert_eq!(place([0.0; 5], 5.0), LabelPlace { along: 1.0, is_below: false });
+        assert_eq!(place([6.0; 5], 5.0), LabelPlace { along: 1.0, is_below: true });
+        assert_eq!(place([0.0; 5], 10.0), LabelPlace { along: 1.0, is_below: true });
+        let along = |values| (100.0 * place(values, 5.0).along).round() as u32;
+        assert_eq!(along([0.0, 0.0, 0.0, 10.0, 0.0]), 0);
+        assert_eq!(along([10.0, 0.0, 0.0, 0.0, 10.0]), 65);
     }
 }

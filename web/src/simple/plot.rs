@@ -3,9 +3,13 @@
 use std::fmt::Write;
 
 use netsplit_base::unit::Unit;
+use netsplit_picture::internal::{LabelPlace, PlottedLines};
 pub(super) use netsplit_picture::internal::{Series, ValueRange, format_axis_value, round_up};
 use netsplit_session::internal::Bound;
 use yew::prelude::*;
+
+/// The size of an SLO's label, in fractions of the smallest plot that shows it.
+const BOUND_LABEL_SIZE: (f64, f64) = (0.22, 0.35);
 
 /// Renders the labels of a range's maximum and minimum.
 pub(super) fn draw_scale(range: ValueRange, unit: Unit) -> Html {
@@ -47,11 +51,13 @@ pub(super) fn draw(current: &Series, previous: &Series, range: ValueRange) -> Ht
 }
 
 /// Draws an SLO as a dotted line, and the series again where it lies beyond that.
-pub(super) fn draw_bound(bound: &Bound, current: &Series, range: ValueRange) -> Html {
+pub(super) fn draw_bound(bound: &Bound, lines: &PlottedLines) -> Html {
+    let (current, range) = (&lines.current, lines.range);
+    let LabelPlace { along, is_below } = lines.label_place(bound.value, BOUND_LABEL_SIZE);
     let top = range.fraction_from_top(bound.value);
     let is_broken = current.iter().any(|(_, value)| bound.is_broken_by(*value));
     html! {
-        <div class={classes!("c-bound", bound.is_upper.then_some("is-upper"), (top < 0.35).then_some("is-high"))} style={format!("--top:{top:.4}")} aria-hidden="true">
+        <div class={classes!("c-bound", bound.is_upper.then_some("is-upper"), is_below.then_some("has-label-below"))} style={format!("--top:{top:.4};--along:{along:.2}")} aria-hidden="true">
             if is_broken {
                 <svg class="c-plot" viewBox="0 0 1000 1000" preserveAspectRatio="none"><path class="c-beyond" d={svg_path_data(current, range, false)} /></svg>
             }

@@ -194,9 +194,9 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     });
     let lines = lines.or_else(|| {
         let plot = props.plot.as_ref()?;
-        let PlottedLines { unit, current, earlier, range } =
-            PlottedLines::of(plot, props.runs.first()?, props.earlier.as_deref())?;
-        let bound = plot.bound.as_ref().map(|bound| plot::draw_bound(bound, &current, range));
+        let lines = PlottedLines::of(plot, props.runs.first()?, props.earlier.as_deref())?;
+        let bound = plot.bound.as_ref().map(|bound| plot::draw_bound(bound, &lines));
+        let PlottedLines { unit, current, earlier, range } = lines;
         Some(html! { <>{ plot::draw(&current, &earlier, range) }{ plot::draw_scale(range, unit) }{ for bound }</> })
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
