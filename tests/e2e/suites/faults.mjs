@@ -1,7 +1,7 @@
 // Interventions: what a person breaks by hand.
 
 import assert from "node:assert/strict";
-import { BUTTON, LAB, MOMENT, NODE, afterRun, button, cursor, inspect, metrics, selectNode, shared, timeline } from "../page.mjs";
+import { BUTTON, LAB, MOMENT, NODE, afterRun, button, cursor, inspect, metrics, selectNode, shared } from "../page.mjs";
 
 export const tests = {
   "a crash changes the future and undo takes it back": async (world) => {
@@ -24,7 +24,7 @@ export const tests = {
 
   "a fault is moved on the timeline by its handle": async (world) => {
     const page = await world.open("?lab=start");
-    const box = await timeline(page).locator("[data-fault]").first().boundingBox();
+    const box = await page.getByRole("slider", { name: /^Start of / }).first().boundingBox();
     const [x, y] = [box.x + 10, box.y + box.height / 2];
     await page.mouse.move(x, y);
     await page.mouse.down();

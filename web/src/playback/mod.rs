@@ -4,6 +4,7 @@ pub(crate) mod action_bar;
 pub(crate) mod cues;
 pub(crate) mod diagram;
 mod fault_choices;
+pub(crate) mod fault_handles;
 pub(crate) mod fault_menu;
 mod fault_popover;
 pub(crate) mod figure;

@@ -1,24 +1,21 @@
 //! The timeline's track, on which the reader moves the cursor and the faults.
 
 use netsplit_base::summary::Summary;
-use netsplit_base::time::Span;
 use netsplit_picture::time_axis::TimeAxis;
 use netsplit_session::session::Outline;
 use yew::prelude::*;
 
+use super::fault_handles::FaultDrag;
 use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{format_time, pointer, round_time};
 
 /// The CSS selector of the track, which the user clicks or drags to seek.
-const TRACK_SELECTOR: &str = "[data-timeline]";
+const TRACK_SELECTOR: &str = ".track";
 
 /// The pointer snaps to a cue within this many pixels.
 const SNAP_PIXELS: f64 = 5.0;
-
-/// A handle moves only if it is dragged by this fraction of the run.
-const MIN_DRAG_FRACTION: f64 = 0.005;
 
 /// Fraction of the run per Page Up, Page Down or Shift + arrow key.
 const PAGE_KEY_FRACTION: f64 = 0.1;
@@ -33,6 +30,9 @@ pub(crate) struct TrackProps {
     pub cursor: f64,
     /// A picture with the margins of a [`TimeAxis`].
     pub chart: Html,
+    /// The handles of the faults. They are sliders too, so they cannot be inside the seek bar.
+    #[prop_or_default]
+    pub handles: Html,
     pub dispatch: Dispatch,
 }
 
@@ -53,7 +53,7 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
         let props = props.clone();
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = time_at_pointer(&event).filter(|_| event.button() == 0) {
-                drag_state.replace(FaultDrag::from_event(&event, &props.summary, at));
+                drag_state.replace(FaultDrag::of(&event, &props.summary, at));
                 pointer::capture(&event, TRACK_SELECTOR);
                 seek(&props, drag_state.borrow().as_ref(), at, width);
             }
@@ -72,69 +72,29 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
             let drag_and_time = drag_state.take().zip(time_at_pointer(&event));
-            let new_setting =
-                drag_and_time.and_then(|(drag_state, at)| drag_state.move_setting(at, duration));
-            if let Some(setting) = new_setting {
-                dispatch.dispatch(Action::Change(vec![setting]));
+            if let Some(action) = drag_and_time.and_then(|(drag, at)| drag.drop_at(at, duration)) {
+                dispatch.dispatch(action);
             }
         })
     };
     let onkeydown = {
         let dispatch = props.dispatch.clone();
         Callback::from(move |event: KeyboardEvent| {
-            if let Some(at) = cursor_after_key(&event, cursor, duration) {
+            if let Some(at) = time_after_key(&event, cursor, duration) {
                 event.prevent_default();
                 dispatch.dispatch(Action::Seek(round_time(at, duration)));
             }
         })
     };
     html! {
-        <div class="track" ref={node_ref} data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
-            aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
-            aria-valuetext={format!("{} of {duration} s", format_time(cursor))}
-            {onpointerdown} {onpointermove} {onpointerup} {onkeydown}>
-            { props.chart.clone() }
+        <div class="track" ref={node_ref} {onpointerdown} {onpointermove} {onpointerup}>
+            <div data-timeline="" role="slider" tabindex="0" aria-label="Simulated time"
+                aria-valuemin="0" aria-valuemax={format!("{duration}")} aria-valuenow={format!("{cursor:.6}")}
+                aria-valuetext={format!("{} of {duration} s", format_time(cursor))} {onkeydown}>
+                { props.chart.clone() }
+            </div>
+            { props.handles.clone() }
         </div>
-    }
-}
-
-/// A fault whose start or end is being dragged.
-struct FaultDrag {
-    /// Index of the fault in the scenario.
-    index: u32,
-    /// Its start, if its end is being dragged.
-    fixed_start: Option<f64>,
-    /// The original time of the dragged handle.
-    original_time: f64,
-    /// The time under the pointer when the drag began.
-    grabbed_at: f64,
-}
-
-impl FaultDrag {
-    fn from_event(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
-        let fault = pointer::closest_attribute(event, "data-fault")?.parse().ok()?;
-        let mut faults = summary.faults.iter();
-        let span = faults.find(|span| span.origin == fault)?;
-        let fixed_start = pointer::closest_element(event, ".c-end").map(|_| span.from);
-        let original_time = if fixed_start.is_some() { span.to } else { span.from };
-        Some(Self { index: fault, fixed_start, original_time, grabbed_at })
-    }
-
-    /// The handle's new time if it is dropped at time `at`.
-    fn new_time(&self, at: f64, duration: f64) -> f64 {
-        let earliest = self.fixed_start.map_or(0.0, |start| start + MIN_DRAG_FRACTION * duration);
-        round_time(
-            (self.original_time + at - self.grabbed_at).min(duration).max(earliest),
-            duration,
-        )
-    }
-
-    /// The setting that moves or resizes the fault; `None` below the drag threshold.
-    fn move_setting(&self, at: f64, duration: f64) -> Option<(String, String)> {
-        let time = Span::from_secs(self.new_time(at, duration) - self.fixed_start.unwrap_or(0.0));
-        let key = if self.fixed_start.is_some() { "lasts" } else { "at" };
-        let is_moved = (at - self.grabbed_at).abs() > MIN_DRAG_FRACTION * duration;
-        is_moved.then(|| (format!("faults.{}.{key}", self.index), time.to_string()))
     }
 }
 
@@ -162,8 +122,8 @@ fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64)
     props.dispatch.dispatch(Action::Seek(at));
 }
 
-/// New position of the cursor after a key; `None` if the key does not move it.
-fn cursor_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
+/// The time of the cursor or a handle after a key; `None` if the key does not move it.
+pub(super) fn time_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
     let step = if event.shift_key() { PAGE_KEY_FRACTION } else { ARROW_KEY_FRACTION } * duration;
     match event.key().as_str() {
         "ArrowRight" | "ArrowUp" => Some(cursor + step),

@@ -11,15 +11,12 @@ use super::plot::{self, Series, ValueRange};
 use super::{figure_menu, stage};
 use crate::evidence::charts::LargeChart;
 use crate::playback::timeline::Track;
-use crate::playback::transport;
+use crate::playback::{fault_handles, transport};
 use crate::store::{StateHandle, Tab};
 use crate::ui::shared::Shared;
 
 /// The maximum number of faults that are shaded on the timeline.
 const MAX_FAULTS: usize = 60;
-
-/// A window below this fraction of the run has one handle.
-const MIN_RESIZABLE_FRACTION: f64 = 0.02;
 
 /// The maximum number of labels on the time axis.
 const MAX_TICKS: u32 = 8;
@@ -101,11 +98,16 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let title = time_series.map(|(metric, chart, _)| caption(metric, chart));
     let title = title.or(plot.as_ref().map(|plot| &*plot.title)).unwrap_or_default();
     let time = state.clock_time();
+    let has_marks = state.layout.section().is_some() || state.workspace.is_open();
+    let handles = has_marks.then(|| {
+        let windows = active_faults(std::slice::from_ref(summary));
+        fault_handles::draw(summary, &windows, &state.dispatcher())
+    });
     let chart = html! {
         <>
             <div class="c-course">
                 <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} plot={plot.clone()} />
-                if state.layout.section().is_some() || state.workspace.is_open() { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
+                if has_marks { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
             <div class="c-axis" style={fault.map(|fault| plot::span_style(fault.from / duration, fault.to / duration))}>
@@ -114,7 +116,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
             </div>
         </>
     };
-    html! { <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} {chart} dispatch={state.dispatcher()} /> }
+    html! { <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} {chart} handles={handles.unwrap_or_default()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -123,35 +125,18 @@ struct MarksProps {
     outline: Shared<Outline>,
 }
 
-/// The marks that come with Explore and the workspace: the handles that move and resize each fault, the key moments, and the violations.
+/// Marks the key moments and the violations on the time axis.
 #[component]
 fn Marks(props: &MarksProps) -> Html {
     let summary = &props.summary;
-    let mark = |class: &'static str, at: f64, title: &str, fault: Option<u32>| {
-        html! { <i {class} title={title.to_owned()} data-fault={fault.map(|index| index.to_string())} style={format!("--at:{:.4}", at / summary.duration)} /> }
+    let mark = |class: &'static str, at: f64, title: &str| {
+        html! { <i {class} title={title.to_owned()} style={format!("--at:{:.4}", at / summary.duration)} /> }
     };
-    let faults = active_faults(std::slice::from_ref(summary));
-    let handles = faults
-        .iter()
-        .filter(|fault| fault.from > 0.0 || fault.to < summary.duration)
-        .flat_map(|fault| {
-            let handle = |class, at, verb| {
-                mark(class, at, &format!("{}: drag to {verb}", fault.label), Some(fault.origin))
-            };
-            let end = is_resizable(summary, fault).then(|| handle("c-end", fault.to, "resize"));
-            [handle("c-handle", fault.from, "move")].into_iter().chain(end)
-        });
-    let cues = props.outline.cues.iter().map(|(at, text)| mark("c-cue", *at, text, None));
+    let cues = props.outline.cues.iter().map(|(at, text)| mark("c-cue", *at, text));
     let evidence = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
     let violations =
-        evidence.map(|evidence| mark("c-cue is-violation", evidence.at, &evidence.says, None));
-    cues.chain(violations).chain(handles).collect()
-}
-
-/// True for a fault with one window, which is long enough for two handles.
-fn is_resizable(summary: &Summary, fault: &FaultSpan) -> bool {
-    let mut windows = summary.faults.iter().filter(|other| other.origin == fault.origin);
-    fault.to - fault.from > MIN_RESIZABLE_FRACTION * summary.duration && windows.nth(1).is_none()
+        evidence.map(|evidence| mark("c-cue is-violation", evidence.at, &evidence.says));
+    cues.chain(violations).collect()
 }
 
 /// The faults that take effect in any of the runs, without duplicates.
