@@ -11,6 +11,7 @@ use netsplit_replay::internal::drawing::{Drawing, Tag};
 pub use crate::chart::bounded::{LabelPlace, PlottedLines, series_of};
 pub use crate::chart::value_range::{Series, ValueRange, format_axis_value, round_up};
 pub use crate::diagram::{Diagram, Drawn};
+pub use crate::embed_height::{FIGURE_SIZE, extra_height};
 pub use crate::layout::Sheet;
 pub use crate::layout::seats::Seats;
 pub use crate::linked::{LinkedScreen, Side};

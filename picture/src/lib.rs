@@ -57,6 +57,7 @@ pub mod typography;
 mod waterfall;
 
 mod curve;
+mod embed_height;
 mod linked;
 mod poster;
 mod spans;

@@ -8,6 +8,7 @@ use netsplit_model::link::Link;
 use netsplit_scenario::internal::{question, value_text};
 use netsplit_session::internal::{RaceKind, Screen, Venue, step_document};
 
+use crate::embed_height::{FIGURE_SIZE, extra_height};
 use crate::geometry::Point;
 use crate::scene::Anchor;
 use crate::stage::band::{Band, Font, Line};
@@ -20,14 +21,16 @@ use crate::typography::Face;
 /// The number of frames in a poster: six seconds of animation.
 const FRAME_COUNT: usize = 48;
 
-/// The panel sizes in pixels. A block that compares designs has a narrow panel for each design.
-const WIDE_SIZE: (f64, f64) = (680.0, 300.0);
+/// The size of a panel on a phone, and of each design's panel in a block that compares them, in pixels.
 const NARROW_SIZE: (f64, f64) = (340.0, 260.0);
 const CAPTION_HEIGHT: f64 = 28.0;
 const MARGIN: f64 = 12.0;
 
 /// The largest factor by which a small diagram is enlarged.
 const MAX_SCALE: f64 = 1.15;
+
+/// The suffix of a poster's file name, and its SVG text.
+type File = (&'static str, String);
 
 /// The runs that a block opens with, and the times to draw.
 pub struct Poster {
@@ -36,6 +39,8 @@ pub struct Poster {
     has_captions: bool,
     /// The text above the figure; empty if the poster leaves it out.
     statement: String,
+    /// The number of sliders that the block lists.
+    slider_count: usize,
 }
 
 impl Poster {
@@ -57,7 +62,8 @@ impl Poster {
         let hides_statement = block.hide.iter().any(|part| part == "sentence");
         let statement =
             if hides_statement { String::new() } else { stage.linked.screen.statement.text() };
-        Ok(Self { stage, times, has_captions: true, statement })
+        let slider_count = View::read(&link.view).controls.map_or(0, |names| names.len());
+        Ok(Self { stage, times, has_captions: true, statement, slider_count })
     }
 
     /// What the poster shows.
@@ -76,36 +82,29 @@ impl Poster {
         Self { has_captions: false, statement: String::new(), ..self }
     }
 
-    /// The poster for a text column and for a phone, each as `(file name suffix, SVG text)`. The URL fragment `#still` turns the animation off.
+    /// The poster for a text column and for a phone. The URL fragment `#still` turns the animation off.
     /// `#dark` and `#dark-still` select the dark theme.
     ///
     /// # Errors
     /// If a run was truncated, or lacks the block's chart.
-    pub fn files(&self) -> Result<[(&'static str, String); 2], Issue> {
-        let (cell, columns) = self.wide_cells();
-        Ok([(".svg", self.draw(cell, columns)?), (".narrow.svg", self.draw(NARROW_SIZE, 1)?)])
+    pub fn files(&self) -> Result<[File; 2], Issue> {
+        Ok(self.files_and_heights()?.0)
     }
 
-    /// The height in pixels that the figure needs in a text column and on a phone, or 0 where it fits the usual room.
+    /// The [`Self::files`], and the [`extra_height`] of the embed that replaces each.
     ///
     /// # Errors
     /// As [`Self::files`].
-    pub fn figure_heights(&self) -> Result<[u32; 2], Issue> {
-        let needed = |cell: (f64, f64)| {
-            let room = FigureRoom { width: cell.0, height: Some(cell.1), widens: false };
-            let figures = self.stage.figures(room, &self.stage.still(), false)?;
-            let heights = figures.iter().flatten().map(|scene| scene.height);
-            Ok(heights.filter(|height| *height > cell.1).fold(0.0, f64::max).ceil() as u32)
-        };
-        needed(self.wide_cells().0).and_then(|wide| Ok([wide, needed(NARROW_SIZE)?]))
+    pub fn files_and_heights(&self) -> Result<([File; 2], [usize; 2]), Issue> {
+        let (cell, columns) =
+            if self.stage.panels.len() == 1 { (FIGURE_SIZE, 1) } else { (NARROW_SIZE, 2) };
+        let (wide, wide_height) = self.draw(cell, columns)?;
+        let (narrow, narrow_height) = self.draw(NARROW_SIZE, 1)?;
+        Ok(([(".svg", wide), (".narrow.svg", narrow)], [wide_height, narrow_height]))
     }
 
-    /// The size of a panel in a text column, and the number of panels in a row.
-    fn wide_cells(&self) -> ((f64, f64), usize) {
-        if self.stage.panels.len() == 1 { (WIDE_SIZE, 1) } else { (NARROW_SIZE, 2) }
-    }
-
-    fn draw(&self, cell: (f64, f64), columns: usize) -> Result<String, Issue> {
+    /// The SVG text, and the extra height of the embed.
+    fn draw(&self, cell: (f64, f64), columns: usize) -> Result<(String, usize), Issue> {
         let Self { stage, times, statement, .. } = self;
         let mut heading = Band::default();
         let mut captions: Vec<_> =
@@ -116,6 +115,12 @@ impl Poster {
         band.paragraph(MARGIN, &text.wrapped(cell.0 * columns as f64 - 2.0 * MARGIN));
         let room = FigureRoom { width: cell.0, height: Some(cell.1), widens: false };
         let figures = stage.figures(room, times, !statement.is_empty())?;
+        let tallest = figures.iter().flatten().map(|scene| scene.height).fold(cell.1, f64::max);
+        let height = match &self.screen().scorecard {
+            Some(scorecard) => extra_height(scorecard.tiles.len(), self.slider_count, tallest),
+            None if tallest > cell.1 => extra_height(0, 0, tallest),
+            None => 0,
+        };
         let composition = Composition {
             label: figures[0][times.still].label.clone(),
             heading,
@@ -127,7 +132,7 @@ impl Poster {
             max_scale: MAX_SCALE,
             still: times.still,
         };
-        Ok(svg::with_fragments(&composition.to_svg(None, 1.0)))
+        Ok((svg::with_fragments(&composition.to_svg(None, 1.0)), height))
     }
 
     /// The tiles of an own design, or else the design's name on the left and its headline metric on the right.

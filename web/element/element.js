@@ -139,7 +139,7 @@ class NetsplitLab extends HTMLElement {
     if (!this.#isListening) return;
     const labOfPage = /\/labs\/([a-z0-9-]+)\/(index\.html)?$/.exec(url.pathname)?.[1];
     if (labOfPage && !url.hash && !url.searchParams.has("lab")) url.searchParams.set("lab", labOfPage);
-    const layout = { figureHeights: this.#layout.figureHeights, ...readLayout(this) };
+    const layout = { extraHeights: this.#layout.extraHeights, ...readLayout(this) };
     // The frame of an older site reads `height`.
     const config = { ...block, query: url.search, fragment: url.hash, assigned, layout, height: layout.height, theme: this.#theme };
     this.#post(this.#frame, { netsplit: "config", config });
@@ -179,7 +179,7 @@ class NetsplitLab extends HTMLElement {
     this.#cover.fill(hasTitle || !picture ? this.title || title || "Netsplit simulation" : "", picture, hide?.includes("sentence") ? "" : statement);
     this.#reserveHeight();
     // A frame that has its configuration already must keep that height too.
-    if (this.#isListening && layout.figureHeights?.some(Boolean)) this.#update();
+    if (this.#isListening && layout.extraHeights?.some(Boolean)) this.#update();
   }
 
   #reserveHeight() {

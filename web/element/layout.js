@@ -5,9 +5,6 @@
 /** The parts that `hide` names. */
 export const PARTS = ["title", "timeline", "verdict", "sentence"];
 
-/** The least height that the other parts of an embed leave to its figure. */
-const FIGURE_ROOM = 200;
-
 /**
  * The rows of a race.
  * @type {(designs: number, width: number) => number}
@@ -19,14 +16,14 @@ export const raceRows = (designs, width) => (width < 640 ? designs : width >= 32
  * @param {Layout} layout
  * @param {number} width
  */
-export function reservedHeight({ height, maxHeight = Infinity, hide = [], designs = 0, view, figureHeights = [0, 0] }, width) {
+export function reservedHeight({ height, maxHeight = Infinity, hide = [], designs = 0, view, extraHeights = [0, 0] }, width) {
   const isNarrow = width <= 540;
   const rows = raceRows(designs, width);
   const race = width < 640 ? (isNarrow ? 340 : 260) + 270 * rows : 260 + (rows === 1 ? 360 : 560);
   const single = (isNarrow ? 640 : 560) + (view === "both" && width < 670 ? 220 : 0);
   /** @type {Record<string, number>} */
   const saved = { title: 40, timeline: 50, sentence: designs ? 60 : 40 };
-  const lacking = Math.max(0, figureHeights[isNarrow ? 1 : 0] - FIGURE_ROOM) * (designs ? rows : 1);
-  const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single) + lacking;
+  const extra = extraHeights[isNarrow ? 1 : 0] * (designs ? rows : 1);
+  const natural = hide.reduce((sum, part) => sum - (saved[part] ?? 0), designs ? race : single) + extra;
   return Math.min(height ?? natural, maxHeight);
 }

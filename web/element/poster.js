@@ -10,11 +10,8 @@ import { hash, posterName } from "./poster-name.js";
 /** The keys and attributes that change neither the run nor its picture. */
 const NEUTRAL = ["lab", "embed", "theme", "controls", "sliders", "tiles", "title", "heading", "height", "max_height", "hide", "expect"];
 
-/** @type {Promise<string[]> | undefined} */
-let index;
-
-/** @type {Promise<Record<string, [number, number]>> | undefined} */
-let heights;
+/** @type {Record<string, Promise<unknown>>} */
+const lists = {};
 
 /**
  * A site on another origin need not send CORS headers.
@@ -23,20 +20,17 @@ let heights;
 const canFetch = ({ home, isRuntime }) => isRuntime || home.origin === self.origin;
 
 /**
- * The names that `netsplit render` has written.
+ * A list that `netsplit render` has written: the names of its posters, or the height that each adds to its embed.
+ * @template T
+ * @param {"index" | "heights"} name
+ * @param {T} empty
  * @param {Setup} setup
+ * @returns {Promise<T>}
  */
-function renderedNames(setup) {
-  if (!canFetch(setup)) return [];
-  return (index ??= fetch(`${setup.home}posters/index.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => []));
-}
-
-/**
- * The heights that the figures of those posters need.
- * @param {Setup} setup
- */
-function renderedHeights(setup) {
-  return (heights ??= fetch(`${setup.home}posters/heights.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => ({})));
+async function rendered(name, empty, setup) {
+  if (!canFetch(setup)) return empty;
+  lists[name] ??= fetch(`${setup.home}posters/${name}.json`, { cache: "no-cache" }).then((response) => response.json()).catch(() => empty);
+  return /** @type {T} */ (await lists[name]);
 }
 
 /**
@@ -93,9 +87,9 @@ export async function preview({ url, src, source, steps }, setup) {
   if (url.hash || steps || ![...url.searchParams.keys()].every(isNeutral)) return found;
   if (file.text !== undefined) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
-    if ((await renderedNames(setup)).includes(name)) {
-      const figureHeights = labHash ? undefined : (await renderedHeights(setup))[name];
-      return { ...found, layout: { ...block.layout, figureHeights }, poster: picture(`${home}posters/${name}`) };
+    if ((await rendered("index", /** @type {string[]} */ ([]), setup)).includes(name)) {
+      const extraHeights = labHash ? undefined : (await rendered("heights", /** @type {Record<string, [number, number]>} */ ({}), setup))[name];
+      return { ...found, layout: { ...block.layout, extraHeights }, poster: picture(`${home}posters/${name}`) };
     }
   }
   if (!labHash || !block.keys.every(isNeutral)) return found;

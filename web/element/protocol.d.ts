@@ -21,8 +21,8 @@ export interface Layout {
   /** The number of designs in a race. */
   designs?: number;
   view?: string;
-  /** The height that a design needs in a text column and on a phone, or 0 where it fits the usual room. */
-  figureHeights?: [number, number];
+  /** The height that a design adds to the usual one, in a text column and on a phone. */
+  extraHeights?: [number, number];
 }
 
 /** The element's attributes and content, and the theme of its page. */

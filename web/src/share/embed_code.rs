@@ -3,26 +3,24 @@
 use netsplit_formats::run_export::markdown_text;
 use netsplit_model::internal::View;
 use netsplit_picture::diagram::Marks;
-use netsplit_picture::internal::{Sheet, design_diagram, draw_adjusted};
+use netsplit_picture::internal::{
+    FIGURE_SIZE, Sheet, design_diagram, draw_diagnosed, extra_height,
+};
 use netsplit_session::internal::blueprint;
 
 use crate::browser::address;
+use crate::embed::DEFAULT_HEIGHT;
 use crate::store::{FaultList, State};
 use crate::workers::block_text;
 
-/// The height of an iframe with a figure and one row of sliders, in pixels.
-const FRAME_HEIGHT: usize = 560;
+/// The heights of an iframe and of its optional parts, in pixels.
+const FRAME_HEIGHT: usize = DEFAULT_HEIGHT as usize;
 const RACE_HEIGHT: usize = 620;
 const DETAIL_HEIGHT: usize = 200;
-const SLIDER_ROW_HEIGHT: usize = 70;
-const SLIDERS_PER_ROW: usize = 3;
 
-/// The parts of an own design's embed in a text column, in pixels: all but its tiles and its figure, a row of tiles, and the room for the figure.
-const SCORECARD_HEIGHT: usize = 280;
-const TILE_ROW_HEIGHT: usize = 84;
-const TILES_PER_ROW: usize = 3;
-const SLOTS_PER_ROW: usize = 4;
-const FIGURE_SIZE: (f64, f64) = (640.0, 260.0);
+/// A lab's sliders are wider than an own design's.
+const SLIDERS_PER_ROW: usize = 3;
+const SLIDER_ROW_HEIGHT: usize = 70;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum CodeFormat {
@@ -84,7 +82,7 @@ fn frame_height(view: &View, state: &State) -> usize {
         + usize::from(has_detail) * DETAIL_HEIGHT
 }
 
-/// The height that an own design's tiles and diagram need. Its host reserves that, so that the text below never moves.
+/// The height of an own design's embed in a text column.
 fn own_height(view: &View, state: &State) -> Option<usize> {
     let tiles = state.screen.scorecard.as_ref()?.tiles.len();
     let (topology, frame) = state.stage().drawn_frame()?;
@@ -95,16 +93,10 @@ fn own_height(view: &View, state: &State) -> Option<usize> {
         let diagram = design_diagram(topology, blueprint(design).clone(), tags);
         let sheet = Sheet::fixed(FIGURE_SIZE, design.positions());
         let highlight = state.findings.highlight_of(state.runs.shown_id());
-        let drawn =
-            draw_adjusted(&diagram, &sheet, (&frame, &highlight), &Marks::default(), &|_| {});
+        let drawn = draw_diagnosed(&diagram, &sheet, (&frame, &highlight), &Marks::default());
         figure_height = figure_height.max(drawn.scene.height);
     }
-    let more_rows = state.shown_controls().len().saturating_sub(1) / SLOTS_PER_ROW;
-    let height = SCORECARD_HEIGHT
-        + more_rows * SLIDER_ROW_HEIGHT
-        + tiles.div_ceil(TILES_PER_ROW) * TILE_ROW_HEIGHT
-        + figure_height as usize;
-    Some(height.next_multiple_of(10))
+    Some(FRAME_HEIGHT + extra_height(tiles, state.shown_controls().len(), figure_height))
 }
 
 /// The inner link is the fallback where scripts do not run. An unchanged lab has its poster there.

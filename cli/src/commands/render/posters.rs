@@ -20,7 +20,7 @@ pub(super) fn is_document(name: &str) -> bool {
 }
 
 /// Writes two poster files for each block, and lists the poster's name in `index.json` so that the web page can find it. `heights.json` tells the page
-/// how much room a tall design needs. The result is inconclusive if a poster cannot be drawn.
+/// the height that a design adds to its embed. The result is inconclusive if a poster cannot be drawn.
 ///
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
@@ -36,25 +36,22 @@ pub(super) fn write_posters(args: &Render) -> Result<CheckOutcome, Issues> {
     let draw_poster = |block: &LoadedBlock| {
         let mut block = block.resolved.clone();
         block.link.document = block.link.document.with_limits(limits);
-        progress.run_step(|| {
-            let poster = Poster::of(&block)?;
-            Ok((poster.files()?, poster.figure_heights()?))
-        })
+        progress.run_step(|| Ok(Poster::of(&block)?.files_and_heights()?))
     };
     let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw_poster).collect();
     drop(progress);
     let [index_path, heights_path] = ["index.json", "heights.json"].map(|name| folder.join(name));
     let mut names: BTreeSet<String> = read_list(&index_path);
-    let mut heights: BTreeMap<String, [u32; 2]> = read_list(&heights_path);
+    let mut heights: BTreeMap<String, [usize; 2]> = read_list(&heights_path);
     let mut written_count = 0;
     for (block, poster) in blocks.iter().zip(posters) {
         match poster {
-            Ok((poster, figure_heights)) => {
+            Ok((poster, extra_heights)) => {
                 for (suffix, text) in poster {
                     files::write(&folder.join(format!("{}{suffix}", block.poster_name)), &text)?;
                 }
                 names.insert(block.poster_name.clone());
-                heights.insert(block.poster_name.clone(), figure_heights);
+                heights.insert(block.poster_name.clone(), extra_heights);
                 written_count += 1;
             }
             Err(issues) => {
