@@ -13,6 +13,7 @@ pub use crate::chart::value_range::{Series, ValueRange, format_axis_value, round
 pub use crate::diagram::{Diagram, Drawn};
 pub use crate::embed_height::{FIGURE_SIZE, extra_height};
 pub use crate::layout::Sheet;
+pub use crate::layout::design::MAX_FITTED_NODES;
 pub use crate::layout::seats::Seats;
 pub use crate::linked::{LinkedScreen, Side};
 pub use crate::poster::Poster;

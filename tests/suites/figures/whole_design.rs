@@ -18,7 +18,7 @@ use super::geometry::seeded_design;
 use super::{shapes, text_boxes};
 
 /// The figure's box on a laptop.
-const STAGE: (f64, f64) = (1364.0, 470.0);
+const STAGE: (f64, f64) = (1326.0, 470.0);
 
 /// A run with its diagnosis.
 struct Opened {
@@ -146,7 +146,7 @@ fn a_backlog_is_on_its_broker_and_opens_no_close_up() {
 fn a_design_without_a_path_states_what_its_author_wrote_and_no_default() {
     let mut design = shop(&Value::Null, "availability >= 99%");
     design["faults"] = json!([]);
-    let scene = Opened::of(&design).scene(3.0, (1364.0, 900.0));
+    let scene = Opened::of(&design).scene(3.0, (1326.0, 900.0));
     assert_eq!(card_words(&scene, "api"), "api | 8 threads");
     for name in ["stats", "mail", "bank"] {
         assert_eq!(card_words(&scene, name), name);

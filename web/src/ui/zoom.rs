@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use netsplit_picture::internal::Drawn;
+use netsplit_picture::internal::{Drawn, MAX_FITTED_NODES};
 use netsplit_replay::internal::drawing::Drawing;
 use web_sys::Element;
 use yew::prelude::*;
@@ -16,9 +16,6 @@ const UNNOTICED_SCALE: f64 = 0.95;
 const LOW_HEIGHT: f64 = 300.0;
 const LEGIBLE_SCALE: f64 = 0.8;
 
-/// A page does not grow to a design with more nodes, which is read by scrolling and zooming.
-const MAX_GROWING_NODES: usize = 40;
-
 /// The kind of a picture. A design asks for its height anew when it gains or loses a node.
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) enum Fit {
@@ -28,8 +25,9 @@ pub(crate) enum Fit {
 }
 
 impl Fit {
+    /// A page does not grow to such a design.
     fn is_large(self) -> bool {
-        matches!(self, Self::Design { nodes } | Self::Diagram { nodes } if nodes > MAX_GROWING_NODES)
+        matches!(self, Self::Design { nodes } | Self::Diagram { nodes } if nodes > MAX_FITTED_NODES)
     }
 
     pub(crate) fn of(drawing: &Drawing) -> Self {

@@ -10,11 +10,11 @@ use crate::figure::canvas::NARROW_WIDTH;
 use crate::geometry::Point;
 use crate::layout::{Direction, Sheet};
 
-/// A design with more nodes than this may be wider than its sheet, and is read by zooming.
-const MAX_FITTED_NODES: usize = 40;
+/// The largest design that is always shown whole at a legible size. A larger one may overflow its sheet, so the reader must scroll or zoom.
+pub const MAX_FITTED_NODES: usize = 40;
 
-/// The room on the stage of a laptop. A picture that may widen is arranged as it would be there.
-const STAGE_WIDTH: f64 = 1364.0;
+/// The width of the stage in a window of 1440 by 900 pixels. A picture that may widen is arranged as it would be there.
+const STAGE_WIDTH: f64 = 1326.0;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Flow {

@@ -131,7 +131,7 @@ impl Density {
         self == Self::Noted && is_long(&call.label())
     }
 
-    /// The room around a compact wire whose label has this size. It leaves none for a condition.
+    /// The room around a compact wire whose label has this size. A compact wire shows no added latency or loss, so its other side needs only clearance.
     fn thin_room(self, label: Point, is_upright: bool) -> LabelRoom {
         let has_label = f64::from(label.y > 0.0);
         let (bare, arrow) = (WIRE_CLEARANCE * 0.75, self.em() * 1.2);

@@ -22,6 +22,7 @@ mod load;
 mod routes;
 mod stack;
 
+pub use choice::MAX_FITTED_NODES;
 use netsplit_replay::internal::drawing::Drawing;
 
 use super::grid::Grid;
