@@ -290,8 +290,8 @@ export async function inspect(page, name, press = click) {
   await inspector(page).getByText(name, { exact: true }).first().waitFor();
 }
 
-/** The popover of the part that is selected on the canvas. */
-export const popover = (page) => page.locator(".design-menu[open]");
+/** The dock of the part that is selected on the canvas. */
+export const dock = (page) => page.locator("dialog[open]:has(> .design-menu)");
 
 const isEditing = (page) => page.locator("#editor").count();
 
@@ -302,7 +302,7 @@ export const nodes = (page) => page.locator("svg[data-diagram] [data-node]");
 export async function selectNode(page, name) {
   if (!(await isEditing(page))) return inspect(page, name);
   await node(page, name).locator(".f-target").first().click({ position: { x: 20, y: 10 } });
-  return button(popover(page), "All settings").click();
+  return button(dock(page), "All settings").click();
 }
 export const calls = (page) => page.locator("svg[data-diagram] [data-call]");
 

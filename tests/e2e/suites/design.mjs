@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { replaceText, text } from "../workspace.mjs";
-import { afterRun, button, end, explore, fromHeader, metrics, popover, selectNode, settled, shows, small, startEditing, typed } from "../page.mjs";
+import { afterRun, button, dock, end, explore, fromHeader, metrics, selectNode, settled, shows, small, startEditing, typed } from "../page.mjs";
 
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true };
 
@@ -100,7 +100,7 @@ export const tests = {
     const page = await world.open("?lab=own-architecture");
     await startEditing(page);
     await node(page, "orders").click({ position: { x: 20, y: 12 } });
-    await afterRun(page, () => popover(page).getByLabel("Name", { exact: true }).fill("Purchases"));
+    await afterRun(page, () => dock(page).getByLabel("Name", { exact: true }).fill("Purchases"));
     await page.keyboard.press("Tab");
     await page.waitForFunction(() => document.querySelector('[data-node="orders"]').textContent.includes("Purchases"));
     await afterRun(page, () => add(page, "Duplicate").click());
@@ -118,7 +118,7 @@ export const tests = {
     const select = (name) => node(page, name).click({ position: { x: 20, y: 12 } });
     const deselect = () => editor(page).getByRole("group", { name: "Canvas" }).click({ position: { x: 4, y: 4 } });
     await select("service");
-    await afterRun(page, () => popover(page).getByLabel("Name", { exact: true }).fill("Chat"));
+    await afterRun(page, () => dock(page).getByLabel("Name", { exact: true }).fill("Chat"));
     // The click that ends the edit still names the old key.
     await add(page, "Database").click();
     await node(page, "store").waitFor();

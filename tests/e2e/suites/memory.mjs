@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { FULL, firefoxCannot } from "../harness.mjs";
-import { button, drag, edit, editing, memory, node, popover, workerCounters } from "../page.mjs";
+import { button, dock, drag, edit, editing, memory, node, workerCounters } from "../page.mjs";
 
 const PAGE_OF_WASM = 65_536;
 
@@ -35,12 +35,12 @@ export const tests = {
       await button(page, /^Edit/).click();
     }
   })),
-  "popovers leave no listeners behind": long(async (world) => staysFlat(await editing(world, 4), async (page, times) => {
+  "docks leave no listeners behind": long(async (world) => staysFlat(await editing(world, 4), async (page, times) => {
     for (let time = 0; time < times; time++) {
       await node(page, "s0").dispatchEvent("click");
-      await popover(page).waitFor();
+      await dock(page).waitFor();
       await page.keyboard.press("Escape");
-      await popover(page).waitFor({ state: "detached" });
+      await dock(page).waitFor({ state: "detached" });
     }
   })),
 };

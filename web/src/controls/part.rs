@@ -51,13 +51,10 @@ pub(crate) fn sliders_of(
     PartSetting::ALL.into_iter().filter(applies).take(2).map(control).collect()
 }
 
-/// The label of a slider below the name of its part.
-pub(crate) fn caption(control: &ControlState, is_brief: bool) -> Option<&'static str> {
-    let slider = PartSlider::parse(&control.name)?;
+/// The short label of a slider below the name of its part; `None` if it keeps the label that `names_part`.
+pub(crate) fn caption(control: &ControlState, names_part: bool) -> Option<&'static str> {
+    let slider = PartSlider::parse(&control.name).filter(|_| !names_part)?;
     Some(match (slider.setting, slider.ends().count()) {
-        (PartSetting::Latency, _) if is_brief => "Latency",
-        (PartSetting::Errors, _) if is_brief => "Errors",
-        (PartSetting::Loss, _) if is_brief => "Packet loss",
         (PartSetting::Latency, 1) => "Node latency",
         (PartSetting::Latency, _) => "Link latency",
         (PartSetting::Errors, _) => "Node errors",
@@ -68,9 +65,9 @@ pub(crate) fn caption(control: &ControlState, is_brief: bool) -> Option<&'static
 #[derive(Properties, PartialEq)]
 pub(crate) struct PartSlidersProps {
     pub controls: Vec<ControlState>,
-    /// True below a heading that says what the sliders act on.
+    /// True if each label must name the part, because no heading does.
     #[prop_or_default]
-    pub is_brief: bool,
+    pub names_part: bool,
     pub design: Shared<Design>,
     pub entries: Shared<Vec<FieldInput>>,
     pub dispatch: Dispatch,
@@ -91,7 +88,7 @@ pub(crate) fn PartSliders(props: &PartSlidersProps) -> Html {
     let field = |control: &ControlState| {
         let curve = coarse_scale(&props.design, control).map(|(_, scale)| (scale, bare_track()));
         html! {
-            <Control key={control.name.clone()} control={control.clone()} caption={caption(control, props.is_brief).map(str::to_owned)} {curve}
+            <Control key={control.name.clone()} control={control.clone()} caption={caption(control, props.names_part).map(str::to_owned)} {curve}
                 entry={FieldInput::find(&props.entries, &control.name)} dispatch={props.dispatch.clone()} />
         }
     };

@@ -1,4 +1,4 @@
-//! Opens the popover of the process, connection or message that the user has clicked in a figure.
+//! Opens the dock of the process, connection or message that the user has clicked in a figure.
 
 use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
@@ -8,7 +8,7 @@ use netsplit_session::session::Design;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::fault_popover::PartPopover;
+use super::fault_dock::PartDock;
 use crate::store::{Action, Dispatch, FieldInput, StateHandle};
 use crate::ui::layer::use_layer;
 use crate::ui::shared::Shared;
@@ -45,7 +45,7 @@ pub(crate) struct DisplayedRun {
     pub dispatch: Dispatch,
 }
 
-/// Returns a callback that opens the popover. Playback pauses until it closes or its slider moves, so a fault starts at the
+/// Returns a callback that opens the dock. Playback pauses until it closes or its slider moves, so a fault starts at the
 /// instant that the user saw.
 #[hook]
 pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> Callback<MenuTarget> {
@@ -63,7 +63,7 @@ pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> Callback<MenuTarget> 
             setter.set(Some(target));
         }
     });
-    let popover = (*open_target).clone().zip(run).map(|(target, run)| {
+    let dock = (*open_target).clone().zip(run).map(|(target, run)| {
         let dispatch = run.dispatch.clone();
         let on_resume = move |resumes: bool| {
             if has_paused.take() && resumes {
@@ -71,9 +71,9 @@ pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> Callback<MenuTarget> 
             }
         };
         let key = target.label.clone();
-        html! { <PartPopover {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
+        html! { <PartDock {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
     });
-    use_layer(popover);
+    use_layer(dock);
     on_pick
 }
 

@@ -55,7 +55,7 @@ struct ControlsProps {
     target: Option<Target>,
     /// The name of the slider that shows its curve.
     in_use: Option<String>,
-    /// The names of the sliders that a part's popover shows too.
+    /// The names of the sliders that a part's dock shows too.
     open: Shared<Vec<String>>,
     /// The names of the sliders that the reader has added.
     added: Vec<String>,

@@ -3,7 +3,7 @@
 use netsplit_base::summary::Summary;
 use netsplit_session::internal::{bound_parts, split_bound};
 use netsplit_session::session::Design;
-use web_sys::HtmlInputElement;
+use web_sys::{Element, HtmlInputElement};
 use yew::prelude::*;
 
 use super::slo_choices::ChoiceTables;
@@ -11,7 +11,7 @@ use crate::store::{Action, Dispatch, FieldInput, StateHandle};
 use crate::ui::icon::Icon;
 use crate::ui::layer::use_layer;
 use crate::ui::pointer::closest_element;
-use crate::ui::popover::{self, Anchor, Popover};
+use crate::ui::popover::{self, Popover};
 use crate::ui::shared::Shared;
 
 /// The button that adds an SLO.
@@ -101,8 +101,8 @@ fn SloEditor(props: &SloEditorProps) -> Html {
         }
     });
     let (title, verb) = if props.slo.is_empty() { ("New SLO", "Add") } else { ("SLO", "Set") };
-    let form = (*source).clone().map(|source| html! {
-        <Popover class="fault-menu slo-menu" label={title} anchor={Anchor::Button(source.clone(), popover::bounds(&source))} avoids=".c-results, .top, .heading" is_ready=true {node_ref}
+    let form = (*source).clone().map(|source: Element| html! {
+        <Popover class="fault-menu slo-menu" label={title} source={source.clone()} place={popover::beside(source, ".c-results, .top, .heading")} is_ready=true {node_ref}
             on_dismiss={close.reform(drop)}>
             if props.slo.is_empty() { <ChoiceTables summary={props.summary.clone()} run={props.run.clone()} on_pick={set.clone()} /> }
             <form class="row" {onsubmit}>

@@ -12,8 +12,8 @@ use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
 use super::{
-    ActiveSlider, Dialog, EvidenceAction, HistoryMode, LoadError, Ownership, PopoverAction,
-    Section, Selection, Step, Tab, Topic,
+    ActiveSlider, Dialog, DockAction, EvidenceAction, HistoryMode, LoadError, Ownership, Section,
+    Selection, Step, Tab, Topic,
 };
 use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
@@ -60,7 +60,7 @@ pub enum Action {
     EnterSlider(ActiveSlider),
     /// The slider of this name is no longer in use.
     LeaveSlider(String),
-    /// The sliders of a part have appeared in its popover or inspector, or have gone.
+    /// The sliders of a part have appeared in its dock or inspector, or have gone.
     OpenSliders(Vec<String>, bool),
     /// Adds the metric with this id to the stage (true), or removes it.
     PinNumber(String, bool),
@@ -142,8 +142,8 @@ pub enum Action {
     Speed(f64),
     /// Selects the part that the inspector shows, or clears the selection.
     Select(Option<Selection>),
-    /// Opens or closes the popover of a part of the canvas.
-    Popover(PopoverAction),
+    /// Opens or closes the dock of a part of the canvas.
+    Dock(DockAction),
     /// Shows a figure, or the architecture diagram, by its id.
     Figure(String),
     /// Opens a view below the figure; [`Tab::Charts`] closes it.

@@ -86,26 +86,26 @@ pub(crate) struct Inspector {
     selection: Option<Selection>,
     /// True if the node is selected because it was just added, not because the user chose it.
     is_automatic: bool,
-    /// True while the workspace shows the popover of the selection.
-    has_popover: bool,
+    /// True while the workspace shows the dock of the selection.
+    has_dock: bool,
     /// The number of selections so far.
     serial: u32,
     /// State tables of the selected node at the cursor, with the index of that node.
     state_tables: Option<(u32, Shared<Vec<StateTable>>)>,
 }
 
-/// A change to the workspace's popover.
+/// A change to the workspace's dock.
 #[derive(Debug)]
-pub enum PopoverAction {
-    /// Selects a part and opens its popover, or clears the selection.
+pub enum DockAction {
+    /// Selects a part and opens its dock, or clears the selection.
     Open(Option<Selection>),
-    /// Closes the popover, and keeps the selection.
+    /// Closes the dock, and keeps the selection.
     Close,
 }
 
 pub(super) enum InspectorMessage {
     Select(Option<Selection>),
-    Popover(PopoverAction),
+    Dock(DockAction),
     /// Selects the node that an edit has added, or nothing after a removal.
     SelectAdded(Option<String>),
     Tables(u32, Vec<StateTable>),
@@ -117,7 +117,7 @@ impl Inspector {
         Self {
             selection: View::read(&link.view).select.as_deref().map(Selection::named),
             is_automatic: false,
-            has_popover: false,
+            has_dock: false,
             serial: 0,
             state_tables: None,
         }
@@ -126,10 +126,10 @@ impl Inspector {
     pub(super) fn update(&mut self, message: InspectorMessage) {
         match message {
             InspectorMessage::Select(selection) => self.select(selection, false),
-            InspectorMessage::Popover(PopoverAction::Open(selection)) => {
+            InspectorMessage::Dock(DockAction::Open(selection)) => {
                 self.select(selection, true);
             }
-            InspectorMessage::Popover(PopoverAction::Close) => self.has_popover = false,
+            InspectorMessage::Dock(DockAction::Close) => self.has_dock = false,
             InspectorMessage::SelectAdded(node) => {
                 self.select(node.map(Selection::Node), true);
                 self.is_automatic = true;
@@ -147,13 +147,13 @@ impl Inspector {
         }
     }
 
-    fn select(&mut self, selection: Option<Selection>, has_popover: bool) {
-        (self.selection, self.has_popover, self.is_automatic) = (selection, has_popover, false);
+    fn select(&mut self, selection: Option<Selection>, has_dock: bool) {
+        (self.selection, self.has_dock, self.is_automatic) = (selection, has_dock, false);
         self.serial += 1;
     }
 
-    pub(crate) fn has_popover(&self) -> bool {
-        self.has_popover
+    pub(crate) fn has_dock(&self) -> bool {
+        self.has_dock
     }
 
     pub(crate) fn is_automatic(&self) -> bool {

@@ -57,7 +57,7 @@ pub use evidence::{EvidenceAction, EvidenceView, OpenVerdict, SLO_KEY_PREFIX, Wi
 pub(crate) use faults::part_control;
 pub use faults::{FaultList, plain_control};
 pub(crate) use handle::{Dispatch, Follows, StateHandle, use_store};
-pub use inspector::{PopoverAction, Selection};
+pub use inspector::{DockAction, Selection};
 pub(crate) use layout::Preferences;
 pub use layout::{Dialog, Section};
 pub(crate) use lesson::EntryContext;

@@ -186,7 +186,7 @@ impl State {
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
             Action::Select(selection) => self.select(selection),
-            Action::Popover(action) => effects![InspectorMessage::Popover(action)],
+            Action::Dock(action) => effects![InspectorMessage::Dock(action)],
             Action::SelectTile(id) => self.select_tile(id),
             Action::ShowState(node) => effects![InspectorMessage::Select(node)],
             Action::Figure(id) => self.choose_figure(id),

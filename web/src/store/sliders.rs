@@ -25,7 +25,7 @@ pub(crate) struct Sliders {
     by_path: Shared<Vec<ControlState>>,
     /// The paths that were asked for, but that this design lacks.
     missing_paths: Option<(Shared<Design>, Vec<String>)>,
-    /// The names of the sliders in a part's popover or inspector.
+    /// The names of the sliders in a part's dock or inspector.
     open: Shared<Vec<String>>,
     /// The first run with the current settings.
     first_valid_run: u32,
@@ -66,7 +66,7 @@ impl Sliders {
             SlidersMessage::Leave(name) => drop(self.active.take_if(|slider| slider.name == name)),
             SlidersMessage::Open(names, true) => self.open.change().extend(names),
             SlidersMessage::Open(names, false) => {
-                // The popover and the inspector overlap for a moment, so each removes only its own entries.
+                // The dock and the inspector overlap for a moment, so each removes only its own entries.
                 for name in names {
                     if let Some(index) = self.open.iter().position(|other| *other == name) {
                         self.open.change().remove(index);

@@ -3,7 +3,7 @@
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::session::OpenedLink;
 
-use super::PopoverAction;
+use super::DockAction;
 use super::message::{
     Effects, ErrorsMessage, FindingsMessage, InspectorMessage, LayoutMessage, Message,
     PlaybackMessage, ViewMessage, effects,
@@ -51,7 +51,7 @@ impl Workspace {
             WorkspaceMessage::Toggle(is_open) => {
                 self.notes = is_open.then(Shared::default);
                 return effects![
-                    InspectorMessage::Popover(PopoverAction::Close),
+                    InspectorMessage::Dock(DockAction::Close),
                     ViewMessage::Figure(Some(DIAGRAM.to_owned())),
                     PlaybackMessage::Release,
                     FindingsMessage::Forget,

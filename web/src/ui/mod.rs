@@ -1,6 +1,7 @@
 //! Components, hooks and formatting helpers that do not depend on the application state.
 
 pub(crate) mod copy;
+pub(crate) mod dock;
 pub(crate) mod first_paint;
 pub(crate) mod fitted;
 pub(crate) mod focus;

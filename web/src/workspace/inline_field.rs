@@ -15,7 +15,7 @@ pub(super) struct InlineFieldProps {
     /// Called when editing ends. If it is set, the field also takes the focus when it appears.
     #[prop_or_default]
     pub on_close: Option<Callback<()>>,
-    /// True if its popover gives it the focus.
+    /// True if its dock gives it the focus.
     #[prop_or_default]
     pub is_first: bool,
     pub dispatch: Dispatch,

@@ -3,6 +3,7 @@
 mod break_it;
 mod canvas;
 pub(crate) mod designs;
+mod dock;
 mod fields;
 pub(crate) mod guidance;
 pub(crate) mod import;
@@ -10,7 +11,6 @@ mod inline_field;
 mod operations;
 mod palette;
 mod palette_drag;
-mod popover;
 mod text;
 pub(crate) mod zones;
 

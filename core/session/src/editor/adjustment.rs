@@ -1,4 +1,4 @@
-//! The edits of a part's popover. Most are relative, so that two quick clicks count twice.
+//! The edits of a part's dock. Most are relative, so that two quick clicks count twice.
 
 use netsplit_base::params::{Field, Issues};
 use netsplit_scenario::internal::{Instance, stops_only_instance, value_at};

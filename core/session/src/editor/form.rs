@@ -1,4 +1,4 @@
-//! The main settings of a node, a call or a saga step, as the workspace's popover shows them. Only names need typing.
+//! The main settings of a node, a call or a saga step, as the workspace's dock shows them. Only names need typing.
 
 use netsplit_base::params::Issues;
 use netsplit_scenario::internal::{Locks, region_title, scope_title};
@@ -11,7 +11,7 @@ use super::regions::region_of;
 use super::steps::StepCall;
 use super::zones::zones_of;
 
-/// The fields of a part's popover.
+/// The fields of a part's dock.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct PartForm {
     /// The node or call.

@@ -1,4 +1,4 @@
-//! Tests of the popover's forms and their buttons.
+//! Tests of the dock's forms and their buttons.
 
 use netsplit_model::presets;
 use netsplit_scenario::scenario::Kind;

@@ -7,7 +7,7 @@ use super::adjustment::Adjustment;
 /// An edit of the diagram beyond the released [`Edit`](super::Edit).
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum WorkspaceEdit {
-    /// Changes a node or call from its popover.
+    /// Changes a node or call from its dock.
     Adjust {
         /// The node or call.
         part: String,

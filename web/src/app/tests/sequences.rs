@@ -10,7 +10,7 @@ use serde_json::Value;
 
 use super::*;
 use crate::sample::{Sample, property_test};
-use crate::store::PopoverAction;
+use crate::store::DockAction;
 use crate::store::race::FoundFix;
 
 const ACTIONS_PER_SEQUENCE: usize = 10;
@@ -126,7 +126,7 @@ fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Actio
             set_control(&format!("latency@{}", part[choose(3)]), ["0s", "5ms"][choose(2)], true)
         }
         10 => set_control("global.load", ["1", "2"][choose(2)], true),
-        11 => Action::Popover(PopoverAction::Open(Some(Selection::named(
+        11 => Action::Dock(DockAction::Open(Some(Selection::named(
             &[part, "api/2".to_owned()][choose(2)],
         )))),
         12 => Action::Undo,

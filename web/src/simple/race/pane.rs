@@ -1,4 +1,4 @@
-//! The picture of one side, whose parts open the same popover as a single design's.
+//! The picture of one side, whose parts open the same dock as a single design's.
 
 use netsplit_model::internal::Pictures;
 use netsplit_replay::internal::drawing::{self, TimeMap};
@@ -87,7 +87,7 @@ struct PaneProps {
     gesture: Gesture,
     /// The chart that stands in place of the figure.
     chart: Option<Html>,
-    /// The page's own run, whose design the popover changes.
+    /// The page's own run, whose design the dock changes.
     page_run: Option<DisplayedRun>,
     dispatch: Dispatch,
 }
@@ -118,12 +118,12 @@ fn Pane(props: &PaneProps) -> Html {
         displayed.figure.clone_from(&figure);
         displayed
     });
-    let open_popover = use_fault_menu(displayed);
+    let open_dock = use_fault_menu(displayed);
     let dispatch = props.dispatch.clone();
-    let on_pick = use_callback((open_popover, variant.id), move |target, (open_popover, side)| {
+    let on_pick = use_callback((open_dock, variant.id), move |target, (open_dock, side)| {
         // The part or message may exist only on this side.
         dispatch.dispatch(Action::Race(RaceCommand::Edit(*side)));
-        open_popover.emit(target);
+        open_dock.emit(target);
     });
     let content = match (variant.problem(), figure.zip(variant.run()), frame) {
         (Some(problem), ..) => html! {

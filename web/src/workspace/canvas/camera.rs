@@ -17,6 +17,9 @@ const MIN_WHOLE_SCALE: f64 = 0.8;
 /// The margin, in pixels, between the canvas edge and a node that is panned into view.
 const MARGIN: f64 = 12.0;
 
+/// The height of the hint and the zoom buttons at the foot of the canvas. A diagram stays above them if it can.
+const FOOT_HEIGHT: f64 = 40.0;
+
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub(super) struct Camera {
     /// Where the diagram's origin is on the canvas.
@@ -25,10 +28,11 @@ pub(super) struct Camera {
 }
 
 impl Camera {
-    /// Fits an area of the diagram to a canvas of this size. A low area stands near the top, which leaves room for a popover.
+    /// Fits an area of the diagram to a canvas of this size.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
         let scale = (width / area.width).min(height / area.height).clamp(MIN_SCALE, MAX_FIT_SCALE);
-        let top = ((height - area.height * scale) / 2.0).clamp(0.0, MARGIN);
+        let spare = height - area.height * scale;
+        let top = (spare / 2.0).min(spare - FOOT_HEIGHT).max(0.0);
         let origin = Point::new(width / 2.0 - area.center().x * scale, top - area.y * scale);
         Self { origin, scale }
     }
@@ -38,8 +42,9 @@ impl Camera {
         if self.scale >= MIN_WHOLE_SCALE {
             return self;
         }
-        let top = Point::new(size.0 / 2.0, 0.0);
-        self.zoomed(LEGIBLE_SCALE / self.scale, top).panned_to_show(entry, size)
+        // A wide diagram grows from its middle, and a tall one from its top.
+        let anchor = Point::new(size.0 / 2.0, if self.origin.y > 0.0 { size.1 / 2.0 } else { 0.0 });
+        self.zoomed(LEGIBLE_SCALE / self.scale, anchor).panned_to_show(entry, size)
     }
 
     pub(super) fn project(self, area: Rect) -> Rect {
@@ -78,9 +83,9 @@ mod tests {
     #[test]
     fn zooming_keeps_its_anchor_in_place() {
         let fitted = Camera::fit(AREA, SIZE);
-        assert_eq!(fitted.project(AREA), Rect::new(0.0, MARGIN, 400.0, 100.0));
-        let zoomed = fitted.zoomed(2.0, Point::new(400.0, MARGIN));
-        assert_eq!(zoomed.project(AREA), Rect::new(-400.0, MARGIN, 800.0, 200.0));
+        assert_eq!(fitted.project(AREA), Rect::new(0.0, 100.0, 400.0, 100.0));
+        let zoomed = fitted.zoomed(2.0, Point::new(400.0, 100.0));
+        assert_eq!(zoomed.project(AREA), Rect::new(-400.0, 100.0, 800.0, 200.0));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use yew::prelude::*;
 use super::camera::Camera;
 use super::view::CanvasView;
 use crate::playback::diagram::selection_at_target;
-use crate::store::{Action, PopoverAction};
+use crate::store::{Action, DockAction};
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 use crate::workspace::DRAG_THRESHOLD;
@@ -189,5 +189,5 @@ fn targeted_zone(event: &Event) -> Option<String> {
 
 fn select(view: &CanvasView, event: &Event) {
     let selection = selection_at_target(event, &view.props.topology);
-    view.props.dispatch.dispatch(Action::Popover(PopoverAction::Open(selection)));
+    view.props.dispatch.dispatch(Action::Dock(DockAction::Open(selection)));
 }

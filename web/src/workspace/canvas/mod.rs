@@ -12,15 +12,15 @@ use netsplit_base::topology::Topology;
 use netsplit_model::scenario::{POSITIONS, read_json};
 use netsplit_picture::diagram::Marks;
 use netsplit_picture::geometry::{Point, Rect};
-use netsplit_picture::internal::{Diagram, Drawn, Sheet, draw_adjusted};
+use netsplit_picture::internal::{Drawn, MAX_FITTED_NODES, Sheet, draw_adjusted};
 use netsplit_replay::internal::Highlight;
 use netsplit_replay::internal::drawing::Drawing;
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
+use super::dock::{DesignDock, SelectedPart};
 use super::inline_field::InlineField;
-use super::popover::{DesignPopover, SelectedPart};
 use crate::playback::diagram::{selection_highlight, shown_frame, use_arranged};
 use crate::store::{Action, Dispatch, FieldInput, Selection, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
@@ -33,14 +33,8 @@ use view::CanvasView;
 
 /// The margin on each side of the diagram, as a fraction of the canvas.
 const SIDE_MARGIN: f64 = 0.015;
-/// The width of `.design-menu` and the gaps beside it, in pixels.
-const POPOVER_WIDTH: f64 = 396.0;
-/// A larger design needs the whole canvas.
-const MAX_NODES_BESIDE_POPOVER: usize = 12;
 /// From this size on, a design gets a taller canvas.
 const MANY_NODES: usize = 20;
-/// A larger design opens as an overview, even if its labels are then too small.
-const MAX_PANNED_NODES: usize = 40;
 
 /// The centres of the nodes that the user has placed, by name.
 type NodePositions = Vec<(String, [f64; 2])>;
@@ -53,7 +47,7 @@ struct CanvasProps {
     positions: NodePositions,
     can_fail_zones: bool,
     selection: Option<Selection>,
-    popover: Option<SelectedPart>,
+    docked: Option<SelectedPart>,
     is_stale: bool,
     dispatch: Dispatch,
 }
@@ -66,7 +60,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let positions = pending_positions(state).unwrap_or_else(|| state.design().positions().to_vec());
     html! {
         <Canvas key={state.runs.first_id()} {topology} design={state.design().clone()} {frame} {positions} can_fail_zones={state.settings.original().locks().is_none()}
-            selection={state.inspector.selection().cloned()} popover={SelectedPart::of(state)} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
+            selection={state.inspector.selection().cloned()} docked={SelectedPart::of(state)} is_stale={state.lacks_results()} dispatch={state.dispatcher()} />
     }
 }
 
@@ -148,7 +142,7 @@ fn Canvas(props: &CanvasProps) -> Html {
 fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
     let (element, size) = use_size();
     let diagram = use_arranged(&props.topology, &props.design);
-    let room = *use_memo((props.topology.clone(), size), |_| room_for(&diagram, props, size));
+    let room = (size.0 - 2.0 * side_margin(size), size.1);
     let sheet = canvas_sheet(room, &props.positions);
     let inputs = (
         sheet.clone(),
@@ -174,7 +168,8 @@ fn use_view(props: &CanvasProps, camera: Option<Camera>) -> Rc<CanvasView> {
     let is_called =
         |node: usize| props.topology.routes.iter().any(|route| route.to as usize == node);
     let entry = drawn.nodes.iter().enumerate().find(|(node, _)| !is_called(*node));
-    let entry = entry.filter(|_| drawn.nodes.len() <= MAX_PANNED_NODES);
+    // A larger design opens as an overview, even if its labels are then too small.
+    let entry = entry.filter(|_| drawn.nodes.len() <= MAX_FITTED_NODES);
     let opening = entry.map_or(whole, |(_, card)| whole.legible_from(*card, size));
     Rc::new(CanvasView {
         camera: camera.unwrap_or(opening),
@@ -207,21 +202,7 @@ fn side_margin((width, _): (f64, f64)) -> f64 {
     (width * SIDE_MARGIN).round()
 }
 
-/// The size that the diagram may fill. A design that leaves no room for a popover below it leaves room on its right, if it still fits.
-fn room_for(diagram: &Diagram, props: &CanvasProps, size: (f64, f64)) -> (f64, f64) {
-    let full = (size.0 - 2.0 * side_margin(size), size.1);
-    let narrow = (full.0 - POPOVER_WIDTH, full.1);
-    if narrow.0 < 2.0 * POPOVER_WIDTH || props.topology.nodes.len() > MAX_NODES_BESIDE_POPOVER {
-        return full;
-    }
-    let [wide, tight] = [full, narrow].map(|room| {
-        diagram.draw(&canvas_sheet(room, &props.positions), &props.frame, &Marks::default()).scene
-    });
-    let fits = tight.width <= narrow.0 && tight.height <= wide.height.max(size.1);
-    if wide.height > size.1 / 2.0 && fits { narrow } else { full }
-}
-
-/// The card that is being dragged, the highlight of a drop target, and the field that renames a node.
+/// The dock, the card that is being dragged, the highlight of a drop target, and the field that renames a node.
 fn overlays(handlers: &Handlers) -> Html {
     let view = &handlers.view;
     let interaction = handlers.interaction.borrow();
@@ -231,8 +212,8 @@ fn overlays(handlers: &Handlers) -> Html {
     let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>
-            if let Some(part) = view.props.popover.clone().filter(|_| interaction.renamed.is_none()) {
-                <DesignPopover key={part.serial} part={part.clone()} layout={view.projected_nodes()} />
+            if let Some(part) = view.props.docked.clone().filter(|_| interaction.renamed.is_none()) {
+                <DesignDock key={part.serial} part={part.clone()} />
             }
             if let Some((index, offset)) = interaction.dragged.filter(|_| interaction.target.is_none()) {
                 <div class="dragged-card" style={view.overlay_style(index, offset)}>{ view.props.topology.nodes.get(index).map(|node| node.label.clone()) }</div>

@@ -10,9 +10,9 @@ use super::fault_choices::{self, MenuRow};
 use super::fault_menu::{DisplayedRun, MenuTarget};
 use crate::controls::part::{self, PartSliders};
 use crate::store::{Action, Intervention, Selection};
-use crate::ui::lock;
+use crate::ui::dock::Dock;
 use crate::ui::pointer::closest_element;
-use crate::ui::popover::{self, Anchor, Popover};
+use crate::ui::{lock, popover};
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries::FaultOption;
 
@@ -20,17 +20,17 @@ use crate::workers::reader::queries::FaultOption;
 const STOPPING_FAULTS: [&str; 3] = ["crash", "restart", "pause"];
 
 #[derive(Properties, PartialEq)]
-pub(super) struct PartPopoverProps {
+pub(super) struct PartDockProps {
     pub target: MenuTarget,
     pub run: DisplayedRun,
-    /// Ends the pause that the popover has caused: with true by playing, and with false by leaving playback to the user.
+    /// Ends the pause that the dock has caused: with true by playing, and with false by leaving playback to the user.
     pub on_resume: Callback<bool>,
     pub on_close: Callback<()>,
 }
 
 #[component]
-pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
-    let PartPopoverProps { target, run, .. } = props;
+pub(super) fn PartDock(props: &PartDockProps) -> Html {
+    let PartDockProps { target, run, .. } = props;
     let duration = use_state(|| part::DEFAULT_DURATION_INDEX);
     let is_widened = use_state(|| false);
     // A drag changes the design, but neither the faults that apply nor the message that was clicked.
@@ -66,7 +66,7 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
         }
     });
     html! {
-        <Popover class="fault-menu is-docked" label={if ends.is_some() { target.label.clone() } else { label.clone() }} anchor={Anchor::Dock(target.source.clone())}
+        <Dock label={if ends.is_some() { target.label.clone() } else { label.clone() }} source={target.source.clone()}
             {is_ready} {node_ref} {on_dismiss}>
             if ends.is_some() { <h2>{ &target.label }</h2>{ faults.clone() } }
             <div class="part-controls">
@@ -75,13 +75,13 @@ pub(super) fn PartPopover(props: &PartPopoverProps) -> Html {
                 if ends.is_none() { { faults } }
                 if !run.is_embed { <button type="button" class="quiet all-settings" onclick={show_settings}>{ "All settings" }</button> }
             </div>
-        </Popover>
+        </Dock>
     }
 }
 
-/// The callbacks that close the popover: with an action, and without one.
+/// The callbacks that close the dock: with an action, and without one.
 fn closing_callbacks(
-    props: &PartPopoverProps,
+    props: &PartDockProps,
     node_ref: &NodeRef,
 ) -> (Callback<Action>, Callback<Event>) {
     let node_ref = node_ref.clone();
@@ -108,7 +108,7 @@ fn nodes_of(part: &str, topology: &Topology) -> String {
     nodes.join("->")
 }
 
-/// The checkbox that extends the popover from one replica to its node, which may have no card of its own.
+/// The checkbox that extends the dock from one replica to its node, which may have no card of its own.
 fn scope_switch(is_widened: &UseStateHandle<bool>) -> Html {
     let checked = **is_widened;
     let setter = is_widened.setter();

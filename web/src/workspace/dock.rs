@@ -1,7 +1,6 @@
-//! The popover of the selected node, call or step: its design above the line, and its conditions and incidents below.
+//! The docked controls of the selected node, call or step: its name and its two sliders, and then its settings and incidents.
 
 use netsplit_base::summary::Summary;
-use netsplit_picture::geometry::Rect;
 use netsplit_scenario::internal::{PartSetting, PartSlider};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
@@ -17,11 +16,11 @@ use super::zones::ZonePicker;
 use crate::browser;
 use crate::controls::parameters::use_entries;
 use crate::controls::part::{self, PartSliders};
-use crate::store::{Action, Dispatch, FieldInput, PopoverAction, Selection, StateHandle};
+use crate::store::{Action, Dispatch, DockAction, FieldInput, Selection, StateHandle};
+use crate::ui::dock::Dock;
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::pointer::closest_element;
-use crate::ui::popover::{Anchor, Popover};
 use crate::ui::shared::Shared;
 use crate::ui::{lock, select_value};
 use crate::workers::reader::hook::use_query;
@@ -29,8 +28,8 @@ use crate::workers::reader::queries;
 
 const SELECTED_PART: &str = ".viewport [aria-pressed=true]";
 
-/// The design, the results and the tools that the next action may need.
-const KEPT_VISIBLE: &str = ".viewport :is(.f-card, .is-band, text), .c-results, .workspace .toolbar button, .top, .messages, netsplit-text, .explore";
+/// The dock stays while the user works on these, because an incident's handles belong with its button.
+const WORK_AREA: &str = ".canvas-pane, .c-time";
 
 /// The selected part with its design.
 #[derive(Clone, PartialEq)]
@@ -48,14 +47,12 @@ pub(super) struct SelectedPart {
 }
 
 #[derive(Properties, PartialEq)]
-pub(super) struct DesignPopoverProps {
+pub(super) struct DesignDockProps {
     pub part: SelectedPart,
-    /// The boxes of the cards. The popover makes way when they move.
-    pub layout: Vec<Rect>,
 }
 
 #[component]
-pub(super) fn DesignPopover(DesignPopoverProps { part, layout }: &DesignPopoverProps) -> Html {
+pub(super) fn DesignDock(DesignDockProps { part }: &DesignDockProps) -> Html {
     let SelectedPart { selection, design, dispatch, .. } = part;
     let name = selection.node_or_call();
     let query =
@@ -75,41 +72,42 @@ pub(super) fn DesignPopover(DesignPopoverProps { part, layout }: &DesignPopoverP
     let controls = part::sliders_of(selection.name(), &faults.value, design, topology);
     let incidents = incidents_of(&faults.value, selection.is_call());
     let is_challenge = part.original.locks().is_some();
-    let anchor = Anchor::Element(SELECTED_PART, layout.clone());
     html! {
-        <Popover class="fault-menu design-menu" label={format!("Settings of {}", part.label())} {anchor} avoids={KEPT_VISIBLE} {is_ready} {node_ref}
-            on_dismiss={part.on_dismiss()}>
-            { part.heading(form.step) }
-            <div class="part-sliders part-form">
-                { Fields { form, part: name, entries: &entries, dispatch }.draw() }
-                if !selection.is_call() {
-                    { part.connect_list().unwrap_or_default() }
-                    if is_challenge && !(part.is_locked(".zones") && part.is_locked(".zone")) {
-                        <ZonePicker design={design.clone()} node={name.to_owned()} dispatch={dispatch.clone()} />
-                    }
-                } else if !is_challenge {
-                    <Operations choices={operations.clone()} is_current={query.is_current} dispatch={dispatch.clone()} />
+        <Dock label={format!("Settings of {}", part.label())} {is_ready} {node_ref} on_dismiss={part.on_dismiss()}>
+            <div class="part-controls design-menu">
+                { part.heading(form.step, label) }
+                if !is_challenge {
+                    <PartSliders {controls} names_part={matches!(selection, Selection::Process(_))} design={design.clone()} entries={part.entries.clone()} dispatch={dispatch.clone()} />
                 }
+                <div class="part-settings">
+                    <div class="part-sliders part-form">
+                        { Fields { form, part: name, entries: &entries, dispatch }.draw() }
+                        if !selection.is_call() {
+                            { part.connect_list().unwrap_or_default() }
+                            if is_challenge && !(part.is_locked(".zones") && part.is_locked(".zone")) {
+                                <ZonePicker design={design.clone()} node={name.to_owned()} dispatch={dispatch.clone()} />
+                            }
+                        } else if !is_challenge {
+                            <Operations choices={operations.clone()} is_current={query.is_current} dispatch={dispatch.clone()} />
+                        }
+                    </div>
+                    // A client could only be isolated, which its call offers too.
+                    if incidents.len() > 1 && !is_challenge {
+                        <BreakIt {incidents} has_regions={matches!(selection, Selection::Node(_))} design={design.clone()} dispatch={dispatch.clone()} />
+                    }
+                </div>
             </div>
-            if !controls.is_empty() && !is_challenge {
-                <h3>{ "Conditions" }if selection.name() != name { { " of " }{ label } }if selection.is_call() { { ", each way" } }</h3>
-                <PartSliders {controls} is_brief=true design={design.clone()} entries={part.entries.clone()} dispatch={dispatch.clone()} />
-            }
-            // A client could only be isolated, which its call offers too.
-            if incidents.len() > 1 && !is_challenge {
-                <BreakIt {incidents} has_regions={matches!(selection, Selection::Node(_))} design={design.clone()} dispatch={dispatch.clone()} />
-            }
-        </Popover>
+        </Dock>
     }
 }
 
 impl SelectedPart {
-    /// `None` while the popover is closed, or once its node is gone.
+    /// `None` while the dock is closed, or once its node is gone.
     pub(super) fn of(state: &StateHandle) -> Option<Self> {
-        let selection = state.inspector.selection().filter(|_| state.inspector.has_popover())?;
+        let selection = state.inspector.selection().filter(|_| state.inspector.has_dock())?;
         let exists = |end: &str| state.design().nodes.iter().any(|(name, _)| name == end);
         let is_automatic = state.inspector.is_automatic();
-        // A phone's sheet would hide the new node.
+        // A phone's keyboard would hide the new node.
         let is_wanted =
             !(is_automatic && crate::ui::is_narrow()) && state.layout.dialog().is_none();
         (is_wanted && selection.node_or_call().split("->").all(exists)).then_some(Self {
@@ -141,19 +139,25 @@ impl SelectedPart {
 
     /// The part stays selected, so that the palette can add a node there.
     fn on_dismiss(&self) -> Callback<Event> {
-        self.dispatch.callback(|event: Event| {
+        let dispatch = self.dispatch.clone();
+        Callback::from(move |event: Event| {
+            let is_key = event.type_() == "keydown";
+            if !is_key && closest_element(&event, WORK_AREA).is_some() {
+                return;
+            }
             // A field commits its text when it loses the focus, which must happen before it is removed.
             if let Some(field) = browser::find(".design-menu [type=text]:focus") {
                 let _ = field.unchecked_ref::<HtmlElement>().blur();
             }
-            if event.type_() == "keydown" && closest_element(&event, "dialog").is_some() {
+            if is_key && closest_element(&event, "dialog").is_some() {
                 focus_after_render(SELECTED_PART);
             }
-            Action::Popover(PopoverAction::Close)
+            dispatch.dispatch(Action::Dock(DockAction::Close));
         })
     }
 
-    fn heading(&self, step: Option<u32>) -> Html {
+    /// `link` names the two replicas of a selected link.
+    fn heading(&self, step: Option<u32>, link: String) -> Html {
         let name = self.selection.node_or_call().to_owned();
         let is_call = self.selection.is_call();
         let is_locked = if is_call { self.original.locks().is_some() } else { self.is_locked("") };
@@ -170,9 +174,11 @@ impl SelectedPart {
             Action::Select(Some(selection.clone()))
         });
         let is_between_replicas = name.split_once("->").is_some_and(|(from, to)| from == to);
+        let title =
+            if matches!(self.selection, Selection::Link { .. }) { link } else { self.label() };
         html! {
             <div class="part-head">
-                <h2 class={(!is_call).then_some("unseen")}>{ self.label() }</h2>
+                <h2 class={(!is_call).then_some("unseen")} title={title.clone()}>{ title }</h2>
                 if let Some(step) = step { <b>{ format!("Step {step}:") }</b> }
                 if !is_call { <InlineField label="Name" path={format!("nodes.{name}.label")} value={self.label()} is_first={self.is_automatic} dispatch={self.dispatch.clone()} /> }
                 <button type="button" class="quiet all-settings" onclick={show_all}>{ "All settings" }</button>

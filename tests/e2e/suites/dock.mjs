@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { inflateRawSync } from "node:zlib";
 import { FULL, Skipped } from "../harness.mjs";
-import { afterRun, button, fromHeader, node, panel, popover, settled, shared, shows, violations } from "../page.mjs";
+import { afterRun, button, dock, fromHeader, node, panel, settled, shared, shows, violations } from "../page.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 /** @typedef {import("playwright-core").Locator} Locator */
@@ -39,42 +39,42 @@ class Designer {
     return this.change(() => button(this.page.locator(".palette"), name).click());
   }
 
-  /** Opens the popover of a node, a call or another target, and checks that it hides nothing. @param {string | Locator} part */
+  /** Opens the dock of a node, a call or another target, and checks that it hides nothing. @param {string | Locator} part */
   async open(part) {
     this.actions += 1;
     const target = typeof part === "string" ? this.page.locator(`[data-node="${part}"], [data-call="${part}"]`) : part;
     await target.locator(".f-target").first().click({ position: { x: 16, y: 8 } });
     await settled(this.page);
-    const covered = await popover(this.page).evaluate((dialog) => {
+    const covered = await dock(this.page).evaluate((dialog) => {
       const own = dialog.getBoundingClientRect();
       const overlaps = (/** @type {DOMRect} */ box) => box.left < own.right && own.left < box.right && box.top < own.bottom && own.top < box.bottom;
-      return [...document.querySelectorAll(".viewport :is(.f-card, text)")].filter((shape) => overlaps(shape.getBoundingClientRect())).length;
+      return [...document.querySelectorAll(".viewport :is(.f-card, text), .c-course")].filter((shape) => overlaps(shape.getBoundingClientRect())).length;
     });
-    assert.equal(covered, 0, `shapes below the popover of ${part}`);
+    assert.equal(covered, 0, `shapes below the dock of ${part}`);
   }
 
   /** @param {string[]} names */
   async press(...names) {
-    const form = popover(this.page);
+    const form = dock(this.page);
     for (const name of names) await this.change(() => form.getByRole("button", { name, exact: true }).or(form.getByRole("switch", { name })).click());
   }
 
   /** @param {string} text */
   name(text, name = "Name") {
     return this.change(async () => {
-      await popover(this.page).getByRole("textbox", { name, exact: true }).fill(text);
+      await dock(this.page).getByRole("textbox", { name, exact: true }).fill(text);
       await this.page.keyboard.press("Enter");
     });
   }
 
   /** @param {string} name @param {string} label */
   choose(name, label) {
-    return this.change(() => popover(this.page).getByRole("combobox", { name }).selectOption(label));
+    return this.change(() => dock(this.page).getByRole("combobox", { name }).selectOption(label));
   }
 
   /** Drags a slider until it reads `value`. @param {string} name @param {string} value */
   slide(name, value) {
-    const slider = popover(this.page).getByRole("slider", { name });
+    const slider = dock(this.page).getByRole("slider", { name });
     const size = (/** @type {string} */ text) => parseFloat(text) * (/\ds$/.test(text) ? 1000 : 1);
     return this.change(async () => {
       const { x, y, width, height } = await slider.evaluate((own) => own.getBoundingClientRect().toJSON());
@@ -220,7 +220,7 @@ export const tests = {
     const user = await Designer.begin(world);
     const { page } = user;
     await user.add("Service");
-    await popover(page).locator("input:focus").waitFor();
+    await dock(page).locator("input:focus").waitFor();
     await user.change(() => page.keyboard.type("Payments\n"));
     await user.open("users");
     await user.name("Browse", "New request type");
@@ -233,13 +233,13 @@ export const tests = {
     await user.press("Pause", "Pause", "Crash");
     const [handle, track] = [await page.locator(".c-end").boundingBox(), await page.locator(".c-course").boundingBox()];
     assert.ok(handle && track);
-    await page.keyboard.press("Escape");
     await user.change(async () => {
       await page.mouse.move(handle.x + handle.width / 2, handle.y + handle.height / 2);
       await page.mouse.down();
       await page.mouse.move(handle.x + handle.width / 2 - track.width / 6, handle.y + handle.height / 2, { steps: 3 });
       await page.mouse.up();
     });
+    await dock(page).getByRole("button", { name: "Crash", pressed: true }).waitFor();
     await button(page, "Add an SLO").click();
     const choice = button(page.locator(".slo-menu"), /^Availability for Browse: 100/);
     await choice.waitFor();
@@ -254,13 +254,13 @@ export const tests = {
     assert.equal(objectives.at(-1).want, "availability of browse >= 99.9%");
   },
 
-  "the keyboard enters a popover, keeps its place in it, and returns to the part": async (world) => {
+  "the keyboard enters a dock, keeps its place in it, and returns to the part": async (world) => {
     const { page } = await Designer.begin(world);
     await node(page, "service").getByRole("button").press("Enter");
-    await popover(page).locator(":focus").waitFor();
+    await dock(page).locator(":focus").waitFor();
     await afterRun(page, () => button(page, "Increase Replicas").press("Enter"));
     await afterRun(page, () => page.keyboard.press("Enter"));
-    await shows(popover(page).getByRole("group", { name: "Replicas" }), "3");
+    await shows(dock(page).getByRole("group", { name: "Replicas" }), "3");
     await page.keyboard.press("Escape");
     await node(page, "service").locator("[aria-pressed=true]:focus").waitFor();
     await afterRun(page, () => button(page, /^Remove the SLO Availability/).press("Enter"));
@@ -271,21 +271,62 @@ export const tests = {
     await shows(page.locator(".c-slo.is-missed"), "< 1 ms");
   },
 
-  "a popover stays open when the one before it returns the focus late": async (world) => {
+  "the keyboard moves an incident and changes its duration": async (world) => {
+    const user = await Designer.begin(world);
+    const { page } = user;
+    await user.open("service");
+    await user.press("Crash");
+    const [start, end] = [/^Start of /, /^End of /].map((name) => page.getByRole("slider", { name }));
+    const incident = async () => {
+      const { faults, duration } = await user.scenario();
+      return [faults[0].at, faults[0].lasts].map((time) => Math.round((100 * parseFloat(time)) / parseFloat(duration)));
+    };
+    const [at, lasts] = await incident();
+    // A key does not wait for the run of the one before.
+    await start.focus();
+    await user.change(async () => {
+      for (const key of ["ArrowRight", "ArrowRight", "PageDown"]) await page.keyboard.press(key);
+    });
+    await settled(page);
+    await page.keyboard.press("Tab");
+    await end.and(page.locator(":focus")).waitFor();
+    await user.change(() => page.keyboard.press("Shift+ArrowLeft"));
+    assert.deepEqual(await violations(page), []);
+    assert.deepEqual(await incident(), [at - 8, lasts - 10]);
+  },
+
+  "on a phone, the dock covers no card and moves nothing": async (world) => {
+    const page = await world.open("", { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+    await fromHeader(page, "New design");
+    await afterRun(page, () => button(page, "Start with a blank diagram").tap());
+    const bounds = (/** @type {Locator} */ part) => part.evaluate((own) => own.getBoundingClientRect().toJSON());
+    const places = () => Promise.all([page.locator(".palette"), node(page, "service").locator(".f-target").first()].map(bounds));
+    const [palette, card] = await places();
+    await node(page, "service").tap({ position: { x: 20, y: 12 } });
+    await dock(page).locator(":focus").waitFor();
+    assert.deepEqual(await places(), [palette, card]);
+    const sheet = await dock(page).boundingBox();
+    assert.ok(sheet && sheet.y >= card.y + card.height);
+    assert.match((await dock(page).getByRole("slider").first().getAttribute("aria-label")) ?? "", /latency/);
+    await afterRun(page, () => button(dock(page), "Crash").tap());
+    assert.deepEqual(await violations(page), []);
+  },
+
+  "a dock stays open when the one before it returns the focus late": async (world) => {
     const { page } = await Designer.begin(world);
     const part = node(page, "service").getByRole("button");
     await part.press("Enter");
-    await popover(page).locator(":focus").waitFor();
+    await dock(page).locator(":focus").waitFor();
     // A busy browser delays timers.
     await page.evaluate(() => {
       const { setTimeout: schedule } = window;
       Object.assign(window, { setTimeout: (/** @type {() => void} */ task, delay = 0) => schedule(task, Math.max(delay, 300)) });
     });
     await page.keyboard.press("Escape");
-    await popover(page).waitFor({ state: "detached" });
+    await dock(page).waitFor({ state: "detached" });
     await part.dispatchEvent("click");
-    await popover(page).locator(":focus").waitFor();
+    await dock(page).locator(":focus").waitFor();
     await page.evaluate(() => new Promise((resolve) => setTimeout(() => setTimeout(resolve))));
-    assert.equal(await popover(page).locator(":focus").count(), 1);
+    assert.equal(await dock(page).locator(":focus").count(), 1);
   },
 };
