@@ -147,3 +147,24 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         episode(&replay, "transaction", focus.unwrap()).unwrap().still.as_secs() > seconds + 1.0
     );
 }
+
+#[test]
+fn a_refund_restores_the_balance_that_its_saga_found() {
+    // With two accounts, other sagas often change an account between a debit and its refund.
+    let mut document = presets::find("saga-orchestration").unwrap().document();
+    document.set("workload.users.mix.keys", json!(2)).unwrap();
+    let run = labs::run(&document, 1);
+    let replay = Replay::new(run.plan, run.recording);
+    let mut refund_count = 0;
+    for tenths in 10..280 {
+        for lane in &drawing_at(&replay, "transaction", f64::from(tenths) / 10.0).lanes {
+            let labels: Vec<_> = lane.bars.iter().map(|bar| bar.label.text.as_str()).collect();
+            if labels.contains(&"refund $100") {
+                let balances: Vec<_> = labels.iter().filter(|text| text.starts_with('$')).collect();
+                assert_eq!(balances.first(), balances.last(), "{labels:?}");
+                refund_count += 1;
+            }
+        }
+    }
+    assert!(refund_count > 20, "{refund_count} refunds");
+}

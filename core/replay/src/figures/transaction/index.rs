@@ -71,6 +71,8 @@ pub(super) struct TransactionRecord {
     locked_step_mask: u32,
     /// The ledger of each unit that is reserved for an order.
     reservations: Vec<u32>,
+    /// By participant: the balance that the saga found, plus the saga's own changes.
+    balances: Vec<(u32, i64)>,
     /// When each of its events was published (true) or delivered (false).
     events: Vec<(Instant, RequestKind, bool)>,
 }
@@ -80,7 +82,7 @@ pub(super) struct StateChange {
     pub(super) at: Instant,
     pub(super) process: u32,
     pub(super) state: State,
-    /// By how much a saga step changed its account, and the new balance, in dollars.
+    /// By how much a saga step changed its account, and the balance after this saga's steps so far, in dollars.
     pub(super) balance_change: Option<(i32, i64)>,
 }
 
@@ -273,8 +275,9 @@ impl TransactionIndex {
         let record = &mut self.records[position];
         let is_order = matches!(what, Observed::Order { .. });
         let state = if is_order { record.count_reservation(process, state) } else { state };
+        let balance_change = money.map(|money| record.own_balance_change(process, money));
         if record.state_at(process, at) != Some(state) {
-            record.changes.push(StateChange { at, process, state, balance_change: money });
+            record.changes.push(StateChange { at, process, state, balance_change });
         }
     }
 
@@ -458,6 +461,20 @@ impl TransactionRecord {
         let silent =
             self.participants.iter().find(|process| self.state_at(**process, decided).is_none())?;
         (!self.has_reached(State::VotedNo, decided)).then_some((*silent, decided))
+    }
+
+    /// Leaves out of a new balance what other sagas have changed since this one's first step at the participant. The figure does not draw them.
+    fn own_balance_change(
+        &mut self,
+        participant: u32,
+        (amount, balance): (i32, i64),
+    ) -> (i32, i64) {
+        if let Some((_, own)) = self.balances.iter_mut().find(|(other, _)| *other == participant) {
+            *own += i64::from(amount);
+            return (amount, *own);
+        }
+        self.balances.push((participant, balance));
+        (amount, balance)
     }
 
     /// Counts a step of a ledger, and returns the ledger's state. A duplicate event may reserve a second unit, which one release leaves behind.
