@@ -64,14 +64,14 @@ impl Badge {
         Self(tone, Line::of(Font::plain(12.5).colored(tone.classes()[0]), text))
     }
 
-    /// `None` for a run without checks.
+    /// `None` for a run without checks, and in a step that is about none.
     pub(super) fn outcome(panel: &Panel, topics: &Topics) -> Option<Self> {
         let checks = checks(&panel.run.summary, &panel.caveats);
-        let worst = Check::worst(checks.iter().collect(), topics, &panel.run.summary);
-        let (tone, text) = worst
-            .map_or((Tone::Passed, Check::ALL_PASSED.to_owned()), |(check, text)| {
-                (Tone::of(check), text)
-            });
+        let checks = topics.select(&checks)?;
+        let (tone, text) = match Check::worst(checks.clone(), topics, &panel.run.summary) {
+            Some((check, text)) => (Tone::of(check), text),
+            None => (Tone::Passed, topics.pass_line(&checks)),
+        };
         (!checks.is_empty()).then(|| {
             Self(tone, Line::of(Font::bold(13.5).colored(tone.classes()[0]), &spaced(&text)))
         })

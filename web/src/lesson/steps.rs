@@ -98,13 +98,15 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let card_count = (page_count + step_count - first_index).max(1);
-    let (text, terms) = (text.to_owned(), Shared::<Vec<Term>>::default());
-    let mut text = state.at_cursor(move |state| {
-        let names =
-            state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
-        // The headline has no tooltips.
-        html! { <Explained text={text.clone()} place="step" glossary={terms.clone()} {names} /> }
-    });
+    let mut text = match &state.screen.heading {
+        Heading::Step { text, hides_setup } => html! {
+            <>
+                { with_colored_names(state, &text.question) }{ " " }
+                <small class={classes!("step-setup", hides_setup.then_some("is-hidden"))}>{ with_colored_names(state, &text.setup) }</small>
+            </>
+        },
+        _ => with_colored_names(state, text),
+    };
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
     }
@@ -122,10 +124,20 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     }
 }
 
+/// Gives the names in a heading their colours in the figure. A heading has no tooltips.
+fn with_colored_names(state: &StateHandle, text: &str) -> Html {
+    let (text, terms) = (text.to_owned(), Shared::<Vec<Term>>::default());
+    state.at_cursor(move |state| {
+        let names =
+            state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
+        html! { <Explained text={text.clone()} place="step" glossary={terms.clone()} {names} /> }
+    })
+}
+
 /// Draws the screen's heading, given the scenario's question.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     match &state.screen.heading {
-        Heading::Question => question,
+        Heading::Question | Heading::Step { .. } => question,
         Heading::Page(heading) => replaced(question, heading),
         Heading::Fault => replaced(question, &state.action_label().unwrap_or_default()),
         // An embed's header has the title.

@@ -11,6 +11,7 @@ use super::requests::steps_by_message;
 
 use crate::store::{Action, FaultList, Section, State, StateHandle};
 use crate::ui::fitted::Fitted;
+use crate::ui::pointer::click_verb;
 
 pub(crate) fn draw(state: &StateHandle) -> Html {
     let settings = &state.settings;
@@ -57,21 +58,20 @@ fn narration(state: &State) -> Option<String> {
 }
 
 /// The hint that says which parts can be clicked, until the reader has acted. It does not depend on the playback cursor, so that it does not flicker.
-fn click_hint(state: &State) -> &'static str {
+fn click_hint(state: &State) -> String {
     let figure = state.stage().drawn_figure();
-    match figure.as_deref().map(drawing::of) {
-        _ if state.view.pictures == Pictures::Charts || state.layout.has_acted() => "",
+    let parts = match figure.as_deref().map(drawing::of) {
+        _ if state.view.pictures == Pictures::Charts || state.layout.has_acted() => None,
         Some(drawing)
             if drawing.is_cluster || drawing.arrows.iter().any(|arrow| arrow.message.is_some()) =>
         {
-            "Click a server or message to break it."
+            Some("a server or message")
         }
-        Some(drawing) if drawing.lanes.iter().any(|lane| !lane.id.is_empty()) => {
-            "Click a server to break it."
-        }
-        Some(drawing) if drawing.cards.is_empty() => "",
-        _ => "Click a server or connection to break it.",
-    }
+        Some(drawing) if drawing.lanes.iter().any(|lane| !lane.id.is_empty()) => Some("a server"),
+        Some(drawing) if drawing.cards.is_empty() => None,
+        _ => Some("a server or connection"),
+    };
+    parts.map_or_else(String::new, |parts| format!("{} {parts} to break it.", click_verb()))
 }
 
 /// Describes the message or event that the reader has stepped to.

@@ -127,7 +127,7 @@ fn add_menu(controls: &[(String, String)], props: &ControlsProps) -> Html {
             <div>
                 { for controls.iter().map(item) }
                 <p>
-                    if !lock::is_locked(&props.original, "faults") { { "Click a node or link for its own sliders. " } }
+                    if !lock::is_locked(&props.original, "faults") { { crate::ui::pointer::click_verb() }{ " a node or link for its own sliders. " } }
                     { "Pin other settings in Explore." }
                 </p>
             </div>

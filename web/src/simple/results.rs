@@ -129,10 +129,12 @@ pub(super) fn check_summary(
     let mut notices = state.findings.caveats(state.runs.shown_id(), caveats);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
-    let decided_checks: Vec<_> =
-        current_checks.iter().filter(|check| !state.is_decided_later(summary, check)).collect();
-    let has_later_checks = decided_checks.len() < current_checks.len();
-    let (worst, text) = Check::worst(decided_checks, &state.screen.topics, summary).unzip();
+    let topics = &state.screen.topics;
+    let Some(selected) = topics.select(&current_checks) else { return Html::default() };
+    let mut decided_checks = selected.clone();
+    decided_checks.retain(|check| !state.is_decided_later(summary, check));
+    let has_later_checks = decided_checks.len() < selected.len();
+    let (worst, text) = Check::worst(decided_checks, topics, summary).unzip();
     let (class, icon) = match worst.map(|check| check.holds) {
         Some(CheckOutcome::No) => ("c-failed", Icon::Bad),
         None if has_later_checks => ("c-later", Icon::Unknown),
@@ -148,10 +150,10 @@ pub(super) fn check_summary(
         Some(slo) => Some(format!("SLO {}", slo.outcome())),
         None => text,
     };
-    let text = text.as_deref().unwrap_or(match current_checks[..] {
-        _ if has_later_checks => "Checks are decided later",
-        [] => "No checks",
-        _ => Check::ALL_PASSED,
+    let text = text.unwrap_or_else(|| match selected[..] {
+        _ if has_later_checks => "Checks are decided later".to_owned(),
+        [] => "No checks".to_owned(),
+        _ => topics.pass_line(&selected),
     });
     let line = |check: &Check<'_>| {
         html! { <li>{ witness_button(state, check) }{ evidence_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }</b>{ check.says }{ warning_list(&check.warnings) }</li> }

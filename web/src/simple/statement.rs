@@ -79,6 +79,7 @@ fn draw_words(words: &Words) -> Html {
         Words::Name(name) => html! { <b><bdi>{ name }</bdi></b> },
         Words::Term(name) => html! { <bdi>{ name }</bdi> },
         Words::Quantity(text) => html! { <span class="quantity">{ text }</span> },
+        Words::Click => html! { { pointer::click_verb().to_ascii_lowercase() } },
     }
 }
 

@@ -1,6 +1,6 @@
 //! The timeline row: the chart of the headline metric or the selected tile, with the faults and the earlier run. An open chart enlarges it.
 
-use netsplit_base::summary::{Chart, FaultSpan, Line, Metric, Summary};
+use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_picture::internal::{PlottedLines, series_of};
 use netsplit_session::internal::Plot;
@@ -20,31 +20,6 @@ const MAX_FAULTS: usize = 60;
 
 /// The maximum number of labels on the time axis.
 const MAX_TICKS: u32 = 8;
-
-/// A line is not named after a metric that exceeds all plotted values by this factor.
-const MAX_METRIC_TO_PEAK_RATIO: f64 = 1.25;
-
-/// Finds the first shown metric that has a time series, with its chart and line. The fallback is availability, except in an introduction, which may not have explained it.
-fn find_time_series<'a>(
-    state: &'a StateHandle,
-    summary: &'a Summary,
-) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
-    let fallback = summary.metric("availability").filter(|_| state.settings.page().is_none());
-    let mut candidates = state.shown_metrics().into_iter().chain(fallback);
-    candidates.find_map(|metric| {
-        let (chart, line) = summary.line_of(metric)?;
-        line.values.iter().any(|value| !value.is_nan()).then_some((metric, chart, line))
-    })
-}
-
-/// The caption of the line. It can differ from the metric: recovery time is plotted as availability.
-fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
-    // A line is a moving average, which stays below a peak.
-    let mut values = chart.lines.iter().flat_map(|line| &line.values);
-    let is_reached = values.any(|value| Some(value * MAX_METRIC_TO_PEAK_RATIO) >= metric.value);
-    let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count && is_reached;
-    if plots_metric && chart.lines.len() > 1 { &metric.name } else { &chart.title }
-}
 
 pub(super) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let Some(summary) = state.runs.summary() else {
@@ -82,10 +57,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let cursor = state.playback.cursor();
     let duration = summary.duration;
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
-    let plot = state.screen.scorecard.as_ref().and_then(|card| card.plot.clone());
-    let time_series =
-        plot.is_none().then(|| find_time_series(state, runs.first().unwrap_or(summary))).flatten();
-    let metric = time_series.map(|(metric, ..)| metric);
+    let plot = &state.screen.plot;
     let reference_summary = state.comparison_run().map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
@@ -94,9 +66,8 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
         .filter(|fault| fault.is_ever_active() && (fault.from..fault.to).contains(&cursor));
     let fault = faults.max_by(|left, right| left.from.total_cmp(&right.from));
     let first_fault = || summary.faults.iter().find(|fault| fault.is_ever_active());
-    let fault = fault.or_else(|| plot.as_ref().and_then(|_| first_fault()));
-    let title = time_series.map(|(metric, chart, _)| caption(metric, chart));
-    let title = title.or(plot.as_ref().map(|plot| &*plot.title)).unwrap_or_default();
+    let fault = fault.or_else(|| state.screen.scorecard.as_ref().and_then(|_| first_fault()));
+    let title = plot.as_ref().map_or("", |plot| &plot.title);
     let time = state.clock_time();
     let has_marks = state.layout.section().is_some() || state.workspace.is_open();
     let handles = has_marks.then(|| {
@@ -106,7 +77,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let chart = html! {
         <>
             <div class="c-course">
-                <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} metric={metric.cloned()} plot={plot.clone()} />
+                <TimelinePlot runs={runs.clone()} {duration} earlier={reference_summary} plot={plot.clone()} />
                 if has_marks { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
@@ -156,33 +127,32 @@ struct TimelinePlotProps {
     runs: Vec<Shared<Summary>>,
     duration: f64,
     earlier: Option<Shared<Summary>>,
-    metric: Option<Metric>,
-    /// The line of an own design, which takes the place of the metric's.
     plot: Option<Plot>,
+}
+
+/// The line of each side, on one scale.
+fn race_lines(plot: &Plot, sides: &[Shared<Summary>], duration: f64) -> Option<Html> {
+    let unit = plot.series(sides.first()?)?.0.unit;
+    let series = |run: &Shared<Summary>| plot.series(run).map(|line| series_of(line, duration));
+    let lines: Vec<_> = sides.iter().map(|run| series(run).unwrap_or_default()).collect();
+    let none = Series::new();
+    let range = ValueRange::covering(unit, plot.better, [&lines.concat(), &none]);
+    let plots = lines.iter().map(|points| plot::draw(points, &none, range));
+    Some(plots.chain([plot::draw_scale(range, unit)]).collect())
 }
 
 /// The static part of the timeline, which does not depend on the cursor.
 #[component]
 fn TimelinePlot(props: &TimelinePlotProps) -> Html {
     let duration = props.duration;
-    let lines = props.metric.as_ref().and_then(|metric| {
-        let unit = props.runs.first()?.line_of(metric)?.0.unit;
-        let series = |run: &Shared<Summary>| {
-            run.line_of(metric).map_or_else(Series::new, |line| series_of(line, duration))
-        };
-        let run_series: Vec<_> = props.runs.iter().map(series).collect();
-        let earlier_series = props.earlier.as_ref().map(series).unwrap_or_default();
-        let range =
-            ValueRange::covering(unit, metric.better, [&run_series.concat(), &earlier_series]);
-        let plots = run_series.iter().map(|points| plot::draw(points, &earlier_series, range));
-        Some(plots.chain([plot::draw_scale(range, unit)]).collect::<Html>())
-    });
-    let lines = lines.or_else(|| {
-        let plot = props.plot.as_ref()?;
-        let lines = PlottedLines::of(plot, props.runs.first()?, props.earlier.as_deref())?;
-        let bound = plot.bound.as_ref().map(|bound| plot::draw_bound(bound, &lines));
-        let PlottedLines { unit, current, earlier, range } = lines;
-        Some(html! { <>{ plot::draw(&current, &earlier, range) }{ plot::draw_scale(range, unit) }{ for bound }</> })
+    let lines = props.plot.as_ref().and_then(|plot| match &props.runs[..] {
+        [run] => {
+            let lines = PlottedLines::of(plot, run, props.earlier.as_deref())?;
+            let bound = plot.bound.as_ref().map(|bound| plot::draw_bound(bound, &lines));
+            let PlottedLines { unit, current, earlier, range } = lines;
+            Some(html! { <>{ plot::draw(&current, &earlier, range) }{ plot::draw_scale(range, unit) }{ for bound }</> })
+        }
+        sides => race_lines(plot, sides, duration),
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
     let ticks =

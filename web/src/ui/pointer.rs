@@ -27,3 +27,8 @@ pub(crate) fn capture(event: &PointerEvent, selector: &str) {
         let _ = part.set_pointer_capture(event.pointer_id());
     }
 }
+
+/// "Click", or "Tap" on a touch screen.
+pub(crate) fn click_verb() -> &'static str {
+    if crate::browser::matches_media("(pointer: coarse)") { "Tap" } else { "Click" }
+}

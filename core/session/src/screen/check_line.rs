@@ -1,10 +1,10 @@
-//! The line that sums up the checks. In a lab, it names only the checks that the reader has met.
+//! The line that sums up the checks. In a lab, it names only the checks that the screen is about.
 
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::internal::View;
+use netsplit_scenario::scenario::StepTarget;
 
 use super::{Lesson, Venue};
-use crate::finding::subjects::highlighted_ids;
 use crate::session::checks::Check;
 use crate::session::design::is_lab_design;
 
@@ -13,8 +13,10 @@ use crate::session::design::is_lab_design;
 pub struct Topics {
     /// Those of the step's answer. Their failures are named first.
     pub of_answer: Vec<String>,
-    /// Those of a lab's steps so far, the numbers on screen, and the open check. `None` if every check may be named.
+    /// The open check, and the verdicts of a lab's step or else the numbers on screen. `None` if every check may be named.
     explained: Option<Vec<String>>,
+    /// True in a lab's step, whose line leaves out all other checks.
+    is_step: bool,
 }
 
 impl Topics {
@@ -24,12 +26,39 @@ impl Topics {
         of_answer: Vec<String>,
         numbers: &[String],
     ) -> Self {
-        let step_count = lesson.step.step_index().map_or(0, |index| index + 1);
-        let ids =
-            (0..step_count).flat_map(|step| highlighted_ids(&lesson.design.outline, Some(step)));
-        let ids = ids.chain(numbers.iter().cloned()).chain(view.subject.check().map(str::to_owned));
+        let step = lesson.current_step();
+        let verdict = |shown: &StepTarget| match shown {
+            StepTarget::Verdict(id) => Some(id.clone()),
+            _ => None,
+        };
+        let mut ids = match step {
+            Some(step) => step.shows.iter().filter_map(verdict).collect(),
+            None => numbers.to_vec(),
+        };
+        ids.extend(view.subject.check().map(str::to_owned));
         let is_taught = is_lab_design(lesson.design) && lesson.venue == Venue::Lesson;
-        Self { of_answer, explained: is_taught.then(|| ids.collect()) }
+        Self {
+            of_answer,
+            explained: is_taught.then_some(ids),
+            is_step: is_taught && step.is_some(),
+        }
+    }
+
+    /// The checks that the line sums up. `None` in a step that is about no check, and so has no line.
+    pub fn select<'a, 'c>(&self, checks: &'c [Check<'a>]) -> Option<Vec<&'c Check<'a>>> {
+        let selected: Vec<_> =
+            checks.iter().filter(|check| !self.is_step || self.may_name(check)).collect();
+        (!self.is_step || !selected.is_empty()).then_some(selected)
+    }
+
+    /// The line for selected checks that have all passed. In a step, others may have failed.
+    pub fn pass_line(&self, checks: &[&Check<'_>]) -> String {
+        let names: Vec<_> = checks.iter().map(|check| check.name.as_str()).collect();
+        if self.is_step {
+            format!("{}: passed", names.join(", "))
+        } else {
+            Check::ALL_PASSED.to_owned()
+        }
     }
 
     fn may_name(&self, check: &Check<'_>) -> bool {

@@ -78,7 +78,7 @@ impl<'a> Lesson<'a> {
         self.pages.get(self.step.page_index()? as usize)
     }
 
-    fn current_step(&self) -> Option<&'a LabStep> {
+    pub(super) fn current_step(&self) -> Option<&'a LabStep> {
         self.design.outline.tries.get(self.step.step_index()? as usize)
     }
 

@@ -4,9 +4,10 @@
 //! |---|---|
 //! | `lesson` | finds the text that is written for a run, and resolves the subject |
 //! | `target` | finds the change that a step asks for |
+//! | `task` | words the question and the instruction of a step |
 //! | `results` | holds what the runs have produced |
 //! | `cue` | finds the story's cue at an instant |
-//! | `scorecard`, `plot` | choose the tiles and the chart of an own design |
+//! | `scorecard`, `plot` | choose the tiles of an own design, and the chart |
 //! | `statement` | words the statement |
 //! | `heading` | chooses the heading |
 //! | `check_line` | sums up the checks |
@@ -20,6 +21,7 @@ pub(crate) mod results;
 pub(crate) mod scorecard;
 pub(crate) mod statement;
 pub(crate) mod target;
+pub(crate) mod task;
 
 use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{CheckOutcome, Metric, Summary};
@@ -41,6 +43,7 @@ use crate::session::simple_view::default_metrics;
 use check_line::Topics;
 use heading::Heading;
 pub(crate) use lesson::{Lesson, Step, Venue};
+use plot::Plot;
 use results::{Progress, Race, RaceKind, Results};
 use scorecard::Scorecard;
 use statement::{Statement, Words};
@@ -67,6 +70,8 @@ pub struct Screen {
     pub numbers: Vec<String>,
     /// The tiles and the chart of an own design, outside a race.
     pub scorecard: Option<Scorecard>,
+    /// The line of the timeline.
+    pub plot: Option<Plot>,
     /// The operation whose result takes the place of the numbers.
     pub operation: Option<OperationResult>,
     /// The checks that the outcome line names.
@@ -168,7 +173,11 @@ impl Screen {
                 .and_then(|finding| {
                     finding.harm_example.filter(|offer| Some(*offer) != subject.example())
                 }),
-            heading: Heading::of(view, lesson, is_elsewhere),
+            heading: Heading::of(view, lesson, &statement, is_elsewhere),
+            plot: match &scorecard {
+                Some(scorecard) => scorecard.plot.clone(),
+                None => Plot::of_numbers(&numbers, topic, lesson, results),
+            },
             topics: Topics::new(view, lesson, topics, &numbers),
             numbers,
             operation: topic
@@ -199,7 +208,7 @@ fn written_statement(text: Statement, view: &View, results: &Results<'_>) -> Sta
 /// The change that the step asks for. A quiz asks only for the change that it has prepared.
 fn task(lesson: &Lesson<'_>) -> Option<Statement> {
     let is_asked = |_: &Target| lesson.venue != Venue::Quiz || lesson.awaits_target_change();
-    Some(Statement::task(&lesson.pending_target().filter(is_asked)?, lesson.design))
+    Some(lesson.task(&lesson.pending_target().filter(is_asked)?))
 }
 
 fn race_statement(race: &Race<'_>, task: Option<Statement>) -> Statement {
@@ -361,5 +370,5 @@ fn numbers(
     if view.tiles.is_none() && ids.iter().any(|id| answer_topics.contains(id)) {
         ids.retain(|id| answer_topics.contains(id));
     }
-    distinct(ids)
+    if view.tiles.is_none() { results.in_usual_places(distinct(ids)) } else { distinct(ids) }
 }

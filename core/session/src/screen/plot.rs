@@ -1,10 +1,12 @@
-//! The one line that an own design's chart shows, with its SLO.
+//! The one line that a screen's chart shows, with an own design's SLO.
 
 use netsplit_base::sort;
-use netsplit_base::summary::{Chart, Line, Polarity, Summary};
+use netsplit_base::summary::{Chart, Line, Metric, Polarity, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_scenario::internal::cause::Family;
 
+use super::{Lesson, Results};
+use crate::finding::statement::StatementTopic;
 use crate::session::metric_groups::series_of;
 
 /// A latency takes a logarithmic scale if its peak exceeds the bound by this factor.
@@ -12,6 +14,21 @@ const LOGARITHMIC_FACTOR: f64 = 10.0;
 
 /// An incident has clearly moved a line whose worst value exceeds the usual one by this factor. A p99 over one second doubles by chance.
 const CLEAR_FACTOR: f64 = 3.0;
+
+/// A line is not named after a metric that exceeds all its values by this factor. A moving average stays below a peak.
+const MAX_METRIC_TO_PEAK_RATIO: f64 = 1.25;
+
+/// A ratio of successes that stays above this value shows no event.
+const HEALTHY_RATIO: f64 = 0.99;
+
+/// The charts that show how metrics without a line come about: concurrent writes, for example, are lost where replicas diverge.
+const MECHANISM_CHARTS: [(&str, &[&str]); 5] = [
+    ("differing", &["conflicts", "conflicts_found", "writes_lost", "updates_lost", "items_back"]),
+    ("in_doubt", &["left_in_doubt", "locked"]),
+    ("backlog", &["order_p99"]),
+    ("connections", &["connections_most", "connections_refused"]),
+    ("serving", &["serving", "longest_start"]),
+];
 
 /// A line of a run, as a chart.
 #[derive(Clone, PartialEq, Debug)]
@@ -68,6 +85,88 @@ impl Plot {
         })
     }
 
+    /// The chart of a screen without a scorecard: the first line of its numbers on which something happens, that of the `stated` number first.
+    /// An unrelated or flat line would suggest that all is well, so a screen about wrong or lost data may have no chart.
+    pub(super) fn of_numbers(
+        numbers: &[String],
+        stated: Option<&StatementTopic>,
+        lesson: &Lesson<'_>,
+        results: &Results<'_>,
+    ) -> Option<Self> {
+        let mut runs = results.summaries();
+        runs.extend(results.earlier.map(|run| run.summary));
+        let summary = *runs.first()?;
+        let stated = stated.and_then(|topic| topic.metric.as_ref());
+        let ids = stated.filter(|id| numbers.contains(id)).into_iter().chain(numbers);
+        let mut metrics = ids.filter_map(|id| summary.metric(id));
+        if lesson.page().is_some() {
+            // An introduction has explained only its own numbers.
+            let metric = metrics.find(|metric| metric.line.is_some())?;
+            return Self::of_number(summary, metric);
+        }
+        let is_about_data = metrics.clone().any(|metric| is_of_data(&metric.id));
+        let plots = metrics.filter_map(|metric| Some((metric, Self::of_number(summary, metric)?)));
+        let is_eventful = |plot: &Self| runs.iter().any(|run| !plot.is_flat(run));
+        let may_be_flat = |(metric, plot): &(&Metric, Self)| {
+            plot.is_own_line && (!is_about_data || is_of_data(&metric.id))
+        };
+        let outranks_first = |plot: &Self| runs.iter().any(|run| plot.has_clear_event(run));
+        let first = plots.clone().next().filter(|(_, plot)| is_eventful(plot));
+        let found = first.or_else(|| plots.clone().find(|(_, plot)| outranks_first(plot)));
+        found.or_else(|| plots.clone().find(may_be_flat)).map(|(_, plot)| plot).or_else(|| {
+            let plot = Self::of(summary, "availability", None).filter(|_| !is_about_data);
+            plot.filter(|plot| numbers.is_empty() || is_eventful(plot))
+        })
+    }
+
+    /// The line of a metric, of its mechanism, or of a related metric.
+    fn of_number(summary: &Summary, metric: &Metric) -> Option<Self> {
+        Self::of_mechanism(summary, &metric.id).or_else(|| {
+            let mut plot = Self::of(summary, &metric.id, None)?;
+            let (chart, line) = plot.series(summary)?;
+            let reaches = |value: &f64| Some(value * MAX_METRIC_TO_PEAK_RATIO) >= metric.value;
+            if plot.is_own_line && (chart.lines.len() == 1 || !line.values.iter().any(reaches)) {
+                plot.title.clone_from(&chart.title);
+            }
+            Some(plot)
+        })
+    }
+
+    fn of_mechanism(summary: &Summary, id: &str) -> Option<Self> {
+        let (chart, _) = MECHANISM_CHARTS.iter().find(|(_, ids)| ids.contains(&id))?;
+        let chart = summary.charts.iter().find(|other| other.id == *chart)?;
+        Some(Self {
+            title: chart.title.clone(),
+            bound: None,
+            better: Polarity::Lower,
+            is_own_line: false,
+            chart: chart.id.clone(),
+            line: chart.lines.first()?.name.clone(),
+        })
+    }
+
+    /// True unless the line is flat, or is a latency that varies only by chance.
+    fn has_clear_event(&self, summary: &Summary) -> bool {
+        match self.series(summary) {
+            Some((chart, _)) if chart.unit == Unit::Seconds => {
+                self.movement(summary) > Some(CLEAR_FACTOR)
+            }
+            _ => !self.is_flat(summary),
+        }
+    }
+
+    /// True if nothing happens on the line in this run.
+    pub fn is_flat(&self, summary: &Summary) -> bool {
+        self.series(summary).is_none_or(|(chart, line)| {
+            let values = line.values.iter().copied().filter(|value| !value.is_nan());
+            let lowest = values.clone().fold(f64::INFINITY, f64::min);
+            match (chart.unit, self.better) {
+                (Unit::Share, Polarity::Higher) => lowest >= HEALTHY_RATIO,
+                _ => lowest >= values.fold(f64::NEG_INFINITY, f64::max),
+            }
+        })
+    }
+
     /// The line in a run, which may be the run before the last change.
     pub fn series<'a>(&self, summary: &'a Summary) -> Option<(&'a Chart, &'a Line)> {
         let chart = summary.charts.iter().find(|chart| chart.id == self.chart)?;
@@ -104,6 +203,10 @@ impl Plot {
         sort::by(&mut usual, f64::total_cmp);
         Some(harms.map(|(_, harm)| harm).fold(0.0, f64::max) / usual.get(usual.len() / 2)?)
     }
+}
+
+fn is_of_data(id: &str) -> bool {
+    matches!(Family::of(id), Family::DataLoss | Family::WrongData)
 }
 
 /// The plot whose line moves most, if any moves clearly. The first wins a tie.

@@ -8,6 +8,7 @@ use crate::finding::clip::Clip;
 use crate::finding::{Finding, FindingOptions};
 use crate::race::differences::Difference;
 use crate::race::trade_off::TradeOff;
+use crate::session::simple_view::default_metrics;
 
 /// How far the runs of the current settings are.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -111,6 +112,19 @@ impl<'a> Results<'a> {
             Some(race) => race.sides.iter().filter_map(|(_, summary)| *summary).collect(),
             None => Vec::from_iter(self.summary),
         }
+    }
+
+    /// Orders the numbers of a single run so that each default number keeps its place, whichever of them a finding puts first.
+    pub(super) fn in_usual_places(&self, mut ids: Vec<String>) -> Vec<String> {
+        let single_run = self.summary.filter(|_| self.race.is_none());
+        let Some((summary, (options, _))) = single_run.zip(self.finding) else { return ids };
+        for (place, metric) in default_metrics(summary, &options.metrics).iter().enumerate() {
+            let index = ids.iter().position(|id| *id == metric.id);
+            if let Some(index) = index.filter(|_| place < ids.len()) {
+                ids.swap(place, index);
+            }
+        }
+        ids
     }
 
     /// The reason why the run cannot be compared with the earlier one.

@@ -2,23 +2,22 @@
 
 use netsplit_base::time::Span;
 use netsplit_scenario::internal::sentence::{Mention, Sentence, TextSpan};
-use netsplit_scenario::scenario::Widget;
 
-use super::Target;
 use crate::race::trade_off::TradeOff;
-use crate::session::Design;
 
 /// A part of a text.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Words {
     /// Plain words.
     Plain(String),
-    /// The name of a control, a node or a design.
+    /// Words in bold, such as the name of a control, a node or a design.
     Name(String),
     /// Another name that the user has chosen, such as a topic. It has its own text direction.
     Term(String),
     /// A number with its unit, which must stay on one line.
     Quantity(String),
+    /// The verb "click", which a touch screen replaces with "tap".
+    Click,
 }
 
 impl Words {
@@ -35,8 +34,10 @@ impl Words {
 
     /// The text.
     pub fn text(&self) -> &str {
-        let (Self::Plain(text) | Self::Name(text) | Self::Term(text) | Self::Quantity(text)) = self;
-        text
+        match self {
+            Self::Plain(text) | Self::Name(text) | Self::Term(text) | Self::Quantity(text) => text,
+            Self::Click => "click",
+        }
     }
 }
 
@@ -90,38 +91,6 @@ impl Statement {
             Self::Cue(at, text) => format!("{} {text}", Span::from_secs(*at)),
             Self::Notice(text) => (*text).to_owned(),
         }
-    }
-
-    pub(super) fn task(target: &Target, design: &Design) -> Self {
-        let (verb, name, rest) = match target {
-            Target::Control(control) => {
-                let value = control.label_of(&control.text);
-                let (verb, rest) = match control.editor {
-                    Widget::Flag => {
-                        ("switch", if control.text == "true" { "on" } else { "off" }.to_owned())
-                    }
-                    Widget::Slider { .. } if control.text != "none" => {
-                        ("drag", format!("to {value}"))
-                    }
-                    _ => ("set", format!("to \u{201c}{value}\u{201d}")),
-                };
-                (verb, control.label.clone(), rest)
-            }
-            Target::Part(part) => {
-                let (node, instance) = part.split_once('/').unwrap_or((part, ""));
-                let label = design
-                    .nodes
-                    .iter()
-                    .find(|(name, _)| name == node)
-                    .map_or(node, |(_, label)| label);
-                (
-                    "click",
-                    format!("{label} {instance}").trim_end().to_owned(),
-                    "to make it fail".to_owned(),
-                )
-            }
-        };
-        Self::Task(around(&format!("Your turn: {verb} "), &name, &format!(" {rest}.")))
     }
 
     pub(super) fn trade_off(trade_off: &TradeOff, names: &[&str]) -> Self {

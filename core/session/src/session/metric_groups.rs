@@ -84,11 +84,14 @@ pub(crate) fn series_of<'a>(
             Declaration::of(id).and_then(|declaration| declaration.restated_metric)
         }
     };
-    [id, split_metric_id(id).0].into_iter().chain(related_id).find_map(|id| {
-        let metric = summary.metric(id)?;
-        let (chart, line) = line_named_after(summary, metric).or(summary.line_of(metric))?;
-        has_values(chart).then_some((metric, chart, line))
-    })
+    let overall = split_metric_id(id).0;
+    [id, overall, overall.trim_end_matches("_success")].into_iter().chain(related_id).find_map(
+        |id| {
+            let metric = summary.metric(id)?;
+            let (chart, line) = line_named_after(summary, metric).or(summary.line_of(metric))?;
+            has_values(chart).then_some((metric, chart, line))
+        },
+    )
 }
 
 /// The line that a user's design has for a metric of its SLOs, request types or events.

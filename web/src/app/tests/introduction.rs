@@ -6,7 +6,7 @@ use netsplit_session::internal::{coarse_scale, is_slider};
 
 use super::*;
 use crate::store::Environment;
-use netsplit_session::internal::{Check, Heading, Target, checks};
+use netsplit_session::internal::{Heading, Target};
 
 pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     Rc::new(open(&Link::open(query, ""))).process_requests()
@@ -241,26 +241,4 @@ fn a_click_crashes_the_server_of_a_page_and_playback_starts_there() {
         assert!((clicked.playback.cursor() - crash.from).abs() < 1e-3, "{}", preset.id);
         assert!(settle(clicked.after(Action::Undo)).pending_target().is_some());
     }
-}
-
-#[test]
-#[ignore = "slow: cargo xtask test"]
-fn a_check_is_named_from_the_step_that_explains_it() {
-    let mut cases = Vec::new();
-    for (_, lab) in netsplit_session::internal::SUBJECTS {
-        let mut explained = Vec::new();
-        for step in 1..=3 {
-            let state = visit(&format!("lab={lab}&step={step}"));
-            explained.extend(state.place().topics());
-            let summary = state.runs.summary().unwrap();
-            for check in checks(summary, &[]).iter().filter(|check| check.evidence.is_some()) {
-                if let Some((_, line)) = Check::worst(vec![check], &state.screen.topics, summary) {
-                    let is_explained = explained.iter().any(|id| id == check.subject());
-                    assert_eq!(line.contains(&check.name), is_explained, "{lab} {step}: {line}");
-                    cases.push(is_explained);
-                }
-            }
-        }
-    }
-    assert!(cases.contains(&true) && cases.contains(&false));
 }

@@ -10,6 +10,7 @@ mod sequences;
 mod sliders;
 mod source;
 mod statements;
+mod step_screens;
 mod steps;
 mod studies;
 mod time_range;
