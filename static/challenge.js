@@ -57,7 +57,7 @@ async function describeCode(locked) {
 }
 
 class Challenge extends HTMLElement {
-  static observedAttributes = ["solution", "labels", "rules", "link"];
+  static observedAttributes = ["solution", "labels", "values", "rules", "link"];
 
   /** @type {string[]} The name and arguments of the last command. */
   command = [];
@@ -92,6 +92,7 @@ class Challenge extends HTMLElement {
     if (!this.hasChildNodes() || before === value) return;
     if (name === "solution") this.#reset();
     else if (name === "labels") this.#drawGoals();
+    else if (name === "values") this.#drawValues();
     else if (name === "rules") this.#drawRules();
     else this.#link.value = value ?? "";
   }
@@ -207,11 +208,22 @@ class Challenge extends HTMLElement {
   #drawGoals() {
     const requirements = this.#result.grade?.requirements ?? this.#scenario.objectives.map(({ want }) => ({ name: want, runs: [] }));
     this.#goals.replaceChildren(...requirements.map((one) => this.#goal(this.#label(one.name), one)));
+    this.#drawValues();
+  }
+
+  /** Shows each goal's value in the run on screen. The goals stay, because one of their buttons may have the focus. */
+  #drawValues() {
+    /** @type {Record<string, { text: string, isFailing: boolean } | undefined> | null} */
+    const values = JSON.parse(this.getAttribute("values") ?? "null");
+    for (const cell of this.#goals.querySelectorAll("data")) {
+      cell.textContent = values?.[cell.value]?.text ?? "";
+      cell.classList.toggle("no", values?.[cell.value]?.isFailing ?? false);
+    }
   }
 
   /** @type {(label: string, requirement: Requirement) => HTMLElement} */
-  #goal(label, { runs, warnings = [] }) {
-    const goal = element("li", {}, label);
+  #goal(label, { name, runs, warnings = [] }) {
+    const goal = element("li", {}, label, " ", element("data", { value: name }));
     const miss = runs.findIndex(([outcome]) => outcome !== "yes");
     if (runs.length) {
       const [outcome] = runs[Math.max(miss, 0)];

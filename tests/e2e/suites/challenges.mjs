@@ -34,6 +34,17 @@ export const tests = {
     assert.equal((await goals.boundingBox())?.y, 0);
   },
 
+  "a goal shows its value, which follows the controls and moves nothing": async (world) => {
+    const page = await world.open("?lab=challenge-retry-storm", { viewport: { width: 390, height: 844 } });
+    const goals = page.getByRole("list", { name: "Goals" });
+    const cost = goals.locator('data[value^="cost"]');
+    await shows(cost, "$100");
+    const before = await goals.boundingBox();
+    await page.locator('.c-controls [data-control="replicas"] input[type=range]').press("ArrowRight");
+    await shows(cost.and(page.locator(".no")), "$150");
+    assert.equal((await goals.boundingBox())?.height, before?.height);
+  },
+
   "a challenge is found, solved, remembered and graded again from its link": async (world) => {
     const page = await world.open();
     await openGallery(page);

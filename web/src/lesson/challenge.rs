@@ -1,8 +1,9 @@
 //! The heading of a challenge. `static/challenge.js` draws its goals, grade and hints.
 
-use netsplit_base::summary::Summary;
+use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_model::presets::{LearningPath, learning_paths};
 use netsplit_model::scenario::read_json;
+use netsplit_scenario::internal::value_text;
 use netsplit_session::internal::checks;
 use netsplit_session::session::{Design, Source};
 use serde_json::Value;
@@ -81,7 +82,8 @@ fn Panel(props: &PanelProps) -> Html {
             <p class="task">{ &props.design.outline.claim }</p>
             if has_failed { <LoadFailure feature="The challenge" /> }
             <netsplit-challenge challenge={locks.map(|_| props.original.json())} solution={props.design.json()}
-                labels={props.summary.as_deref().map(slo_labels_json)} link={props.link.clone()} replay={is_replay.then_some("")}
+                labels={props.summary.as_deref().map(slo_labels_json)} values={props.summary.as_deref().map(slo_values_json)}
+                link={props.link.clone()} replay={is_replay.then_some("")}
                 start={id.map(lab_url)} rules={(*rules).clone()}
                 next={next.as_ref().map(|(id, _)| lab_url(id))} next-label={next.map(|(_, label)| label)} {onchange} />
         </section>
@@ -143,6 +145,17 @@ fn slo_labels_json(summary: &Summary) -> String {
         labels[slo.id] = slo.name.into();
     }
     labels.to_string()
+}
+
+/// A JSON object that maps each SLO's text to its value in the run on screen, and to whether it fails there. A verdict's value is its outcome.
+fn slo_values_json(summary: &Summary) -> String {
+    let mut values = Value::Null;
+    for slo in checks(summary, &[]).into_iter().filter(|check| check.is_slo) {
+        let value = summary.metric(slo.subject()).and_then(value_text);
+        values[slo.id]["text"] = value.as_deref().unwrap_or(slo.outcome()).into();
+        values[slo.id]["isFailing"] = (slo.holds == CheckOutcome::No).into();
+    }
+    values.to_string()
 }
 
 /// Executes the command that the element reports with a `change` event.

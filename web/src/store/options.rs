@@ -172,7 +172,7 @@ impl State {
             let mut editable = all_controls(design);
             editable.retain(|control| !locks.is_locked(&control.name));
             row.retain(|control| !locks.is_locked(&control.name));
-            add_unique(&mut row, editable, MAX_SCENARIO_CONTROLS);
+            add_unique(&mut row, editable, usize::MAX);
             return row;
         }
         if self.settings.page().is_some() && !row.is_empty() {

@@ -184,3 +184,21 @@ fn the_slider_in_use_is_the_hovered_one_or_the_last_moved_or_the_target() {
     assert_eq!(state.slider_in_use().as_ref(), Some(&name));
     assert_eq!(state.after(Action::LeaveSlider(name)).slider_in_use().as_deref(), Some("latency"));
 }
+
+#[test]
+fn a_challenge_shows_every_control_of_its_solutions() {
+    let solutions = include_str!("../../../../tests/suites/challenges.json");
+    let solutions: serde_json::Map<_, _> = serde_json::from_str(solutions).unwrap();
+    for (id, known) in solutions {
+        let state = open(&Link::open(&format!("lab={id}"), ""));
+        if state.design().locks().unwrap().in_workspace {
+            continue;
+        }
+        let row = state.shown_controls();
+        let solutions = known["solutions"].as_array().unwrap().iter();
+        for setting in solutions.flat_map(|solution| solution.as_str().unwrap().split("; ")) {
+            let (name, _) = setting.split_once('=').unwrap();
+            assert!(row.iter().any(|control| control.name == name), "{id} lacks {name}");
+        }
+    }
+}
