@@ -91,6 +91,14 @@ impl Poster {
         Ok(self.files_and_heights()?.0)
     }
 
+    /// As [`Self::files`], with the figure laid out for these two sizes.
+    ///
+    /// # Errors
+    /// As [`Self::files`].
+    pub fn files_of_size(&self, [wide, narrow]: [(f64, f64); 2]) -> Result<[File; 2], Issue> {
+        Ok([(".svg", self.draw(wide, 1)?.0), (".narrow.svg", self.draw(narrow, 1)?.0)])
+    }
+
     /// The [`Self::files`], and the [`extra_height`] of the embed that replaces each.
     ///
     /// # Errors

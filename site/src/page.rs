@@ -7,12 +7,12 @@ use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
 
-use crate::lab::{Lab, NARROW_SIZE};
+use crate::lab::Lab;
 use crate::markup::{escape_html, html_list, navigation_bar};
 use crate::preview::SiteUrl;
 
-/// The size of the figure on a wide screen.
-const WIDE_FIGURE_SIZE: (f64, f64) = (1340.0, 440.0);
+/// The size of the figure on a laptop and on a phone. A loading picture of this size has its cards where the page will draw them.
+pub(crate) const PANE_SIZES: [(f64, f64); 2] = [(1326.0, 494.0), (374.0, 352.0)];
 
 /// The home page, which opens the first lab.
 ///
@@ -187,7 +187,7 @@ fn render_diagram(lab: &Lab) -> String {
             svg::to_text(&scene)
         )
     };
-    render(WIDE_FIGURE_SIZE, "at-wide") + &render(NARROW_SIZE, "at-narrow")
+    render(PANE_SIZES[0], "at-wide") + &render(PANE_SIZES[1], "at-narrow")
 }
 
 #[cfg(test)]
@@ -222,7 +222,7 @@ mod tests {
             assert!(page.contains(&format!("data-lab=\"{}\"", preset.id)));
             assert!(page.contains(&escape_html(lab.introduction_text().unwrap_or(&lab.opening))));
             assert!(page.contains("at-wide") && page.contains("at-narrow"));
-            let scene = lab.first_picture(WIDE_FIGURE_SIZE);
+            let scene = lab.first_picture(PANE_SIZES[0]);
             assert!(page.contains(&svg::to_text(&scene)), "{}", preset.id);
             assert!(page.contains(&format!("content=\"labs/{}.png\"", preset.id)));
         }

@@ -56,9 +56,9 @@ pub use crate::session::moves::{Move, PageSession, Update};
 pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    SUBJECTS, all_controls, blueprint, default_controls, default_metrics, heading, is_immune,
-    is_slider, named_controls, opening_controls, opening_statement, question, raised_part_sliders,
-    simple_figure, slider_paths,
+    SUBJECTS, all_controls, blueprint, default_controls, default_metrics, heading, home_controls,
+    is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
+    raised_part_sliders, simple_figure, slider_paths,
 };
 pub use crate::session::slow_motion::REST_SECONDS;
 pub use crate::session::steps::{StepScene, step_rival};

@@ -41,6 +41,8 @@ impl CardAreas {
     fn of(canvas: &Canvas, card: &Card, rect: Rect) -> Self {
         let em = canvas.em;
         let padding_x = (rect.width * 0.04).clamp(3.0, em * if card.is_small { 0.5 } else { 0.7 });
+        // Captions reach both ends of their row, so they need more distance from the border than a name.
+        let padding_x = padding_x.max(7.0 * f64::from(card.rows.iter().any(rows::has_captions)));
         let padding_y = (rect.height * 0.05).clamp(2.0, em * 0.5);
         let inner = Rect::around(
             rect.center(),

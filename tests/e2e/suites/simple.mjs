@@ -130,9 +130,9 @@ export const tests = {
     assert.deepEqual(await withCurve(), []);
     await slider(page, "latency").hover();
     await shows(control(page, "latency").locator(".c-note"), /^A check fails from \d+ms$/);
-    await slider(page, "global.loss").hover();
-    await shows(control(page, "global.loss").locator(".c-legend"), /^Availability, 0 to 100 %$/);
-    assert.deepEqual([await withCurve(), await boxes(page)], [["global.loss"], before]);
+    await slider(page, "global.errors").hover();
+    await shows(control(page, "global.errors").locator(".c-legend"), /^Availability, 0 to 100 %$/);
+    assert.deepEqual([await withCurve(), await boxes(page)], [["global.errors"], before]);
     await shows(page.locator(".c-time .c-scale"), /^100 %\s*99 %$/);
     assert.deepEqual(await page.locator(".c-tick").allTextContents(), ["0", "5 s", "10 s", "15 s", "20 s", "25 s"]);
   },

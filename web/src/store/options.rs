@@ -5,8 +5,8 @@ use netsplit_model::internal::ViewStep;
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{
-    all_controls, control_name, default_controls, is_slider, named_controls, opening_controls,
-    raised_part_sliders, slider_paths,
+    all_controls, control_name, default_controls, home_controls, is_slider, named_controls,
+    opening_controls, raised_part_sliders, slider_paths,
 };
 use netsplit_session::session::Design;
 
@@ -199,11 +199,8 @@ impl State {
         if !row.iter().any(|control| is_slider(control)) {
             row.truncate(MAX_SCENARIO_CONTROLS - 1);
         }
-        let mut row = default_controls(design, row);
-        if self.lesson.is_home(&self.settings) {
-            // The lab's own control cures a fault that has not happened yet, and a phone shows only the first slider.
-            sort::by_key(&mut row, |control| control.standard.is_none());
-        }
+        let is_home = self.lesson.is_home(&self.settings);
+        let mut row = if is_home { home_controls(design) } else { default_controls(design, row) };
         if is_custom_embed {
             row.truncate(MAX_SCENARIO_CONTROLS);
         }

@@ -16,7 +16,9 @@ use serde::{Deserialize, Serialize};
 use super::checks::{Check, checks};
 use super::introduction::page_document;
 use super::scale::Scale;
-use super::simple_view::{default_controls, default_metrics, named_controls, opening_controls};
+use super::simple_view::{
+    default_controls, default_metrics, home_controls, named_controls, opening_controls,
+};
 use super::{Design, EditCommand};
 
 /// The name under which the site stores the curves of the home page, in place of a lab's id.
@@ -139,7 +141,10 @@ impl DefaultCurves {
     /// # Errors
     /// If the lab is invalid.
     pub fn of_home(document: &Document) -> Result<Self, Issues> {
-        Self::of(&home_edit().apply_to(document)?)
+        let document = home_edit().apply_to(document)?;
+        let design = Design::of(&document, &document)?;
+        let names: Vec<_> = home_controls(&design).iter().map(|it| it.name.clone()).collect();
+        Self::of_screen(&document, &names, &[])
     }
 
     /// Simulates every position of the sliders in the lab's initial view, and keeps only the metrics that this view shows.

@@ -149,6 +149,13 @@ pub fn default_controls<'a>(
     controls
 }
 
+/// The sliders of the home page. A phone shows only the first two, and the lab's own control cures a fault that has not happened yet.
+pub fn home_controls(design: &Design) -> Vec<&ControlState> {
+    let conditions =
+        named_controls(design, &["global.latency", "global.errors"].map(str::to_owned));
+    [conditions, opening_controls(design, 1)].concat()
+}
+
 /// Chooses two metrics of the run, in this order of priority: `preferred`, availability, p99, and any metric with a value.
 pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'a Metric> {
     let preferred = preferred.iter().map(String::as_str).chain(["availability", "p99"]);

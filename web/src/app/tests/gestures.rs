@@ -18,6 +18,12 @@ fn home() -> Rc<State> {
     finish_runs(Rc::new(State::start(&link, environment)).process_requests())
 }
 
+#[test]
+fn the_home_page_offers_latency_then_the_error_rate_and_then_the_cure() {
+    let names: Vec<_> = home().shown_controls().into_iter().map(|control| control.name).collect();
+    assert_eq!(names, ["latency", "global.errors", "attempts"]);
+}
+
 fn open_blank_design() -> Action {
     let file = Source::File { name: String::new(), text: palette().blank.to_string() };
     Action::Open(file, HistoryMode::Push)
