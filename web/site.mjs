@@ -2,6 +2,7 @@
 
 import { copyFileSync, cpSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
+import { highlightPage } from "./highlight.mjs";
 import { compile, run, step } from "./steps.mjs";
 
 const { NETSPLIT_BESIDE_TESTS: besideTests, TRUNK_PROFILE: trunkProfile, CARGO_TARGET_DIR: target = "target" } = process.env;
@@ -40,12 +41,13 @@ export async function generateAssets(site) {
 }
 
 /**
- * Writes the pages, then lists the files that "Make available offline" stores. It follows `generateAssets`.
+ * Writes the pages and colours their code, then lists the files that "Make available offline" stores. It follows `generateAssets`.
  * @param {string} site
  * @param {string} template Trunk's `index.html`.
  */
 export async function generatePages(site, template = path.join(site, "index.html")) {
   await step("Writing the pages", () => run(GENERATOR, ["pages", site, template]));
+  for (const name of filesIn(site).filter((file) => /^docs\/.*\.html$/.test(file))) highlightPage(path.join(site, name));
   const curves = readdirSync(path.join(site, "labs")).filter((name) => name.endsWith(".curves.json"));
   for (const name of curves) copyFileSync(path.join(site, "labs", name), path.join(site, "runtime", "labs", name));
   const posters = readdirSync(path.join(site, "posters")).filter((name) => !/\.(home|intro)\./.test(name));

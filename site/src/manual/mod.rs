@@ -236,6 +236,14 @@ mod tests {
     }
 
     #[test]
+    fn only_a_long_name_in_a_code_span_may_wrap() {
+        let manual = manual("# Manual\n`a.b <i> plan::Route_settings`").unwrap();
+        assert!(
+            manual.pages[0].html.contains("<code>a.b &lt;i&gt; plan::<wbr>Route_<wbr>settings<")
+        );
+    }
+
+    #[test]
     fn broken_links_are_errors() {
         for link in
             ["d.md", "c.md#nowhere", "#nowhere", "missing.png", "../MISSING.md", "../../x", "/docs"]

@@ -65,6 +65,7 @@ impl Page {
                     out.push(raw_html(format!("<a href=\"{}{folder}\">", path_to_root(name))));
                     trailing_html = Some(raw_html("</a>".to_owned()));
                 }
+                Event::Code(code) => event = raw_html(breakable_code(code)),
                 // Alignment would become an inline style, which the page's content security policy forbids.
                 Event::Start(Tag::Table(columns)) => {
                     columns.fill(Alignment::None);
@@ -99,6 +100,22 @@ const SITE_PAGES: [&str; 4] = ["api/", "check/", "reference/", "validate/"];
 /// The opening tag of a horizontally scrolling box that can take keyboard focus.
 const SCROLL_BOX: &str = "<div class=\"scroller\" tabindex=\"0\">";
 
+/// The length of the longest name that fits a table's column on a phone.
+const MAX_UNBROKEN_NAME: usize = 14;
+
+/// A code span whose long names may wrap after a separator, so that a table fits a phone.
+fn breakable_code(code: &str) -> String {
+    let words = code.split_inclusive(' ').map(|word| {
+        let html = escape_html(word);
+        if word.len() <= MAX_UNBROKEN_NAME {
+            return html;
+        }
+        let add_break = |html: String, mark| html.replace(mark, &format!("{mark}<wbr>"));
+        ["::", ".", "/", "_"].into_iter().fold(html, add_break)
+    });
+    format!("<code>{}</code>", words.collect::<String>())
+}
+
 /// Replaces each `netsplit` block with a `<netsplit-lab>` element and its collapsed source. Adds the embed script if the page has any block.
 fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
     let mut events = Vec::new();
@@ -116,7 +133,8 @@ fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
         }
         let html = format!(
             "<netsplit-lab source=\"{source}\"></netsplit-lab>\n\
-             <details><summary>Source of this figure</summary>{SCROLL_BOX}<pre><code>{source}</code></pre></div></details>\n"
+             <details><summary>Source of this figure</summary>\
+             {SCROLL_BOX}<pre><code class=\"language-yaml\">{source}</code></pre></div></details>\n"
         );
         events.push(Event::Html(html.into()));
         script = Some(format!("<script async src=\"{root}embed.js\"></script>\n"));
