@@ -32,7 +32,8 @@ const matches = ({ predicted, measured }, id) => Math.abs(predicted[id] - measur
 export function table(results) {
   const row = (result, id) => {
     const { name, print } = METRICS[id];
-    return `| ${result.name} | ${name} | ${print(result.predicted[id])} | ${print(result.measured[id])} | ${matches(result, id) ? "" : "miss "}|`;
+    const caseName = id === result.metrics[0] ? `${result.name} ` : "";
+    return `| ${caseName}| ${name} | ${print(result.predicted[id])} | ${print(result.measured[id])} | ${matches(result, id) ? "" : "miss "}|`;
   };
   const rows = results.flatMap((result) => result.metrics.map((id) => row(result, id)));
   return ["| case | metric | predicted | measured | result |", "|---|---|--:|--:|---|", ...rows].join("\n");
