@@ -1,16 +1,29 @@
-// Retakes the manual's pictures and the README's animation from the site in `dist/` or `NETSPLIT_DIST`. Needs ImageMagick.
+// Retakes every picture of the manual and the README, from the site in `dist/` or `NETSPLIT_DIST`. Needs ImageMagick.
+// `NETSPLIT_CLI` names a built `netsplit`; without it, Cargo builds one.
 
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { recordAnimation } from "./animation.mjs";
 import { PREFIX, launch, serve } from "./harness.mjs";
 import { BUTTON, afterRun, button, dialog, settled, slider } from "./page.mjs";
-import { write } from "./workspace.mjs";
+import { textBox, write } from "./workspace.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
 const DOCS = fileURLToPath(new URL("../../docs/", import.meta.url));
+const README_DESIGN = `${DOCS}../static/examples/parcels.yaml`;
+const CLI = process.env.NETSPLIT_CLI ? [process.env.NETSPLIT_CLI] : ["cargo", "run", "--quiet", "--"];
+
+/** The tutorial's design, without and with its fix. */
+const [BROKEN, FIXED] = [...readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
+
+/**
+ * Runs `netsplit`, and returns its output.
+ * @param {string[]} args
+ * @param {string} [input]
+ */
+const netsplit = (args, input) => execFileSync(CLI[0], [...CLI.slice(1), ...args], { input, encoding: "utf8" });
 
 /**
  * Saves a screenshot with a palette, which is about a third of the size.
@@ -64,10 +77,29 @@ async function shareDialog(page) {
 
 /** @param {Page} page */
 async function tutorial(page) {
-  const [[, design]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
-  await write(page, design);
+  await write(page, BROKEN);
+  await textBox(page).press("ControlOrMeta+Home");
   await page.waitForTimeout(3000);
   await still(page, "workspace");
+}
+
+/**
+ * Takes the README's picture, paused during the design's incident.
+ * @param {import("playwright-core").Browser} browser
+ * @param {string} home
+ */
+async function design(browser, home) {
+  const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, deviceScaleFactor: 1.5, reducedMotion: "reduce", serviceWorkers: "block" });
+  await page.goto(netsplit(["link", README_DESIGN, "--base", home]).trim());
+  await settled(page);
+  await page.locator("[aria-label=Results] [role=status]:not(.is-pending)", { hasText: "threads" }).waitFor();
+  await page.waitForTimeout(3000);
+  await still(page, "design");
+  await page.close();
+}
+
+for (const [name, text] of Object.entries({ outage: BROKEN, retry: FIXED })) {
+  writeFileSync(`${DOCS}images/${name}.svg`, netsplit(["render", "-", "--at", "12s"], text));
 }
 
 const [site, browser] = await Promise.all([serve(), launch()]);
@@ -77,10 +109,11 @@ try {
   await firstSteps(page);
   await page.setViewportSize({ width: 1280, height: 800 });
   await shareDialog(page);
-  await page.goto(`${site.origin}${PREFIX}?lab=start&t=12s`);
+  await page.goto(netsplit(["link", "-", "--base", site.origin + PREFIX], FIXED).trim().replace("?", "?t=12s&"));
   await settled(page);
   await tutorial(page);
   await page.close();
+  await design(browser, site.origin + PREFIX);
   await recordAnimation(browser, site.origin + PREFIX, `${DOCS}slider.gif`);
 } finally {
   await browser.close();
