@@ -55,33 +55,6 @@ export const tests = {
     }
   },
 
-  "the home page draws its text and cards where its loading picture had them": async (world) => {
-    for (const viewport of [{ width: 1440, height: 900 }, { width: 390, height: 844 }]) {
-      const page = await world.fresh({ viewport });
-      let release = () => {};
-      const released = new Promise((resolve) => (release = () => resolve(undefined)));
-      await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
-      await page.goto(world.address(""), { waitUntil: "commit" });
-      const poster = page.locator(".c-poster");
-      const [address, frame] = [await poster.getAttribute("src"), await poster.boundingBox()];
-      const heading = await page.locator("#shell h1").boundingBox();
-      release();
-      await settled(page);
-      assert.deepEqual(await page.locator("#app h1").boundingBox(), heading);
-      const picture = await world.fresh({ viewport });
-      await picture.goto(`${address.split("#")[0]}#still`);
-      for (const name of ["Users", "App 3", "Database"]) {
-        const [live, still] = await Promise.all([page, picture].map((own) => own.locator("svg text", { hasText: name }).filter({ visible: true }).first().boundingBox()));
-        assert.ok(Math.hypot(frame.x + still.x - live.x, frame.y + still.y - live.y) < 4, `${name} moves at ${viewport.width} px`);
-      }
-    }
-  },
-
-  "a touch screen is asked to tap": async (world) => {
-    const page = await world.open("", { viewport: { width: 390, height: 844 }, hasTouch: true });
-    await page.getByText("Your turn: tap App 2").waitFor();
-  },
-
   "the page shows download progress": (world) => showsProgress(world, ""),
 
   "an embed shows download progress": (world) => showsProgress(world, `?lab=${LAB}&embed=1`),

@@ -50,6 +50,37 @@ export const tests = {
     assert.match(await explained(page), /App 2/);
   },
 
+  "the home page draws its text and cards where its loading picture had them": async (world) => {
+    for (const viewport of [{ width: 1440, height: 900 }, { width: 390, height: 844 }]) {
+      const page = await world.fresh({ viewport });
+      let release;
+      const released = new Promise((resolve) => (release = resolve));
+      await page.route("**/*.wasm", (route) => released.then(() => route.continue()));
+      await page.goto(world.address(), { waitUntil: "commit" });
+      const poster = page.locator(".c-poster");
+      const [address, frame] = [await poster.getAttribute("src"), await poster.boundingBox()];
+      const heading = await page.locator("#shell h1").boundingBox();
+      release();
+      await shows(sentence(page), /App 2/);
+      await settled(page);
+      assert.deepEqual(await page.locator("#app h1").boundingBox(), heading);
+      const picture = await world.fresh({ viewport });
+      await picture.setContent(`<body style="margin: 0">${await (await fetch(address)).text()}`);
+      for (const name of ["Users", "App 3", "Database"]) {
+        const place = (own) => own.locator("svg text", { hasText: name }).first().boundingBox();
+        const [live, still] = [await place(page), await place(picture)];
+        const distance = Math.hypot(frame.x + still.x - live.x, frame.y + still.y - live.y);
+        assert.ok(distance < 4, `${name} moves by ${distance} px at a width of ${viewport.width} px`);
+      }
+    }
+  },
+
+  "a touch screen is asked to tap": async (world) => {
+    const page = await world.fresh({ viewport: { width: 390, height: 844 }, hasTouch: true });
+    await page.goto(world.address());
+    await shows(sentence(page), /^Your turn: tap App 2/);
+  },
+
   "a step waits for the reader's drag, which shifts nothing": async (world) => {
     const page = await world.open("?lab=start");
     await page.locator("[data-go=next]").click();
@@ -131,7 +162,7 @@ export const tests = {
     await slider(page, "latency").hover();
     await shows(control(page, "latency").locator(".c-note"), /^A check fails from \d+ms$/);
     await slider(page, "global.errors").hover();
-    await shows(control(page, "global.errors").locator(".c-legend"), /^Availability, 0 to 100 %$/);
+    await shows(control(page, "global.errors").locator(".c-legend"), /^Availability, 20 % to 100 %$/);
     assert.deepEqual([await withCurve(), await boxes(page)], [["global.errors"], before]);
     await shows(page.locator(".c-time .c-scale"), /^100 %\s*99 %$/);
     assert.deepEqual(await page.locator(".c-tick").allTextContents(), ["0", "5 s", "10 s", "15 s", "20 s", "25 s"]);
