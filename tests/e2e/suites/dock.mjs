@@ -307,7 +307,7 @@ export const tests = {
     assert.deepEqual(await places(), [palette, card]);
     const sheet = await dock(page).boundingBox();
     assert.ok(sheet && sheet.y >= card.y + card.height);
-    assert.match((await dock(page).getByRole("slider").first().getAttribute("aria-label")) ?? "", /latency/);
+    await dock(page).getByRole("slider").first().and(page.getByRole("slider", { name: /latency/ })).waitFor();
     await afterRun(page, () => button(dock(page), "Crash").tap());
     assert.deepEqual(await violations(page), []);
   },
