@@ -469,9 +469,10 @@ impl TransactionRecord {
         participant: u32,
         (amount, balance): (i32, i64),
     ) -> (i32, i64) {
-        if let Some((_, own)) = self.balances.iter_mut().find(|(other, _)| *other == participant) {
-            *own += i64::from(amount);
-            return (amount, *own);
+        if let Some((_, total)) = self.balances.iter_mut().find(|(other, _)| *other == participant)
+        {
+            *total += i64::from(amount);
+            return (amount, *total);
         }
         self.balances.push((participant, balance));
         (amount, balance)
