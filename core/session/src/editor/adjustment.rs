@@ -75,7 +75,14 @@ impl DraftDesign {
             Adjustment::ToggleWrite(name) => self.clone().toggle_write(name),
             Adjustment::ToggleCallOfType(name) => self.clone().toggle_call_of_type(part, name)?,
         };
-        design.aim_faults_at_one_replica(self, part).validate_and_prune()
+        let design = design.aim_faults_at_one_replica(self, part).validate_and_prune()?;
+        match adjustment {
+            Adjustment::ToggleRegion(_) => design.fit_election_timeout(part),
+            Adjustment::Set(key, _) if key == "replication.mode" => {
+                design.fit_election_timeout(part)
+            }
+            _ => Ok(design),
+        }
     }
 
     /// A fault that stopped the only instance of a node in `before` still stops one machine once the node has replicas.

@@ -94,6 +94,26 @@ fn regions_add_replicas_and_fewer_replicas_drop_regions_and_shrink_quorums() {
 }
 
 #[test]
+fn a_raft_store_in_three_regions_survives_the_loss_of_one() {
+    let regions = ["US", "Europe", "Asia"];
+    let raft = |document| {
+        let mode = Adjustment::Set("replication.mode".to_owned(), "raft".to_owned());
+        adjusted(&document, "store", mode).unwrap()
+    };
+    let local = raft(drawn(&["store"]));
+    assert!(local.get("nodes.store.replication.election_timeout").is_none());
+    for mut store in
+        [press(local, "store", &regions), raft(press(drawn(&["store"]), "store", &regions))]
+    {
+        assert_eq!(store.value()["nodes"]["store"]["replication"]["election_timeout"], "1s");
+        store.intervene(json!({ "fault": "crash", "target": "region:us", "at": "10s" }));
+        let summary = netsplit_analysis::experiment::run(&store, 1).unwrap().summary;
+        let leaderless = summary.metric("leaderless").unwrap().value.unwrap();
+        assert!(leaderless < 5.0, "no leader for {leaderless} s");
+    }
+}
+
+#[test]
 fn a_challenge_offers_no_locked_setting() {
     let challenge = presets::find("challenge-region-outage").unwrap().document();
     assert_eq!(PartForm::of(&challenge, "east").unwrap().fields, []);

@@ -1,18 +1,47 @@
-//! Adjusts the settings whose defaults would give misleading results after a node or a call is added.
+//! Adjusts the settings whose defaults would give misleading results after a node, a call or a region is added.
 
 use netsplit_analysis::experiment;
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Field, Issues};
 use netsplit_base::time::Span;
 use netsplit_scenario::internal::Locks;
 use netsplit_scenario::node_kinds;
 use serde_json::Value;
 
-use super::DraftDesign;
+use super::regions::region_of;
+use super::zones::zones_of;
+use super::{DraftDesign, distinct};
 
 /// The timeout of a new call whose caller is not called with a timeout.
 const DEFAULT_TIMEOUT: Span = Span::from_millis(1000);
 
+/// The election timeout and its spread for a store in several regions: about four round trips between the most distant presets.
+const REGIONAL_ELECTION_TIMEOUT: &str = "1s";
+
 impl DraftDesign {
+    /// Lengthens the default election timeout of a store that spans regions. Its followers would time out before any vote arrives.
+    pub(super) fn fit_election_timeout(mut self, name: &str) -> Result<Self, Issues> {
+        const KEYS: [&str; 2] = ["election_timeout", "election_spread"];
+        let scenario = self.document()?.scenario()?;
+        let Some(node) = scenario.nodes.get(name) else { return Ok(self) };
+        let regions = distinct(zones_of(node).iter().map(|zone| region_of(zone).to_owned()));
+        let is_default = |key: &&str| {
+            !node.write()["replication"][key].is_null()
+                && self.value["nodes"][name]["replication"][key].is_null()
+        };
+        if regions.len() < 2 || !KEYS.iter().all(is_default) || Locks::of(&self.original).is_some()
+        {
+            return Ok(self);
+        }
+        for key in KEYS {
+            self.value["nodes"][name]["replication"][key] = REGIONAL_ELECTION_TIMEOUT.into();
+        }
+        let label = self.node_label(name);
+        self.report(format!(
+            "{label} now has a longer election timeout, because it spans regions."
+        ));
+        self.validate_and_prune()
+    }
+
     /// Completes the calls that an edit has added.
     pub(super) fn add_implied_settings(self) -> Result<Self, Issues> {
         // A challenge may lock timeouts, or ask the reader to choose them.
