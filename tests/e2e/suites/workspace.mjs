@@ -32,6 +32,22 @@ async function enter(page, name, value) {
 }
 
 export const tests = {
+  "the fourth slider follows the text while it is typed": async (world) => {
+    const design = (attempts) => `v: 1
+duration: 20s
+nodes: { users: { kind: client }, app: { kind: service, replicas: 2 } }
+workload: { users: { loop: open, to: app, rate: 50/s } }
+faults: [{ name: outage, fault: crash, target: app/1, at: 5s, duration: 5s }]
+calls: { users->app: { retry: { attempts: ${attempts} } } }
+`;
+    const page = await write(await world.open("?lab=start&t=12s"), design(1));
+    const attempts = page.locator('.c-controls [data-control^="calls.users->app."]');
+    await attempts.locator('input[type=range][aria-valuetext^="1"]').waitFor();
+    await afterRun(page, () => replaceText(page, design(3)));
+    await attempts.locator('input[type=range][aria-valuetext^="3"]').waitFor();
+    assert.equal(await page.locator('[data-control^="faults.crash."]').count(), 0);
+  },
+
   "a dragged node takes the column of its drop, in the link too, and changes no result": async (world) => {
     const page = await world.open();
     await startEditing(page);
