@@ -3937,6 +3937,17 @@ export type ScenarioFields<Short> = {
   } | Shorthand<Short, string>)[];
   /** The statement that a built-in lab opens with. The page shows it until a setting or the seed changes. */
   opening?: {
+    /** Up to three clauses that make up `text`. Playback holds at each, and the figure dims what it does not name. */
+    beats?: {
+      /** The simulated time at which playback holds, so that the clause can be read. Range: 0s to 86400s. */
+      at: string | Shorthand<Short, 0>;
+      /** The start of the time range that the clause describes. By default, it is the time of the previous beat. Range: 0s to 86400s. */
+      from?: string | Shorthand<Short, 0> | null;
+      /** The nodes, instances and connections that the clause names, such as `db`, `db/2` or `app->db`. The figure shows their marks within the time range, and the messages between them, at full strength. It dims all others. */
+      parts: string[];
+      /** The clause. */
+      text: string;
+    }[];
     /** Whether the figure shows its callout beside the statement. Default: `true`. */
     callout?: boolean;
     /** The mechanism that the figure shows if the results have several causes, such as `queue` or `split-vote`. */
@@ -4051,6 +4062,17 @@ export type ScenarioFields<Short> = {
       answer?: string;
       /** The simulated time at which playback of this experiment starts. By default, it starts just before an example of the experiment's effect. Range: 0s to 86400s. */
       at?: string | Shorthand<Short, 0> | null;
+      /** Up to three clauses that take the place of `answer` and `moment`. Playback holds at each, and the figure dims what it does not name. */
+      beats?: {
+        /** The simulated time at which playback holds, so that the clause can be read. Range: 0s to 86400s. */
+        at: string | Shorthand<Short, 0>;
+        /** The start of the time range that the clause describes. By default, it is the time of the previous beat. Range: 0s to 86400s. */
+        from?: string | Shorthand<Short, 0> | null;
+        /** The nodes, instances and connections that the clause names, such as `db`, `db/2` or `app->db`. The figure shows their marks within the time range, and the messages between them, at full strength. It dims all others. */
+        parts: string[];
+        /** The clause. */
+        text: string;
+      }[];
       /** Whether the figure shows its callout during this experiment. Default: `true`. */
       callout?: boolean;
       /** The mechanism that this experiment teaches, such as `queue` or `split-vote`. If the results have several causes, the page shows this one. */
@@ -5590,6 +5612,12 @@ export type CanonicalScenario = {
     want: string;
   }[];
   opening?: {
+    beats?: {
+      at: string;
+      from?: string | null;
+      parts: string[];
+      text: string;
+    }[];
     callout?: boolean;
     cause?: string | null;
     follow?: string | null;
@@ -5643,6 +5671,12 @@ export type CanonicalScenario = {
     tries?: (string | {
       answer?: string;
       at?: string | null;
+      beats?: {
+        at: string;
+        from?: string | null;
+        parts: string[];
+        text: string;
+      }[];
       callout?: boolean;
       cause?: string | null;
       control?: string | null;

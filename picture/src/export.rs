@@ -7,7 +7,7 @@ use netsplit_base::time::Instant;
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::{self, TimeMap};
 use netsplit_replay::internal::{
-    Blueprint, Highlight, LabelChange, Query, figure_for, on_shared_axis, set_highlight,
+    Beats, Blueprint, Highlight, LabelChange, Query, figure_for, on_shared_axis, set_highlight,
 };
 use netsplit_replay::replay::Replay;
 use netsplit_scenario::internal::DIAGRAM;
@@ -46,6 +46,8 @@ pub struct Renderer<'a> {
     pub(crate) axes: Vec<TimeMap>,
     /// The loop of a poster, and the callouts that its screen has.
     pub(crate) callout: Option<(&'a Clip, &'a Callout)>,
+    /// The beats of the statement, at the time that is drawn.
+    pub(crate) beats: Beats,
     sheet: Sheet,
     size: (f64, f64),
 }
@@ -81,6 +83,7 @@ impl<'a> Renderer<'a> {
             highlight: Highlight::default(),
             axes: Vec::new(),
             callout: None,
+            beats: Beats::default(),
             widens: width.is_none() && !positions.is_empty(),
             sheet,
             size,
@@ -117,7 +120,10 @@ impl<'a> Renderer<'a> {
                     &frame,
                     &Marks::default(),
                     &self.highlight,
-                    &|drawing| drawing.mark_changes(&self.changes),
+                    &|drawing| {
+                        drawing.mark_changes(&self.changes);
+                        self.beats.apply(drawing);
+                    },
                 )
                 .scene);
         }
@@ -131,6 +137,7 @@ impl<'a> Renderer<'a> {
         } else {
             drawing::with_changes(&snapshot, &self.changes)
         };
+        let snapshot = self.beats.applied_to(&snapshot).unwrap_or(snapshot);
         let sheet = self.sheet(drawing::of(&snapshot).design.is_some());
         let (mut scene, _) = figure::draw_on(&snapshot, &sheet, false);
         let is_playing = query.is_playing;

@@ -1,6 +1,7 @@
 //! Things to try in the labs have the effects that they announce.
 
 mod answers;
+mod beats;
 mod examples;
 mod findings;
 mod introductions;

@@ -16,6 +16,7 @@ pub use crate::figures::architecture::blueprint::{
 pub use crate::figures::architecture::highlight::{DiagnosedFault, Highlight};
 pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
+pub use crate::figures::beats::{Beat, Beats};
 pub use crate::figures::causes::{CauseKey, RequestCause, was_killed};
 pub use crate::figures::continuity::{Continuity, Gesture};
 pub use crate::figures::cursor::{Focus, LINK_PRECISION, Query};

@@ -22,6 +22,7 @@ pub use crate::runner::caveats::{notice_text, plan_caveats};
 pub use crate::runner::evaluate::{evaluate, is_unconfirmed_pass};
 pub use crate::scenario::aliases::shorthands::with_units;
 pub use crate::scenario::aliases::standard::{standard_entry, standard_path, standardized};
+pub use crate::scenario::beat::WrittenBeat;
 pub use crate::scenario::built_in::{as_lab, inherit_lab, is_lab};
 pub use crate::scenario::call::policy_phrases;
 pub use crate::scenario::extension::field::{put, take};

@@ -60,7 +60,7 @@ pub use crate::session::simple_view::{
     is_immune, is_slider, named_controls, opening_controls, opening_statement, question,
     raised_part_sliders, simple_figure, slider_paths,
 };
-pub use crate::session::slow_motion::REST_SECONDS;
+pub use crate::session::slow_motion::Rest;
 pub use crate::session::steps::{StepScene, step_rival};
 pub use netsplit_analysis::internal::View as PictureView;
 pub use netsplit_scenario::internal::ScenarioText;

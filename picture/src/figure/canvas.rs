@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use netsplit_replay::internal::drawing::Style;
+use netsplit_replay::internal::drawing::{Prominence, Style};
 
 use super::targets::ClickTargets;
 use crate::geometry::{Point, Rect};
@@ -90,7 +90,11 @@ pub(crate) struct Canvas {
     pub segments: Vec<[Point; 2]>,
     /// The number of words so far.
     pub words: usize,
+    /// The prominence of the mark that is being drawn.
+    pub prominence: Prominence,
     layers: [Vec<Element>; 6],
+    /// The shapes that the current beat does not name. They lie behind the others of their layer.
+    dimmed_layers: [Vec<Element>; 6],
 }
 
 impl Canvas {
@@ -108,7 +112,9 @@ impl Canvas {
             words: 0,
             texts: Vec::new(),
             contents: Vec::new(),
+            prominence: Prominence::Usual,
             layers: Default::default(),
+            dimmed_layers: Default::default(),
         }
     }
 
@@ -116,7 +122,12 @@ impl Canvas {
         const CLASSES: [&str; 6] =
             ["f-wires", "f-shapes", "f-words", "f-tokens", "f-labels", "f-callout"];
         let mut scene = Scene::new("p-figure", self.sheet.width, self.sheet.height);
-        for (class, layer) in CLASSES.into_iter().zip(self.layers) {
+        for ((class, mut layer), dimmed) in
+            CLASSES.into_iter().zip(self.layers).zip(self.dimmed_layers)
+        {
+            if !dimmed.is_empty() {
+                layer.insert(0, Element::group("f-dimmed", Group::of(dimmed)));
+            }
             scene.push(Element::group(class, Group::of(layer)));
         }
         scene.label = label;
@@ -141,18 +152,36 @@ impl Canvas {
         result
     }
 
+    /// Draws a mark with its prominence. This is the one rule by which a beat dims all figures.
+    pub(crate) fn draw_mark<T>(
+        &mut self,
+        prominence: Prominence,
+        draw: impl FnOnce(&mut Self) -> T,
+    ) -> T {
+        let outer = std::mem::replace(&mut self.prominence, prominence);
+        let result = draw(self);
+        self.prominence = outer;
+        result
+    }
+
+    fn elements(&mut self) -> &mut Vec<Element> {
+        let is_dimmed = self.prominence == Prominence::Dimmed;
+        &mut (if is_dimmed { &mut self.dimmed_layers } else { &mut self.layers })
+            [self.layer as usize]
+    }
+
     pub(crate) fn push(&mut self, element: Element) {
-        self.layers[self.layer as usize].push(element);
+        self.elements().push(element);
     }
 
     /// The number of elements in the current layer.
-    pub(crate) fn element_count(&self) -> usize {
-        self.layers[self.layer as usize].len()
+    pub(crate) fn element_count(&mut self) -> usize {
+        self.elements().len()
     }
 
     /// Moves `count` elements of the current layer, from position `first`, to its front.
     pub(crate) fn bring_to_front(&mut self, first: usize, count: usize) {
-        self.layers[self.layer as usize][first..].rotate_left(count);
+        self.elements()[first..].rotate_left(count);
     }
 
     /// Adds a text above the shapes of the current layer.
@@ -174,6 +203,18 @@ impl Canvas {
             Rect::new(x, y, width, height),
             snap_to_half_pixel(radius),
         ));
+    }
+
+    /// Hides what lies behind a shape. A dimmed shape lets its layer show through, so its ground goes in front of the wires.
+    pub(crate) fn draw_ground(&mut self, rect: Rect, radius: f64) {
+        let layer = self.layer;
+        if self.prominence == Prominence::Dimmed {
+            self.layer = Layer::Wires;
+        }
+        self.draw_mark(Prominence::Usual, |canvas| {
+            canvas.draw_rect(Paint::Class("p-ground"), rect, radius);
+        });
+        self.layer = layer;
     }
 
     pub(crate) fn draw_circle(&mut self, paint: Paint, center: Point, radius: f64) {

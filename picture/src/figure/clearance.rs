@@ -1,6 +1,6 @@
 //! Keeps lines from crossing labels.
 
-use netsplit_replay::internal::drawing::Style;
+use netsplit_replay::internal::drawing::{Prominence, Style};
 
 use super::canvas::{Canvas, Paint};
 use crate::geometry::{Point, Rect};
@@ -23,7 +23,7 @@ impl Canvas {
         }
     }
 
-    /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them. `tint` is the colour of the shape under
+    /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them, unless the label is dimmed. `tint` is the colour of the shape under
     /// the label.
     pub(super) fn place_label_over_lines(
         &mut self,
@@ -32,6 +32,9 @@ impl Canvas {
     ) -> bool {
         if place(self) {
             return true;
+        }
+        if self.prominence == Prominence::Dimmed {
+            return false;
         }
         let segments = std::mem::take(&mut self.segments);
         let before = self.element_count();

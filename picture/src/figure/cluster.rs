@@ -2,12 +2,12 @@
 //!
 //! All wires lie inside the ellipse and all captions outside. A position depends only on the numbers of servers and clients.
 
-use netsplit_replay::internal::drawing::{Card, Drawing, Label, Style, Token};
+use netsplit_replay::internal::drawing::{Card, Drawing, Label, Prominence, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
 use super::markers::{self, Marker};
 use super::text::{self, Font};
-use super::{flow, logs, symbols, tags};
+use super::{beats, flow, logs, symbols, tags};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
@@ -53,7 +53,9 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     };
     canvas.layer = Layer::Wires;
     shade_partitions(canvas, drawing, &discs);
-    draw_wires(canvas, drawing, &wire_point);
+    for prominence in [Prominence::Dimmed, Prominence::Usual, Prominence::Named] {
+        canvas.draw_mark(prominence, |canvas| draw_wires(canvas, drawing, &wire_point));
+    }
     canvas.layer = Layer::Shapes;
     if let Some((_, table)) = areas {
         logs::draw_table(canvas, &cards[..server_count], &drawing.logs, table);
@@ -68,19 +70,22 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
             disc.radius + 5.0,
         );
         canvas.taken.push(disc.rect().grown(-disc.radius * 0.1));
-        if number <= server_count {
-            draw_server(canvas, card, *disc, number);
-        } else {
-            draw_client(canvas, *disc);
-        }
+        canvas.draw_mark(card.prominence, |canvas| {
+            if number <= server_count {
+                draw_server(canvas, card, *disc, number);
+            } else {
+                draw_client(canvas, *disc);
+            }
+        });
     }
     let boxes: Vec<_> = discs.iter().map(|disc| disc.rect().grown(em * 0.6)).collect();
     tags::draw(canvas, drawing, &boxes, &wire_point);
     // The names of clients come first, because they cannot be left out.
     for (card, disc) in cards.iter().zip(&discs).rev() {
-        draw_caption(canvas, card, *disc, ring);
+        canvas.draw_mark(card.prominence, |canvas| draw_caption(canvas, card, *disc, ring));
     }
     draw_partition(canvas, cards, &discs, server_count, ring.center());
+    beats::number_cards(canvas, drawing, &discs.iter().map(|disc| disc.rect()).collect::<Vec<_>>());
     let token_position = |token: &Token| {
         let [from, to] = token.way.map(flow::stop_fraction);
         wire_point(token.place, from + (to - from) * token.progress)
@@ -173,9 +178,13 @@ fn draw_partition(
     }
 }
 
+/// Draws the wires that have the prominence of the canvas.
 fn draw_wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -> Point) {
     let [mut intact, mut cut, mut votes, mut calls]: [Path; 4] = Default::default();
-    for (wire, index) in drawing.wires.iter().zip(0..) {
+    let prominence = canvas.prominence;
+    for (wire, index) in
+        drawing.wires.iter().zip(0..).filter(|(wire, _)| wire.prominence == prominence)
+    {
         let ends = [along(index, 0.0), along(index, 1.0)];
         let is_named = |token: &Token| token.place == index && !token.label.text.is_empty();
         match wire.label.style {
@@ -273,10 +282,11 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     }
     let cut_off = Label { style: Style::Bad, text: "cut off".to_owned() };
     let mut labels = vec![if card.tag.style == Style::Bad { &card.status } else { &card.tag }];
-    let is_contender = matches!(card.tag.style, Style::Good | Style::Waiting);
+    let needs_term = matches!(card.tag.style, Style::Good | Style::Waiting)
+        || card.prominence == Prominence::Named && card.tag.style != Style::Bad;
     let with_term =
         Label { style: card.tag.style, text: format!("{}, {}", card.tag.text, card.notes[0].text) };
-    if is_contender && disc.term_font(canvas, card).is_none() {
+    if needs_term && disc.term_font(canvas, card).is_none() {
         if canvas.label_font(Style::Plain).width(&with_term.text) < width {
             labels[0] = &with_term;
         } else if disc.radius > canvas.em {

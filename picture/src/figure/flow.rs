@@ -1,12 +1,12 @@
 //! Draws cards, the wires between them, and the requests on their way.
 
 use netsplit_replay::figures::ring::Ring;
-use netsplit_replay::internal::drawing::{Content, Drawing, Stop, Token, Wire};
+use netsplit_replay::internal::drawing::{Content, Drawing, Prominence, Stop, Token, Wire};
 
 use super::canvas::{Canvas, Layer};
 use super::card::CardLayout;
 use super::markers::{self, Marker};
-use super::{keys, places, symbols, tags, wires};
+use super::{beats, keys, places, symbols, tags, wires};
 use crate::geometry::{Point, Rect};
 use crate::layout::{Placement, Sheet, Track};
 
@@ -33,11 +33,15 @@ pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet)
     let mut canvas = Canvas::new(placement.size.0, placement.size.1, placement.em);
     canvas.is_vertical = placement.is_vertical;
     canvas.token_ems = placement.token_radius;
-    places::draw_frames(&mut canvas, drawing, &placement);
+    // Dimmed marks lie at the back of their layer, and the frames must stay behind them.
+    let mut prominences = drawing.cards.iter().map(|card| card.prominence);
+    let backdrop = prominences.find(|it| *it == Prominence::Dimmed).unwrap_or_default();
+    canvas.draw_mark(backdrop, |canvas| places::draw_frames(canvas, drawing, &placement));
     let tracks = match &placement.design {
         Some(plan) => super::design::draw(&mut canvas, drawing, &placement, plan),
         None => draw_mechanism(&mut canvas, drawing, ring, &placement),
     };
+    beats::number_cards(&mut canvas, drawing, &placement.cards);
     canvas.taken.extend(&placement.cards);
     let frames =
         placement.frames.iter().map(|(zone, frame)| (drawing.zones[*zone].text.clone(), *frame));
@@ -102,7 +106,7 @@ fn draw_cards(
     for (frame, index) in frames.iter().zip(0..) {
         let inside = ranked_tokens.iter().filter(|token| !token.is_on_wire && token.place == index);
         let tokens: Vec<_> = inside.copied().collect();
-        frame.draw(canvas, &tokens, longest_log);
+        canvas.draw_mark(frame.card.prominence, |canvas| frame.draw(canvas, &tokens, longest_log));
         if let Some(shard) = frame.card.shard {
             keys::draw_shard_stripe(canvas, shard, frame.rect);
         }
@@ -115,7 +119,7 @@ fn draw_cards(
     canvas.draw_avoiding(boxes, &|canvas| draw_gates(canvas, drawing, tracks));
     tags::draw(canvas, drawing, boxes, &|wire, share| tracks[wire as usize].curve.point_at(share));
     for frame in frames {
-        frame.draw_labels(canvas, true, boxes);
+        canvas.draw_mark(frame.card.prominence, |canvas| frame.draw_labels(canvas, true, boxes));
     }
     let mut partition_points = places::draw_partition_lines(canvas, drawing, placement);
     // If no adjacent cards are on opposite sides, the partition's label goes on a blocked wire.
@@ -130,7 +134,7 @@ fn draw_cards(
     // Reserve part of the word budget for the labels beside requests.
     canvas.words += 6;
     for frame in frames {
-        frame.draw_labels(canvas, false, boxes);
+        canvas.draw_mark(frame.card.prominence, |canvas| frame.draw_labels(canvas, false, boxes));
     }
     canvas.words -= 6;
 }
@@ -212,7 +216,10 @@ pub(super) fn stop_fraction(stop: Stop) -> f64 {
 
 fn draw_gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
     let gates = drawing.wires.iter().zip(tracks).filter_map(|(wire, track)| {
-        Some((wire.gate.as_ref()?, track.curve.point_at(track.middle), track.gap))
+        Some((
+            wire.prominence,
+            (wire.gate.as_ref()?, track.curve.point_at(track.middle), track.gap),
+        ))
     });
     super::gate::draw(canvas, &gates.collect::<Vec<_>>());
 }

@@ -1,6 +1,6 @@
 //! Draws a gate (a circuit breaker, limit or pool): a bar across its wire, and beside it as much of its name, states and gauges as the wires leave room for.
 
-use netsplit_replay::internal::drawing::{Gate, Label, Style};
+use netsplit_replay::internal::drawing::{Gate, Label, Prominence, Style};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::text;
@@ -30,14 +30,16 @@ struct Painter<'a> {
 }
 
 /// Draws gates, given each wire's midpoint and length between the cards. Gates that reject calls are labelled first.
-pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
-    for placed in gates {
-        Painter::new(canvas, *placed).draw_bar(canvas);
+pub(super) fn draw(canvas: &mut Canvas, gates: &[(Prominence, (&Gate, Point, f64))]) {
+    for &(prominence, placed) in gates {
+        canvas.draw_mark(prominence, |canvas| Painter::new(canvas, placed).draw_bar(canvas));
     }
     for is_rejecting in [true, false] {
-        for placed @ (gate, ..) in gates {
+        for &(prominence, placed @ (gate, ..)) in gates {
             if (gate.style == Style::Bad) == is_rejecting && !gate.name.is_empty() {
-                Painter::new(canvas, *placed).draw_labels(canvas);
+                canvas.draw_mark(prominence, |canvas| {
+                    Painter::new(canvas, placed).draw_labels(canvas);
+                });
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use netsplit_replay::internal::drawing::{Card, Label, LogTable, Row, Style};
 
-use super::canvas::{Canvas, Paint, Path};
+use super::canvas::{Canvas, Layer, Paint, Path};
 use super::text;
 use crate::geometry::{Point, Rect};
 use crate::scene::{Anchor, Element};
@@ -122,12 +122,14 @@ pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable
     draw_indexes(canvas, table, &grid, Rect::new(area.x, top, gutter, line_height));
     for (card, number) in servers.iter().zip(1..) {
         let y = grid.rect.y + f64::from(number - 1) * pitch;
-        if pitch >= em {
-            let text = if has_names { card.name.text.clone() } else { format!("Log {number}") };
-            let name = Label { style: card.name.style, text };
-            canvas.draw_name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
-        }
-        draw_server_log(canvas, card, &grid, y + pitch / 2.0);
+        canvas.draw_mark(card.prominence, |canvas| {
+            if pitch >= em {
+                let text = if has_names { card.name.text.clone() } else { format!("Log {number}") };
+                let name = Label { style: card.name.style, text };
+                canvas.draw_name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
+            }
+            draw_server_log(canvas, card, &grid, y + pitch / 2.0);
+        });
     }
     if has_legend {
         let heading = Rect::new(area.x, top - line_height, area.width, line_height);
@@ -162,7 +164,9 @@ fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect
         }
         if let Some((_, copies)) = table.marked.as_ref().filter(|(marked, _)| *marked == index) {
             let frame = rect.united(Rect { y: corner.y, ..rect });
+            let layer = std::mem::replace(&mut canvas.layer, Layer::Wires);
             canvas.draw_rect(Paint::Class("f-band"), frame, canvas.em * 0.4);
+            canvas.layer = layer;
             let foot = [frame.x + 2.0, frame.right() - 2.0].map(|x| Point::new(x, frame.bottom()));
             canvas.stroke(Paint::Line(copies.style), Path::polyline(&foot), canvas.em * 0.16);
             canvas.try_label_beside(copies, frame, &[(0.0, 1.0)]);

@@ -1,6 +1,6 @@
 //! Draws the markers of requests and messages, and their labels.
 
-use netsplit_replay::internal::drawing::{Label, Style, Token};
+use netsplit_replay::internal::drawing::{Label, Prominence, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint};
 use super::symbols::{self, SIDES};
@@ -62,36 +62,33 @@ pub(super) fn by_importance(tokens: &[Token]) -> Vec<&Token> {
 /// Draws markers, with earlier ones on top of later ones.
 pub(super) fn draw(canvas: &mut Canvas, markers: &[Marker<'_>]) {
     canvas.layer = Layer::Tokens;
-    for (index, &Marker { token, center, radius }) in markers.iter().enumerate().rev() {
-        let style = token.label.style;
-        let is_detailed = radius >= canvas.em * MIN_DETAILED_RADIUS;
+    for (index, marker) in markers.iter().enumerate().rev() {
         let is_covered = markers[..index]
             .iter()
-            .any(|other| other.center.distance(center) < other.radius + radius * 0.7);
-        canvas.draw_circle(Paint::Class("p-ground"), center, radius + (radius * 0.3).min(2.0));
-        symbols::draw_status_disc(canvas, style, center, radius);
-        if is_detailed && !is_covered {
-            let symbol = if style == Style::Repeat {
-                token.attempt.to_string()
-            } else {
-                token.initial.clone()
-            };
-            canvas.draw_text(
-                canvas.name_font(),
-                "f-text-inverse",
-                (center, Anchor::Middle),
-                radius * 3.0,
-                &symbol,
-            );
-        }
-        if let Some(message) = &token.message {
-            canvas.targets.add_token(message, center, radius);
-        }
-        if let Some(left) = token.timer.filter(|_| is_detailed) {
-            symbols::draw_timer(canvas, center, radius * TIMER_SCALE, left);
-        } else if token.is_followed {
-            canvas.draw_circle(Paint::Line(style), center, radius * TIMER_SCALE);
-        }
+            .any(|other| other.center.distance(marker.center) < other.radius + marker.radius * 0.7);
+        canvas.draw_mark(marker.token.prominence, |canvas| draw_marker(canvas, marker, is_covered));
+    }
+}
+
+fn draw_marker(canvas: &mut Canvas, marker: &Marker<'_>, is_covered: bool) {
+    let Marker { token, center, radius } = *marker;
+    let style = token.label.style;
+    let is_detailed = radius >= canvas.em * MIN_DETAILED_RADIUS;
+    canvas.draw_circle(Paint::Class("p-ground"), center, radius + (radius * 0.3).min(2.0));
+    symbols::draw_status_disc(canvas, style, center, radius);
+    if is_detailed && !is_covered {
+        let symbol =
+            if style == Style::Repeat { token.attempt.to_string() } else { token.initial.clone() };
+        let place = (center, Anchor::Middle);
+        canvas.draw_text(canvas.name_font(), "f-text-inverse", place, radius * 3.0, &symbol);
+    }
+    if let Some(message) = &token.message {
+        canvas.targets.add_token(message, center, radius);
+    }
+    if let Some(left) = token.timer.filter(|_| is_detailed) {
+        symbols::draw_timer(canvas, center, radius * TIMER_SCALE, left);
+    } else if token.is_followed {
+        canvas.draw_circle(Paint::Line(style), center, radius * TIMER_SCALE);
     }
 }
 
@@ -101,19 +98,26 @@ pub(super) fn draw_labels(canvas: &mut Canvas, markers: &[Marker<'_>]) {
     canvas.taken.append(&mut canvas.contents);
     canvas.taken.extend(markers.iter().map(Marker::bounds));
     let mut handled = vec![""];
-    for marker in markers {
+    let (dimmed, lit): (Vec<_>, Vec<_>) =
+        markers.iter().partition(|marker| marker.token.prominence == Prominence::Dimmed);
+    let markers = [lit, dimmed].concat();
+    for marker in &markers {
         let Token { label, is_followed, .. } = marker.token;
         let has_same_label = |other: &&Marker<'_>| other.token.label.text == label.text;
         let mut write = |label: &Label, owners: &[&Marker<'_>]| {
             canvas.place_label_over_lines(None, &mut |canvas| {
-                owners.iter().any(|owner| canvas.try_label_beside(label, owner.bounds(), &SIDES))
+                owners.iter().any(|owner| {
+                    canvas.draw_mark(owner.token.prominence, |canvas| {
+                        canvas.try_label_beside(label, owner.bounds(), &SIDES)
+                    })
+                })
             })
         };
         if *is_followed && !label.text.is_empty() && write(label, &[marker]) {
             handled.push(&label.text);
         } else if !handled.contains(&label.text.as_str()) {
             handled.push(&label.text);
-            write(label, &markers.iter().filter(has_same_label).collect::<Vec<_>>());
+            write(label, &markers.iter().copied().filter(has_same_label).collect::<Vec<_>>());
         }
     }
 }

@@ -2,6 +2,7 @@
 //!
 //! Every family describes itself in one visual language: cards, wires and tokens (`flow`, `cluster`), or lanes on a time axis (`lanes`).
 
+mod beats;
 pub(crate) mod canvas;
 pub(crate) mod card;
 mod clearance;

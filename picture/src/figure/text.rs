@@ -1,7 +1,7 @@
 //! The text of a figure. A label is drawn only if it covers no other label and the figure is within its word limit.
 
 use netsplit_base::params::capitalize;
-use netsplit_replay::internal::drawing::{Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Drawing, Label, Prominence, Style};
 
 use super::canvas::{Canvas, Layer, NARROW_WIDTH, Paint, Path, snap_to_half_pixel};
 use crate::geometry::{Point, Rect};
@@ -111,13 +111,17 @@ impl Canvas {
         Font { size: self.em, is_bold: true }
     }
 
-    /// The font of a label, which is bold unless the style is plain.
+    /// The font of a label, which is bold if it warns of something or a beat names it, and small if a beat dims it.
     pub(crate) fn label_font(&self, style: Style) -> Font {
-        let size = if self.em > 14.0 { (self.em * 0.92).round() } else { self.em };
-        Font {
-            size,
-            is_bold: matches!(style, Style::Bad | Style::Waiting | Style::Repeat) && self.em > 13.0,
-        }
+        let scale = if self.prominence == Prominence::Dimmed { 0.8 } else { 0.92 };
+        let size = if self.em > 14.0 { (self.em * scale).round().max(13.0) } else { self.em };
+        let is_warning = matches!(style, Style::Bad | Style::Waiting | Style::Repeat);
+        let is_bold = match self.prominence {
+            Prominence::Named => style != Style::Plain,
+            Prominence::Dimmed => false,
+            Prominence::Usual | Prominence::Omitted => is_warning,
+        };
+        Font { size, is_bold: is_bold && self.em > 13.0 }
     }
 
     /// Draws one line of text, vertically centred on `at` and cut to `width`.
@@ -150,8 +154,9 @@ impl Canvas {
 
             let at =
                 Point::new(snap_to_half_pixel(at.x), snap_to_half_pixel(at.y + font.size * 0.35));
+            let dimmed = if self.prominence == Prominence::Dimmed { " f-text-dimmed" } else { "" };
             self.push_text(Element::words(
-                format!("{class} {SIZE_CLASS_PREFIX}{}", font.size),
+                format!("{class}{dimmed} {SIZE_CLASS_PREFIX}{}", font.size),
                 face,
                 at,
                 anchor,

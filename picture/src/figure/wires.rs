@@ -1,7 +1,7 @@
 //! Draws the wires between cards: calls as lines, events as dashes, and each with an arrow towards its callee.
 
 use netsplit_base::sort;
-use netsplit_replay::internal::drawing::{Drawing, Emphasis, Style, Wire};
+use netsplit_replay::internal::drawing::{Drawing, Emphasis, Prominence, Style, Wire};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::card::CardLayout;
@@ -24,9 +24,12 @@ const DARK_EVENT: &str = "f-call f-event is-on-path";
 const CHANGED_CALL: &str = "f-call is-changed";
 const DEGRADED_CALL: &str = "f-call is-degraded";
 
+/// The class, the width and the prominence of a wire.
+type Look = (&'static str, f64, Prominence);
+
 /// The wires that share a look, and their arrowheads. One path draws all of them.
 #[derive(Default)]
-pub(crate) struct Strokes(Vec<(&'static str, f64, Path, Path)>);
+pub(crate) struct Strokes(Vec<(Look, Path, Path)>);
 
 impl Strokes {
     /// Adds a call or an event, or else a link between peers, which has no direction.
@@ -51,14 +54,12 @@ impl Strokes {
             (true, false) => ("f-call f-event", width),
             (true, true) => (DARK_EVENT, width * 1.4),
         };
-        let index =
-            self.0.iter().position(|stroke| (stroke.0, stroke.1) == (class, width)).unwrap_or_else(
-                || {
-                    self.0.push((class, width, Path::default(), Path::default()));
-                    self.0.len() - 1
-                },
-            );
-        let (_, _, lines, heads) = &mut self.0[index];
+        let look = (class, width, wire.prominence);
+        let index = self.0.iter().position(|stroke| stroke.0 == look).unwrap_or_else(|| {
+            self.0.push((look, Path::default(), Path::default()));
+            self.0.len() - 1
+        });
+        let (_, lines, heads) = &mut self.0[index];
         add_curve(lines, curve);
         if let Some(last) = curve.segments().next_back().filter(|_| is_directed) {
             let length = width + em * 0.42;
@@ -70,18 +71,22 @@ impl Strokes {
 
     pub(crate) fn draw(mut self, canvas: &mut Canvas) {
         // Wires overlap at a junction, where a dark path must stay on top.
-        sort::by_key(&mut self.0, |(class, ..)| {
+        sort::by_key(&mut self.0, |((class, ..), ..)| {
             [DARK_CALL, DARK_EVENT, CHANGED_CALL, DEGRADED_CALL].contains(class)
         });
         let mut all_heads = Path::default();
-        for (class, width, lines, heads) in self.0 {
-            canvas.stroke(Paint::Class(class), lines, width);
-            match class {
-                CHANGED_CALL => canvas.draw_path(Paint::Solid(Style::Active), heads),
-                DEGRADED_CALL => canvas.draw_path(Paint::Solid(Style::Waiting), heads),
-                _ if width <= THIN => canvas.draw_path(Paint::Class("f-head is-compact"), heads),
-                _ => all_heads.0.push_str(&heads.0),
-            }
+        for ((class, width, prominence), lines, heads) in self.0 {
+            canvas.draw_mark(prominence, |canvas| {
+                canvas.stroke(Paint::Class(class), lines, width);
+                match class {
+                    CHANGED_CALL => canvas.draw_path(Paint::Solid(Style::Active), heads),
+                    DEGRADED_CALL => canvas.draw_path(Paint::Solid(Style::Waiting), heads),
+                    _ if width <= THIN || prominence == Prominence::Dimmed => {
+                        canvas.draw_path(Paint::Class("f-head is-compact"), heads);
+                    }
+                    _ => all_heads.0.push_str(&heads.0),
+                }
+            });
         }
         canvas.draw_path(Paint::Class("f-head"), all_heads);
     }
@@ -177,6 +182,9 @@ fn try_label(canvas: &mut Canvas, wire: &Wire, track: &Track) -> bool {
     [0.0, 0.25, -0.25].into_iter().any(|shift| {
         let at =
             track.curve.point_at(track.middle + shift * track.gap / track.curve.length().max(1.0));
-        canvas.try_label_beside(&wire.label, Rect::around(at, size, size), &SIDES)
+        let around = Rect::around(at, size, size);
+        canvas.draw_mark(wire.prominence, |canvas| {
+            canvas.try_label_beside(&wire.label, around, &SIDES)
+        })
     })
 }

@@ -191,7 +191,8 @@ impl Stage {
             renderer.widens = room.widens;
             renderer.crops_design = room.height.is_none() && times.instants.len() == 1;
             renderer.highlight = panel.highlight.clone();
-            renderer.callout = (!self.is_race()).then_some((clip, callout));
+            renderer.callout =
+                (!self.is_race() || *callout == Callout::None).then_some((clip, callout));
             sides.push((renderer, available_figure(wanted, &panel.run)));
         }
         if let ([(design, _), (fixed, _)], Some(_)) = (&mut sides[..], &self.view.fix) {
@@ -210,6 +211,11 @@ impl Stage {
                 sides.iter_mut().zip(&self.panels).zip(&mut figures)
             {
                 renderer.axes.clone_from(&axes);
+                if has_statement {
+                    let is_still = times.instants.len() == 1;
+                    renderer.beats =
+                        if is_still { screen.beats.clone() } else { screen.beats.at(at) };
+                }
                 frames.push(if self.view.pictures == Pictures::Charts {
                     let first = panel.run.summary.charts.first().map(|chart| chart.id.as_str());
                     renderer

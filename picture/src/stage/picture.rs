@@ -3,6 +3,7 @@
 use netsplit_base::params::{Issue, Kind};
 use netsplit_base::time::Span;
 use netsplit_model::internal::Pictures;
+use netsplit_replay::internal::Beats;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_scenario::scenario::{ControlState, Widget};
 use netsplit_session::internal::{Statement, Words, heading, question};
@@ -176,7 +177,13 @@ impl Stage {
                 if left > MARGIN { left - 3.0 * MARGIN } else { right - MARGIN },
             );
         }
-        let lines = paragraph(statement).wrapped(right - left);
+        let beats = &self.linked.screen.beats;
+        let lines = match statement {
+            Statement::Answer(_) | Statement::Opening(_) if beats.list.len() > 1 => {
+                clauses(beats).flat_map(|clause| clause.wrapped(right - left)).collect()
+            }
+            _ => paragraph(statement).wrapped(right - left),
+        };
         let height = track
             .map_or((STATEMENT_SIZE * LEADING).round() * lines.len() as f64, |_| Track::HEIGHT);
         let bottom = band.height;
@@ -266,6 +273,14 @@ fn rule(band: &mut Band, width: f64) {
     let [from, to] = [MARGIN, width - MARGIN].map(|x| Point::new(x, band.height + 0.5));
     band.shape(&Element::line("p-grid", from, to));
     band.height += 12.0;
+}
+
+/// Each clause with its number.
+fn clauses(beats: &Beats) -> impl Iterator<Item = Line> {
+    beats.list.iter().zip(1..).map(|(beat, number)| {
+        Line::of(Font::bold(STATEMENT_SIZE), &format!("{number}. "))
+            .and(Font::plain(STATEMENT_SIZE), beat.clause.as_deref().unwrap_or_default())
+    })
 }
 
 fn paragraph(statement: &Statement) -> Line {

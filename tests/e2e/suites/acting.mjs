@@ -115,8 +115,7 @@ export const tests = {
     await reader.sees(/refund/);
     const [first] = await reader.messages();
     await reader.act(/^“compensate”/, "Crash Service A");
-    await reader.click(button(reader.page, "Next message"));
-    await shows(reader.page.locator(".c-actions"), /“compensate” to Service A. It does not arrive/);
+    await shows(reader.figure, /compensate ×\d/);
     assert.equal((await reader.messages())[0], first);
     await reader.shares(world, /refund is stuck.*\$9,900/);
   },
@@ -245,18 +244,17 @@ export const tests = {
     await shows(page.locator(".answer"), /vote/);
   },
 
-  "a slider keeps the operation, and Show me selects another": async (world) => {
+  "a slider keeps the operation, unless the sentence names a harm that it does not show": async (world) => {
     const page = await world.open("?lab=quorum&intro=0", { reducedMotion: "reduce" });
     const figure = page.locator(".figure");
-    await shows(figure, /Stale read/);
+    await shows(figure, /stale v/);
     const [write] = (await figure.textContent()).match(/write v\d+/);
-    for (const position of ["0", "3"]) {
-      await afterRun(page, () => slider(page, "latency").fill(position));
-      await shows(figure, /The read sees the write/);
-      await shows(figure, new RegExp(write));
-    }
-    await button(page, "Show me").click();
-    await shows(figure, /Stale read/);
+    await afterRun(page, () => slider(page, "latency").fill("0"));
+    await shows(figure, /The read sees the write/);
+    await shows(figure, new RegExp(write));
+    await afterRun(page, () => slider(page, "latency").fill("3"));
+    await shows(page.locator(".because"), /stale/i);
+    await shows(figure, /stale v/);
     await button(page, /^Play/).waitFor();
   },
 };

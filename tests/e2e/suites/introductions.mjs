@@ -46,7 +46,7 @@ export const tests = {
   "the waiting screen has the text and the poster of its link": async (world) => {
     for (const [link, text, poster] of /** @type {const} */ ([
       ["?lab=quorum", /called replicas/, "quorum.intro"],
-      ["?lab=quorum&embed=1", /do not overlap/, "quorum"],
+      ["?lab=quorum&embed=1", /no overlap/, "quorum"],
       ["?lab=start", /App 2 is down/, "start"],
     ])) {
       // Leaving a page would abort its held download, which the page reports.

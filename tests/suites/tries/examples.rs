@@ -150,8 +150,28 @@ fn every_figure_of_an_operation_draws_the_same_request_on_the_same_axis() {
         let ends = held.lanes[0].bars.iter().map(|bar| bar.to);
         let mut positions = ends.chain(held.ticks.iter().map(|tick| tick.0));
         assert!(positions.any(|x| (x - map.position(moved.duration())).abs() < 1e-6), "{lab}");
-        assert_eq!(drawing::of(&released).ticks, moved.drawing().ticks, "{lab}");
+        // A slower operation gets a new axis, and a faster one keeps its scale.
+        let expected = if growth > 0.0 { moved.drawing() } else { held };
+        assert_eq!(drawing::of(&released).ticks, expected.ticks, "{lab}");
     });
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_shorter_outage_and_a_lower_peak_look_smaller_after_a_drag() {
+    let outage_width = |drawing: &Drawing| {
+        let outage = drawing.lanes[0].bars.iter().find(|bar| bar.label.text == "down").unwrap();
+        outage.to - outage.from
+    };
+    let crash = Opening::of("two-phase-commit");
+    let shorter = crash.steady(&crash.drag("down", "4s"), false);
+    let ratio = outage_width(drawing::of(&shorter)) / outage_width(crash.still.drawing());
+    assert!(ratio < 0.8, "{ratio}");
+
+    let waves = Opening::of("retry-jitter");
+    let spread = waves.steady(&waves.drag("global.load", "0.5"), false);
+    let [_, height] = drawing::of(&spread).histogram_fill.unwrap();
+    assert!((height - 0.5).abs() < 0.05, "half of the clients give a peak of {height}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! One finding drives each screen: it has the cause that the step teaches, and its witness is drawn within the loop.
 
 use netsplit_core::experiment::Run;
+use netsplit_core::figures::Figure;
 use netsplit_core::internal::analysis::measure_causes;
 use netsplit_core::internal::model::Subject;
 use netsplit_core::internal::replay::drawing::{self, Drawing, Style};
@@ -33,6 +34,8 @@ pub(super) struct Screen {
     /// Frames that are evenly spaced in playback.
     pub frames: Vec<Drawing>,
     pub still_frame: Drawing,
+    /// The paused figure at each beat.
+    pub beat_figures: Vec<Figure>,
     /// These count only on a screen with a written text.
     pub rest_problems: Vec<String>,
     /// True if the step's own time has taken the place of its witness.
@@ -55,7 +58,7 @@ impl Screen {
         )
     }
 
-    fn with_brief(
+    pub(super) fn with_brief(
         finder: &mut Finder,
         document: &Document,
         before: Option<&Document>,
@@ -69,12 +72,12 @@ impl Screen {
         measure_causes(&replay, &run);
         let mut cut_callouts = Vec::new();
         let mut fitted_callouts = Vec::new();
+        let figure_at = |at, is_playing| {
+            let query = clip.query(&finding.figure, at, is_playing);
+            figure_for(&replay, &query, Instant::from_secs(at))
+        };
         let mut draw = |at, is_playing| {
-            let figure = figure_for(
-                &replay,
-                &clip.query(&finding.figure, at, is_playing),
-                Instant::from_secs(at),
-            );
+            let figure = figure_at(at, is_playing);
             let drawn = figure.as_ref().map(drawing::of).cloned().unwrap_or_default();
             if !fitted_callouts.contains(&drawn.callout) {
                 fitted_callouts.push(drawn.callout.clone());
@@ -88,10 +91,20 @@ impl Screen {
                 / SpeedProfile::default_speed(run.summary.duration),
             frames: speed.instants(clip.range, 24).into_iter().map(|at| draw(at, true)).collect(),
             still_frame: draw(clip.still, false),
+            beat_figures: clip
+                .beats()
+                .iter()
+                .filter_map(|beat| figure_at(beat.at, false))
+                .collect(),
             rest_problems: super::rests::problems(clip, &design.outline, draw),
             is_at_stated_time: brief
                 .step
-                .is_some_and(|index| Lesson::of(document, index as usize).moment.is_some())
+                .map_or_else(
+                    || Lesson::of_opening(document),
+                    |index| Lesson::of(document, index as usize),
+                )
+                .moment
+                .is_some()
                 && clip.focus.is_none(),
             cut_callouts,
             run,
@@ -104,7 +117,12 @@ impl Screen {
     }
 
     /// In a race, this is the side that drives playback.
-    fn of_step_with(finder: &mut Finder, base: &Document, index: u32, is_answered: bool) -> Self {
+    pub(super) fn of_step_with(
+        finder: &mut Finder,
+        base: &Document,
+        index: u32,
+        is_answered: bool,
+    ) -> Self {
         let scenario = base.scenario().expect("valid");
         let design = changed(base, &scenario.story.tries.0[index as usize].set).expect("valid");
         let subject = if is_answered { Subject::Written(None) } else { Subject::Diagnosis };
@@ -131,6 +149,12 @@ impl Screen {
             &presets::find(id).expect("a lab").document(),
             number - 1,
         )
+    }
+
+    /// The screen of a step with its written answer.
+    pub(super) fn of_answer(id: &str, number: u32) -> Self {
+        let lab = presets::find(id).expect("a lab").document();
+        Self::of_step_with(&mut Finder::default(), &lab, number - 1, true)
     }
 
     /// A figure of replicas over time, or of a consensus cluster, draws no single request. There the witness must be in flight.

@@ -115,7 +115,7 @@ fn page_problems(preset: &Preset) -> Vec<String> {
             problems
                 .extend((!holds).then(|| format!("page {}: {problem}: {}", index + 1, page.text)));
         };
-        require(finding.clip.rest_time().is_some(), "playback does not rest");
+        require(!finding.clip.rests().is_empty(), "playback does not rest");
         if finding.figure != DIAGRAM {
             let replay = Replay::new(run.plan.clone(), run.recording.clone());
             if page.callout {

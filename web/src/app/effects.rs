@@ -145,7 +145,12 @@ pub(crate) fn use_keys(dispatch: Dispatch, client: SessionClient) {
 
 fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClient) {
     let action = match command {
-        Command::Event { forward } => return step_to_event(state, client, forward),
+        Command::Event { forward } => {
+            match state.playback.adjacent_beat(&state.screen.beats, forward) {
+                Some(index) => Action::ShowBeat(index),
+                None => return step_to_event(state, client, forward),
+            }
+        }
         Command::Control(number) => return field::focus_control(number),
         Command::Play => Action::Play(!state.playback.is_playing()),
         Command::Cue { forward } => {

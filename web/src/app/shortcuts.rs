@@ -6,7 +6,7 @@ use web_sys::{Element, KeyboardEvent};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Command {
     Play,
-    /// Step to the next or previous event.
+    /// Step to the next or previous beat or event.
     Event {
         forward: bool,
     },
@@ -86,7 +86,7 @@ pub(crate) const BINDINGS: &[Binding] = &[
     },
     Binding {
         keys: "Left, Right",
-        description: "Go to the previous or next message or event",
+        description: "Go to the previous or next numbered clause, or else message or event",
         matcher: |press| press.arrow_direction(false).map(|forward| Command::Event { forward }),
     },
     Binding {

@@ -141,3 +141,8 @@ fn with_blob_url<T>(data: &Blob, work: impl FnOnce(&str) -> Option<T>) -> Option
     let _ = Url::revoke_object_url(&address);
     result
 }
+
+/// True if a block's `hide` lists the sentence.
+pub(crate) fn hides_statement() -> bool {
+    find(":root[data-hide~=sentence]").is_some()
+}

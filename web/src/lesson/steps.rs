@@ -215,7 +215,7 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let is_answer = state.screen.subject.is_written() && position.step.step_index().is_some();
     let is_stated = is_answer
         && !matches!(state.screen.statement, Statement::Headline(_))
-        && !hides_statement();
+        && !browser::hides_statement();
     let place = state.place();
     if place.is_described_run() && place.step == position.step && !is_stated && !is_outdated {
         // The answer is a sibling of `details`, not a child, so that it can fill its own row.
@@ -233,11 +233,6 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
         dispatch.dispatch(Action::Step(step));
     };
     html! { <button type="button" class={classes!("link", "restore", is_hidden.then_some("is-hidden"))} title="Restores the settings that the answer describes" {onclick}>{ label }</button> }
-}
-
-/// True if a block's `hide` lists the sentence.
-fn hides_statement() -> bool {
-    browser::find(":root[data-hide~=sentence]").is_some()
 }
 
 /// The label of the link that opens a view. Metrics and verdicts have no link, because they are highlighted above the figure.

@@ -10,7 +10,7 @@ use netsplit_picture::diagram::{Marks, Selected};
 use netsplit_picture::internal::{Diagram as Arranged, Sheet, design_diagram, draw_adjusted};
 use netsplit_replay::figures::Figure;
 use netsplit_replay::internal::drawing::Drawing;
-use netsplit_replay::internal::{Continuity, Gesture, Highlight, LabelChange};
+use netsplit_replay::internal::{Beats, Continuity, Gesture, Highlight, LabelChange};
 use netsplit_session::internal::blueprint;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -39,6 +39,9 @@ pub(crate) struct DiagramProps {
     pub selection: Option<Selection>,
     #[prop_or_default]
     pub gesture: Gesture,
+    /// The beats of the statement.
+    #[prop_or_default]
+    pub beats: Beats,
     /// The labels that differ from those of the design beside this one.
     #[prop_or_default]
     pub changes: Vec<LabelChange>,
@@ -70,6 +73,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     let keep_cards = |drawing: &mut Drawing| {
         drawing.mark_changes(&props.changes);
         continuity.borrow_mut().steady_diagram(drawing, props.gesture);
+        props.beats.apply(drawing);
     };
     let drawn = (width > 0.0).then(|| {
         draw_adjusted(&diagram, &sheet, (&props.frame, &props.highlight), &marks, &keep_cards)

@@ -5,11 +5,12 @@ use netsplit_picture::figure::SMALLEST;
 use netsplit_picture::internal::{Drawn, Sheet, draw_figure};
 use netsplit_picture::scene as picture;
 use netsplit_replay::internal::drawing::{self, Message};
-use netsplit_replay::internal::{Continuity, Gesture};
+use netsplit_replay::internal::{Beats, Continuity, Gesture};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
+use crate::browser;
 use crate::store::{Action, Dispatch, StateHandle, Step};
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
@@ -39,6 +40,16 @@ pub(crate) fn lag_class(state: &StateHandle) -> Option<&'static str> {
     (is_other_run || lag > MAX_LAG).then_some("is-lagging")
 }
 
+/// The beats of the statement, unless a block hides it.
+pub(crate) fn shown_beats(state: &StateHandle) -> Beats {
+    let beats = &state.screen.beats;
+    if beats.list.is_empty() || browser::hides_statement() {
+        Beats::default()
+    } else {
+        beats.clone()
+    }
+}
+
 /// Fills its parent with the figure, whose processes, connections and messages open the fault menu.
 pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure>) -> Html {
     let run = DisplayedRun::of(state);
@@ -46,12 +57,13 @@ pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure
         Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.clicked_setting()} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} beats={shown_beats(state)} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.clicked_setting()} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
 struct InteractiveProps {
     figure: Shared<Figure>,
+    beats: Beats,
     design: Shared<Design>,
     gesture: Gesture,
     run: Option<DisplayedRun>,
@@ -81,13 +93,15 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
-    html! { <><FigureView figure={props.figure.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }</> }
+    html! { <><FigureView figure={props.figure.clone()} beats={props.beats.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }</> }
 }
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct FigureProps {
     /// The figure at the cursor.
     pub figure: Shared<Figure>,
+    /// The beats of the statement, which dim the marks that they do not name.
+    pub beats: Beats,
     pub design: Shared<Design>,
     #[prop_or_default]
     pub gesture: Gesture,
@@ -108,8 +122,9 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     let (node_ref, size) = use_size();
     let sheet = Sheet::fixed(size, props.design.positions());
     let steady = use_mut_ref(Continuity::default).borrow_mut().steady(&props.figure, props.gesture);
+    let shown = props.beats.applied_to(steady.as_ref().unwrap_or(&props.figure)).or(steady);
     let mut drawn = (size.0 > 0.0).then(|| {
-        draw_figure(steady.as_ref().unwrap_or(&props.figure), &sheet, props.on_pick.is_some())
+        draw_figure(shown.as_ref().unwrap_or(&props.figure), &sheet, props.on_pick.is_some())
     });
     if let Some(Drawn { scene, .. }) = &mut drawn {
         let current_message = drawing::of(&props.figure).current_message(props.figure.at);

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
-use netsplit_session::internal::REST_SECONDS;
+use netsplit_session::internal::Rest;
 use netsplit_session::session::{Request, Response, SpeedProfile};
 
 use crate::browser::{matches_media, now};
@@ -42,8 +42,8 @@ pub(crate) struct PlaybackParams {
     pub speed: f64,
     /// The time ranges that play in slow motion.
     pub(crate) speed_profile: SpeedProfile,
-    /// The time at which playback will rest.
-    pub rest_time: Option<f64>,
+    /// The rests that lie ahead, in order.
+    pub rests: Vec<Rest>,
 }
 
 /// Drives playback with a timer. Dropping the player stops playback.
@@ -80,8 +80,8 @@ struct FrameBuffer {
     cursor: f64,
     /// The real time of the last frame, or the end of its rest.
     last_shown_ms: f64,
-    /// The time of the rest, until its frame has been requested.
-    unrequested_rest: Option<f64>,
+    /// The times of the rests whose frames have not been requested.
+    unrequested_rests: VecDeque<f64>,
 }
 
 impl Player {
@@ -100,7 +100,7 @@ impl Player {
             is_request_in_flight: false,
             cursor: playback.from,
             last_shown_ms: now(),
-            unrequested_rest: playback.rest_time,
+            unrequested_rests: playback.rests.iter().map(|rest| rest.at).collect(),
             playback,
         }));
         let loop_buffer = Rc::clone(&buffer);
@@ -173,16 +173,19 @@ impl FrameBuffer {
         // Half an interval of tolerance keeps timer jitter from skipping frames.
         let distance = (elapsed_secs + self.interval / 2.0) * self.playback.speed;
         let reached_time = self.playback.speed_profile.advance(self.cursor, distance);
-        let target_time =
-            self.playback.rest_time.map_or(reached_time, |at| reached_time.min(at + 1e-9));
+        let next_rest = self.playback.rests.first().copied();
+        let target_time = next_rest.map_or(reached_time, |rest| reached_time.min(rest.at + 1e-9));
         let mut frame = None;
         while self.frames.front().is_some_and(|next| next.at <= target_time) {
             frame = self.frames.pop_front();
         }
         if let Some(frame) = &frame {
             self.cursor = frame.at;
-            let rest = self.playback.rest_time.take_if(|at| *at - 1e-9 <= frame.at);
-            self.last_shown_ms = now + rest.map_or(0.0, |_| REST_SECONDS * 1000.0);
+            self.last_shown_ms = now;
+            if let Some(rest) = next_rest.filter(|rest| rest.at - 1e-9 <= frame.at) {
+                self.playback.rests.remove(0);
+                self.last_shown_ms += rest.seconds * 1000.0;
+            }
         }
         (frame, self.next_request())
     }
@@ -200,7 +203,8 @@ impl FrameBuffer {
         while frame_times.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
             let next_time =
                 self.playback.speed_profile.advance(self.requested_until, self.interval * speed);
-            let rest_time = self.unrequested_rest.take_if(|at| *at <= next_time);
+            let is_due = self.unrequested_rests.front().is_some_and(|at| *at <= next_time);
+            let rest_time = is_due.then(|| self.unrequested_rests.pop_front()).flatten();
             self.requested_until = rest_time.unwrap_or(next_time).min(duration);
             frame_times.push(self.requested_until);
         }
@@ -220,7 +224,7 @@ mod tests {
                 duration: 1.0,
                 speed,
                 speed_profile: SpeedProfile::default(),
-                rest_time: None,
+                rests: Vec::new(),
             },
             interval: FRAME_INTERVAL,
             frames: VecDeque::new(),
@@ -228,7 +232,7 @@ mod tests {
             is_request_in_flight: false,
             cursor: 0.0,
             last_shown_ms: 0.0,
-            unrequested_rest: None,
+            unrequested_rests: VecDeque::new(),
         }
     }
 
@@ -265,23 +269,26 @@ mod tests {
     }
 
     #[test]
-    fn playback_rests_on_the_exact_frame_for_two_seconds() {
+    fn playback_rests_on_the_exact_frame_of_each_beat() {
         for (rest_time, tick_ms) in [(0.0, 42.0), (0.31, 42.0), (0.31, 140.0)] {
             let mut buffer = buffer(1.0);
-            buffer.playback.rest_time = Some(rest_time);
-            buffer.unrequested_rest = Some(rest_time);
-            let mut rested_ms = 0.0;
-            for tick in 1..100 {
+            buffer.playback.rests = [rest_time, 0.6].map(|at| Rest { at, seconds: 2.0 }).into();
+            buffer.unrequested_rests = [rest_time, 0.6].into();
+            let mut rested_ms = [0.0; 2];
+            for tick in 1..150 {
                 if let (_, Some(Request::Frames { at, .. })) =
                     buffer.tick(f64::from(tick) * tick_ms)
                 {
                     buffer.push_frames(1, at.into_iter().map(frame).collect());
                 }
-                if (buffer.cursor - rest_time).abs() < 1e-9 {
-                    rested_ms += tick_ms;
+                for (total, at) in rested_ms.iter_mut().zip([rest_time, 0.6]) {
+                    *total += tick_ms * f64::from((buffer.cursor - at).abs() < 1e-9);
                 }
             }
-            assert!((2000.0..2200.0).contains(&rested_ms), "{rested_ms} ms at {rest_time}");
+            assert!(
+                rested_ms.iter().all(|ms| (2000.0..2300.0).contains(ms)),
+                "{rested_ms:?} ms at {rest_time}"
+            );
             assert!(buffer.cursor >= 1.0);
         }
     }

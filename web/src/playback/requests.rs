@@ -97,7 +97,7 @@ pub(crate) fn use_playing(
             duration: state.settings.duration(),
             speed: *speed,
             speed_profile: clip.speed(state.outline()),
-            rest_time: state.playback.next_rest(),
+            rests: state.playback.next_rests(),
         };
         let new_player =
             playing.then(|| Player::start(playback, *seeks, client, state.dispatcher()));

@@ -6,7 +6,7 @@ use netsplit_base::topology::Topology;
 use netsplit_model::figures::Figure;
 use netsplit_model::internal::Pictures;
 use netsplit_picture::chart::{self, ChartOptions};
-use netsplit_replay::internal::{Gesture, Highlight};
+use netsplit_replay::internal::{Beats, Gesture, Highlight};
 use netsplit_session::internal::has_values;
 use netsplit_session::session::Design;
 use yew::prelude::*;
@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::evidence::detail;
 use crate::playback::diagram::{Diagram, evidence_processes_at, selection_at_target, shown_frame};
 use crate::playback::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
-use crate::playback::figure::{draw_interactive_figure, lag_class};
+use crate::playback::figure::{draw_interactive_figure, lag_class, shown_beats};
 use crate::store::{Baseline, Selection, StateHandle, Tab};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
@@ -65,7 +65,7 @@ fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Fram
     }
     let frame = shown_frame(frame, state.shows_traffic());
     let highlight = state.findings.highlight_of(state.runs.shown_id());
-    html! { <BreakableDiagram {highlight} gesture={state.gesture()} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
+    html! { <BreakableDiagram {highlight} beats={shown_beats(state)} gesture={state.gesture()} design={state.design().clone()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
 }
 
 /// Renders one chart, or the tab that the link or its lesson step opens.
@@ -86,6 +86,7 @@ struct BreakableProps {
     design: Shared<Design>,
     frame: Shared<Frame>,
     highlight: Highlight,
+    beats: Beats,
     gesture: Gesture,
     selection: Option<Selection>,
     /// The run that a click acts on.
@@ -107,7 +108,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
         }
     });
     html! {
-        <Diagram gesture={props.gesture} topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
+        <Diagram gesture={props.gesture} beats={props.beats.clone()} topology={props.topology.clone()} design={props.design.clone()} frame={props.frame.clone()} highlight={props.highlight.clone()} selection={props.selection.clone()} class="c-diagram" {evidence} {on_pick} />
     }
 }
 

@@ -36,7 +36,11 @@ pub(super) fn tone(state: &State) -> &'static str {
 
 pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let statement = state.drawn_statement();
+    let has_clauses = state.screen.beats.list.len() > 1;
     let text = match statement {
+        Statement::Answer(_) | Statement::Opening(_) if has_clauses => {
+            draw_clauses(state, glossary)
+        }
         Statement::Answer(text) => {
             html! { <Explained text={text.clone()} place="answer" glossary={glossary.clone()} /> }
         }
@@ -63,13 +67,34 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let is_short = !matches!(statement, Statement::Diagnosis(_) | Statement::Impact(_))
         && fits_statement(&statement.text());
     html! {
-        <Fitted class={classes!("because", tone(state), is_short.then_some("is-short"))} role="status">
+        <Fitted class={classes!("because", tone(state), is_short.then_some("is-short"), has_clauses.then_some("has-beats"))} role="status">
             { text }
             if let Some((label, action)) = button {
                 { " " }<button type="button" class="show-me" onclick={action.reform(|event: MouseEvent| focus_timeline(&event).unwrap_or_default())}>{ label }</button>
             }
         </Fitted>
     }
+}
+
+/// The numbered clauses of a written text. A click on one goes to its beat; the keyboard has the arrow keys for that.
+fn draw_clauses(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
+    const PLACES: [&str; 3] = ["beat-1", "beat-2", "beat-3"];
+    let beats = &state.screen.beats;
+    let is_answer = matches!(state.screen.statement, Statement::Answer(_));
+    let glossary = if is_answer { glossary.clone() } else { Shared::default() };
+    let clauses = beats.list.iter().zip(PLACES).enumerate().map(|(index, (beat, place))| {
+        let onclick = state.dispatcher().callback(move |_| Action::ShowBeat(index));
+        let current = (beats.current == Some(index)).then_some("step");
+        html! {
+            <>
+                if index > 0 { { " " } }
+                <span class={classes!("beat", beats.shows(index).then_some("is-shown"))} aria-current={current} {onclick}>
+                    <Explained text={beat.clause.clone().unwrap_or_default()} {place} glossary={glossary.clone()} />
+                </span>
+            </>
+        }
+    });
+    clauses.collect()
 }
 
 /// A name has its own text direction, so that a right-to-left label reorders nothing around it.

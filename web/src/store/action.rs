@@ -126,6 +126,8 @@ pub enum Action {
     Seek(f64),
     /// Pauses at the next (true) or previous message of the figure.
     StepMessage(bool),
+    /// Pauses at the beat of the statement with this index.
+    ShowBeat(usize),
     /// Pauses at a witness of the failed check on this metric or verdict.
     ShowCheck(String),
     /// Selects an own design's tile, by the id of its metric or verdict.

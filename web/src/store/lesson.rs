@@ -225,13 +225,17 @@ impl Lesson {
         }
         // A shared screen names its own figure and views.
         let opens_all = view.is_embed && !(is_linked && view.describes_step());
-        if !(is_linked && view.at.is_some()) {
+        let has_own_time = is_linked && view.at.is_some();
+        if !has_own_time {
             effects.push(PlaybackMessage::Present(entered_step, None).into());
         }
         // An embed has no links to the step's other views, so it opens them.
         if let Some(step) = step.filter(|_| opens_all) {
             effects.extend(step.figure.map(|_| ViewMessage::Figure(None).into()));
-            effects.extend(step.shows.into_iter().flat_map(effects_to_show));
+            // A verdict's evidence would move the cursor.
+            let stays =
+                |shown: &StepTarget| !has_own_time || !matches!(shown, StepTarget::Verdict(_));
+            effects.extend(step.shows.into_iter().filter(stays).flat_map(effects_to_show));
         }
         effects
     }

@@ -180,6 +180,7 @@ impl State {
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
             Action::Tick(frame, seeks) => effects![PlaybackMessage::Tick(frame, seeks)],
             Action::StepMessage(forward) => self.step_to_message(forward),
+            Action::ShowBeat(index) => effects![PlaybackMessage::ShowBeat(index)],
             Action::ShowExample(example) => effects![PlaybackMessage::ShowExample(example)],
             Action::ReturnToLoop => effects![PlaybackMessage::Return],
             Action::ShowCheck(subject) => effects![PlaybackMessage::ShowCheck(subject)],

@@ -83,6 +83,7 @@ impl State {
             suggested_figure: findings.suggested_figure(place),
             clip: playback.known_loop(place),
             cursor: playback.cursor(),
+            is_playing: playback.is_playing(),
             figure: self.figures.current().map(|figure| &**figure),
             cue: summary.and_then(|summary| story_cue(self.outline(), summary, playback.cursor())),
         }

@@ -1,6 +1,7 @@
 //! Validates a lab's suggested experiments (`story.tries`).
 
-use netsplit_base::params::{Issues, Path, join_names, shorten};
+use netsplit_base::params::{Issues, Path, join_names, shorten, unknown};
+use netsplit_base::time::Span;
 use netsplit_engine::plan::{Plan, check_type};
 use netsplit_scenario::editing::changed;
 use netsplit_scenario::internal::Lesson;
@@ -17,7 +18,11 @@ use super::{catalogue, plan};
 pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let mut issues = Issues::default();
     netsplit_model::planner::check_story(document, &mut issues);
-    check_cause(&Lesson::of_opening(document), &Path::root().child("opening"), &mut issues);
+    let (opening, opening_path) = (Lesson::of_opening(document), Path::root().child("opening"));
+    check_cause(&opening, &opening_path, &mut issues);
+    if !opening.beats.is_empty() {
+        check_beats(&opening, &plan(document)?, &opening_path, &mut issues);
+    }
     let list_path = Path::root().child("story").child("tries");
     for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = list_path.child(&index.to_string());
@@ -26,6 +31,7 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
         match changed(document, &step.set).and_then(|design| Ok((plan(&design)?, design))) {
             Ok((plan, design)) => {
                 check_time_and_views(step, &lesson, &plan, &path, &mut issues);
+                check_beats(&lesson, &plan, &path, &mut issues);
                 check_rival(&design, &lesson, &path, &mut issues);
             }
             Err(problems) => {
@@ -78,6 +84,28 @@ fn check_cause(lesson: &Lesson, path: &Path, issues: &mut Issues) {
     }
 }
 
+/// Checks that each beat lies within the run, and names parts of the design.
+fn check_beats(lesson: &Lesson, plan: &Plan, path: &Path, issues: &mut Issues) {
+    let topology = &plan.shape.topology;
+    let nodes = topology.nodes.iter().map(|node| node.name.as_str());
+    let names = nodes.chain(topology.processes.iter().map(|process| process.name.as_str()));
+    for (index, beat) in lesson.beats.iter().enumerate() {
+        let path = path.child("beats").child(&index.to_string());
+        check_time(Some(beat.at), plan, &path.child("at"), issues);
+        let ends = beat.parts.iter().flat_map(|part| part.split("->"));
+        for end in ends.filter(|end| names.clone().all(|name| name != *end)) {
+            issues.add(&path.child("parts"), unknown("node or instance", end, names.clone()));
+        }
+    }
+}
+
+fn check_time(time: Option<Span>, plan: &Plan, path: &Path, issues: &mut Issues) {
+    if let Some(at) = time.filter(|at| *at > plan.duration) {
+        let end = plan.duration;
+        issues.add(path, format!("expected a time within the run (at most {end}), found {at}"));
+    }
+}
+
 fn check_rival(design: &Document, lesson: &Lesson, path: &Path, issues: &mut Issues) {
     if lesson.versus.is_empty() {
         return;
@@ -98,12 +126,10 @@ fn check_time_and_views(
     path: &Path,
     issues: &mut Issues,
 ) {
-    for (key, time) in [("at", step.at), ("moment", lesson.moment)] {
-        if let Some(at) = time.filter(|at| *at > plan.duration) {
-            let problem =
-                format!("expected a time within the run (at most {}), found {at}", plan.duration);
-            issues.add(&path.child(key), problem);
-        }
+    for (key, time) in
+        [("at", step.at), ("moment", lesson.moment.filter(|_| lesson.beats.is_empty()))]
+    {
+        check_time(time, plan, &path.child(key), issues);
     }
     for (index, shown) in step.shows.iter().enumerate() {
         if let Err(problem) = check_shows_entry(shown, plan) {

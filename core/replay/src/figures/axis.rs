@@ -3,6 +3,7 @@
 use netsplit_base::sort;
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
+use serde::{Deserialize, Serialize};
 
 use super::consensus::time_fraction;
 use super::cursor::{Cursor, Focus};
@@ -21,8 +22,8 @@ const MIN_FILL: f64 = 0.62;
 const HALF_FILL_SECONDS: f64 = 0.1;
 
 /// A time axis on which the distance between two events grows with the logarithm of the time between them.
-#[derive(Debug)]
-pub(super) struct Axis(Vec<(Instant, f64)>);
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+pub struct Axis(Vec<(Instant, f64)>);
 
 impl Axis {
     /// The events fill the axis, except for these margins before the first and after the last.
@@ -76,6 +77,23 @@ impl Axis {
         }
     }
 
+    /// The positions of a time range, which starts at the last event at the latest; `None` for a drawing without an axis.
+    pub(super) fn positions(&self, [from, to]: [Instant; 2]) -> Option<[f64; 2]> {
+        Some([self.x_at(from.min(self.0.last()?.0)), self.x_at(to)])
+    }
+
+    /// The simulated seconds that the whole width would hold; `None` unless the axis is linear.
+    pub(super) fn linear_length(&self) -> Option<f64> {
+        let [(start, left), (end, right)] = self.0[..] else { return None };
+        Some((end - start).as_secs() / (right - left))
+    }
+
+    pub(super) fn map_positions(&mut self, map: &dyn Fn(f64) -> f64) {
+        for (_, position) in &mut self.0 {
+            *position = map(*position);
+        }
+    }
+
     /// The events, and an instant just before and after them in which the cursor crosses the margins.
     fn padded_events(&self) -> Vec<(Instant, f64)> {
         let Some((first, last)) = self.0.first().zip(self.0.last()) else {
@@ -94,7 +112,7 @@ impl Axis {
 
     /// Adds the cursor to a drawing. If the cursor is off the axis, the callout states the time that is drawn.
     pub(super) fn place_cursor(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
-        drawing.now = self.cursor_x(cursor.at);
+        (drawing.now, drawing.axis) = (self.cursor_x(cursor.at), self.clone());
         let is_off_axis = cursor.focus.is_none() && !shows_cursor(drawing);
         if let Some((first, _)) = self.0.first().filter(|_| is_off_axis) {
             drawing.callout.text =

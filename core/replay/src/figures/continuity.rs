@@ -1,4 +1,4 @@
-//! Keeps a figure steady while the reader changes settings: its time axis during a drag, and its cards and lanes for as long as the example stays.
+//! Keeps a figure steady while the reader changes settings: its scales, cards and lanes stay for as long as the example does.
 //!
 //! This works on finished figures, so that those which a worker has drawn in advance stay valid.
 
@@ -8,7 +8,6 @@ use std::sync::Arc;
 use netsplit_base::params::counted;
 
 use super::drawing::{Card, Cell, Content, Drawing, Lane, Row, Style};
-use super::time_map::TimeMap;
 use super::{Body, Figure, FigureName};
 
 /// What the reader is doing to an example.
@@ -69,8 +68,11 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
         }) {
             steady.drawing.layout = Some(Box::new(before.drawing.clone()));
         }
-        if let Some(map) = before.and_then(|before| before.drawing.time_map.as_ref()) {
-            steady.drawing.compare_with(map, gesture.is_active);
+        if let Some(before) = before {
+            steady.drawing.keep_time_axis([&layout.drawing, &before.drawing], gesture.is_active);
+        }
+        if layout.name == figure.name {
+            steady.drawing.keep_linear_scale(&layout.drawing);
         }
         Some(steady)
     }
@@ -147,34 +149,6 @@ impl Row {
 }
 
 impl Drawing {
-    /// Marks where the operation ended before. With `keeps_axis`, also moves everything onto the earlier axis.
-    fn compare_with(&mut self, earlier: &TimeMap, keeps_axis: bool) {
-        let Some(fitted) = self.time_map.clone() else {
-            return;
-        };
-        if keeps_axis {
-            self.map_positions(&|position| fitted.convert(position, earlier));
-        }
-        let shown = if keeps_axis { earlier } else { &fitted };
-        let has_moved = (fitted.duration - earlier.duration).abs() > 1e-9;
-        self.earlier_end = has_moved.then(|| shown.position(earlier.duration));
-    }
-
-    /// Moves everything along the time axis.
-    pub(super) fn map_positions(&mut self, map: &dyn Fn(f64) -> f64) {
-        let lanes = self.lanes.iter_mut();
-        let bars = lanes.flat_map(|lane| lane.strands.iter_mut().flatten().chain(&mut lane.bars));
-        let arrows = self.arrows.iter_mut().map(|arrow| &mut arrow.bar);
-        for bar in bars.chain(arrows).chain(&mut self.bands) {
-            bar.from = map(bar.from);
-            bar.to = map(bar.to);
-        }
-        for (position, _) in &mut self.ticks {
-            *position = map(*position);
-        }
-        self.now = map(self.now);
-    }
-
     /// The node and the cell of each group of cards.
     fn placed_nodes(&self) -> impl Iterator<Item = (Option<&str>, u32)> {
         let groups = self.cards.chunk_by(|card, next| card.cell == next.cell);

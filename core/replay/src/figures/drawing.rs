@@ -9,7 +9,8 @@ use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::Status;
 use serde::{Deserialize, Serialize};
 
-use super::axis::Axis;
+pub use super::axis::Axis;
+pub use super::beats::{Mark, Prominence};
 use super::causes::CauseKey;
 use super::consensus::outage_label;
 use super::cursor::Focus;
@@ -122,6 +123,15 @@ pub struct Drawing {
     pub histogram: Vec<(u32, u32)>,
     /// The name of the histogram, and the label of its peak.
     pub histogram_labels: [String; 2],
+    /// The parts of its width and height that the histogram fills, if it keeps the scale of an earlier run.
+    #[serde(skip)]
+    pub histogram_fill: Option<[f64; 2]>,
+    /// The positions of simulated times.
+    #[serde(default)]
+    pub axis: Axis,
+    /// The number of each beat, and the mark beside which it stands.
+    #[serde(skip)]
+    pub beat_numbers: Vec<(usize, Mark)>,
     /// Labelled positions of the time axis.
     pub ticks: Vec<(f64, String)>,
     /// The position of the cursor on the time axis; beyond 1 once it has left the axis.
@@ -232,6 +242,8 @@ pub struct Card {
     pub timer: Option<f64>,
     #[serde(default)]
     pub design: NodeDesign,
+    #[serde(skip)]
+    pub prominence: Prominence,
 }
 
 /// One line of a card's content.
@@ -305,6 +317,8 @@ pub struct Wire {
     pub gate: Option<Gate>,
     #[serde(default)]
     pub design: CallDesign,
+    #[serde(skip)]
+    pub prominence: Prominence,
 }
 
 /// How prominently a wire is drawn.
@@ -383,6 +397,8 @@ pub struct Token {
     /// The remaining fraction of the timeout, if it is shown.
     pub timer: Option<f64>,
     pub message: Option<Message>,
+    #[serde(skip)]
+    pub prominence: Prominence,
 }
 
 /// A row on the time axis.
@@ -390,6 +406,9 @@ pub struct Token {
 pub struct Lane {
     /// The lane's name as a fault target, if it has one.
     pub id: String,
+    /// The client whose request a lane without an id shows.
+    #[serde(default)]
+    pub client: String,
     pub name: Label,
     /// The region of the lane's process, if there are several.
     pub region: String,
@@ -402,6 +421,8 @@ pub struct Lane {
     pub bars: Vec<Bar>,
     /// Parallel calls that share the lane, each a thin line.
     pub strands: Vec<Vec<Bar>>,
+    #[serde(skip)]
+    pub prominence: Prominence,
 }
 
 /// A time range. Positions on the time axis run from 0 to 1.
@@ -415,6 +436,8 @@ pub struct Bar {
     /// The start of the outage that the bar stands for.
     #[serde(skip)]
     pub outage: Option<Instant>,
+    #[serde(skip)]
+    pub prominence: Prominence,
 }
 
 /// A message from one lane to another.
@@ -437,7 +460,7 @@ impl Arrow {
 
 impl Label {
     pub(super) fn bar_over(self, from: f64, to: f64) -> Bar {
-        Bar { from, to, label: self, short: String::new(), outage: None }
+        Bar { from, to, label: self, ..Bar::default() }
     }
 
     pub(super) fn marker_at(self, x: f64) -> Bar {

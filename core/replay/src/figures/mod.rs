@@ -7,6 +7,7 @@ pub(crate) mod abridge;
 mod appends;
 pub(crate) mod architecture;
 mod axis;
+pub(crate) mod beats;
 pub(crate) mod causes;
 pub mod consensus;
 pub(crate) mod continuity;
@@ -25,6 +26,7 @@ pub mod queue;
 pub mod replicas;
 pub mod request;
 pub mod ring;
+mod scale;
 pub(crate) mod system;
 mod tags;
 pub(crate) mod time_map;
@@ -304,7 +306,12 @@ impl Figures {
         tags::add_to_drawing(moment, &mut drawing);
         let processes = &moment.plan.shape.topology.processes;
         let shows_cursor = axis::shows_cursor(&drawing);
+        let request = drawing.focus.and_then(|focus| focus.request);
         for lane in &mut drawing.lanes {
+            if let Some(request) = request.filter(|_| lane.id.is_empty() && lane.client.is_empty())
+            {
+                lane.client = client_name(moment, request);
+            }
             if shows_cursor
                 && let Some(process) = processes.iter().position(|process| process.name == lane.id)
             {
@@ -361,6 +368,13 @@ impl FigureName {
 fn process_id(moment: &RunSnapshot<'_>, process: u32) -> String {
     let processes = &moment.plan.shape.topology.processes;
     processes[process as usize].name.clone()
+}
+
+/// The name of the client that has sent a request.
+fn client_name(moment: &RunSnapshot<'_>, request: u32) -> String {
+    let request = moment.recording.operations.get(request as usize);
+    let nodes = &moment.plan.shape.topology.nodes;
+    request.map_or_else(String::new, |request| nodes[usize::from(request.client)].name.clone())
 }
 
 /// The figures (visualisations of mechanisms) that are available for `plan`, the most specific first.

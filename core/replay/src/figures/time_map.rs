@@ -54,7 +54,7 @@ impl TimeMap {
     }
 
     /// One axis for this operation and the `others`. Each interval between two events is weighted by the most room that any of them gives it.
-    fn shared_with(&self, others: &[Self]) -> Self {
+    pub(super) fn shared_with(&self, others: &[Self]) -> Self {
         let maps = || others.iter().chain([self]);
         let all_knots = || maps().flat_map(|map| &map.knots);
         let mut times: Vec<f64> = all_knots().map(|(time, _)| *time).collect();

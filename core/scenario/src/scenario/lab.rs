@@ -334,8 +334,8 @@ impl Field for TryEntry {
             }));
         }
         let mut object = Object::open(value, path, issues)?;
-        let step = Try::read_fields(&mut object, issues);
-        lesson::check_keys(&mut object, step.as_ref().and_then(|step| step.at), path, issues);
+        let mut step = Try::read_fields(&mut object, issues);
+        lesson::read_keys(&mut object, step.as_mut(), path, issues);
         object.close(issues);
         step.map(Self)
     }

@@ -1,4 +1,4 @@
-//! The keys that give a lab step its control, comparison run, cause and moment. They are kept only in the [`Document`], because they do not affect a run.
+//! The keys that give a lab step its control, comparison run, cause and beats. They are kept only in the [`Document`], because they do not affect a run.
 
 use std::collections::BTreeMap;
 
@@ -7,6 +7,7 @@ use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::aliases::canonical_path;
+use super::beat::{self, WrittenBeat};
 use super::question::OPENING_KEY;
 use super::{Document, Try};
 
@@ -27,6 +28,8 @@ declare! {
         /// The simulated time that the answer describes. Playback slows down before it, and rests there for two seconds. By default, it
         /// is the outcome of the operation that the figure follows, or else `at`.
         moment: Option<Span> = None, in 0.0..=86400.0;
+        /// Up to three clauses that take the place of `answer` and `moment`. Playback holds at each, and the figure dims what it does not name.
+        beats: Vec<WrittenBeat> = Vec::new(), @fixed;
         /// Whether the figure shows its callout during this experiment.
         callout: bool = true, @fixed;
         /// Shows a second design beside the experiment's: the same settings with these overrides, keyed by control name or parameter path.
@@ -36,14 +39,23 @@ declare! {
     }
 }
 
-/// Validates the lesson keys while a step is being parsed.
-pub(super) fn check_keys(
+/// Validates the lesson keys while a step is being parsed. The clauses of its beats become its answer.
+pub(super) fn read_keys(
     object: &mut Object<'_>,
-    start: Option<Span>,
+    step: Option<&mut Try>,
     path: &Path,
     issues: &mut Issues,
 ) {
     let Some(lesson) = Lesson::read_fields(object, issues) else { return };
+    let start = step.as_ref().and_then(|step| step.at);
+    if let Some(step) = step.filter(|_| !lesson.beats.is_empty()) {
+        let rivals = [("answer", !step.answer.is_empty()), ("moment", lesson.moment.is_some())];
+        for (key, _) in rivals.into_iter().filter(|(_, is_set)| *is_set) {
+            issues.add(&path.child(key), format!("expected either `{key}` or `beats`, found both"));
+        }
+        beat::check(&lesson.beats, start, path, issues);
+        step.answer = beat::joined(&lesson.beats);
+    }
     if let Some((start, moment)) = start.zip(lesson.moment).filter(|(start, at)| at < start) {
         let problem = format!("expected a time at or after `at` ({start}), found {moment}");
         issues.add(&path.child("moment"), problem);
@@ -57,7 +69,7 @@ pub(super) fn check_keys(
 }
 
 impl Lesson {
-    /// Reads the lesson keys of the step at `index`, filling in the default for `control`.
+    /// Reads the lesson keys of the step at `index`, filling in the defaults for `control` and `moment`.
     pub fn of(document: &Document, index: usize) -> Self {
         let steps = &document.value()["story"]["tries"];
         let previous = index.checked_sub(1).map_or(&Value::Null, |previous| &steps[previous]);
@@ -87,12 +99,14 @@ impl Lesson {
             versus.insert(name, value.clone());
         }
         let sides = step["sides"].as_array().into_iter().flatten();
+        let beats = beat::beats_of(step);
         Self {
             control: control.or(only_change.map(|(name, _)| name.clone())),
             from: step.get("from").filter(|value| !value.is_null()).cloned(),
             cause: step["cause"].as_str().map(str::to_owned),
             follow: time_at("follow"),
-            moment: time_at("moment"),
+            moment: time_at("moment").or(beats.last().map(|last| last.at)),
+            beats,
             callout: step.get("callout").and_then(|flag| params::read(flag).ok()).unwrap_or(true),
             versus,
             sides: sides.filter_map(Value::as_str).map(str::to_owned).collect(),

@@ -7,6 +7,7 @@
 
 mod accepts;
 pub(crate) mod aliases;
+pub(crate) mod beat;
 pub(crate) mod built_in;
 pub(crate) mod call;
 pub(crate) mod challenge;

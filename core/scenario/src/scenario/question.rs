@@ -1,10 +1,11 @@
 //! The question, the statement and the sliders that a lab opens with. They are kept only in the [`Document`], because they do not affect a run.
 
-use netsplit_base::params::{Field, Issues, Object, declare};
+use netsplit_base::params::{Field, Issues, Object, Path, declare, shorten};
 use netsplit_base::time::Span;
 use serde_json::Value;
 
 use super::Document;
+use super::beat::{self, WrittenBeat};
 
 const QUESTION_KEY: &str = "question";
 
@@ -21,6 +22,8 @@ declare! {
     pub(super) struct Opening {
         /// A short answer to `question`, which describes `story.figure` at `story.opens_at`.
         text: String;
+        /// Up to three clauses that make up `text`. Playback holds at each, and the figure dims what it does not name.
+        beats: Vec<WrittenBeat> = Vec::new();
         /// The mechanism that the figure shows if the results have several causes, such as `queue` or `split-vote`.
         cause: Option<String> = None;
         /// A figure that shows one operation follows the first request that arrives at or after this time.
@@ -47,7 +50,15 @@ declare! {
 
 /// Validates these keys while the scenario's top-level object is being parsed.
 pub(super) fn check_keys(object: &mut Object<'_>, issues: &mut Issues) {
-    OpeningKeys::read_fields(object, issues);
+    let keys = OpeningKeys::read_fields(object, issues);
+    let Some(Opening { text, beats, .. }) = keys.and_then(|keys| keys.opening) else { return };
+    let path = Path::root().child(OPENING_KEY);
+    beat::check(&beats, None, &path, issues);
+    if !beats.is_empty() && beat::joined(&beats) != text {
+        let problem =
+            format!("expected the clauses of `beats` in a row, found \"{}\"", shorten(&text));
+        issues.add(&path.child("text"), problem);
+    }
 }
 
 /// Adds these keys to the scenario's schema.

@@ -1,5 +1,6 @@
 //! The playback loop of a screen: its time range, its speed, and the request or event (the witness) that the figure follows.
 
+mod beats;
 mod rest;
 
 use netsplit_base::time::{Instant, Span};
@@ -10,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::FindingOptions;
 use crate::session::{Design, Outline, SpeedProfile};
-use rest::Rest;
+use rest::Narration;
 
 /// Seconds of playback at the default speed before and after the witness.
 const MARGIN_SECONDS: (f64, f64) = (1.5, 3.0);
@@ -49,8 +50,8 @@ pub struct Clip {
     is_exact: bool,
     /// The playback schedule, as `(simulated time, playback time)` pairs.
     pace: Vec<(f64, f64)>,
-    /// Present if a written text describes the still frame.
-    rest: Option<Rest>,
+    /// Present if a written text describes the loop.
+    narration: Option<Narration>,
 }
 
 impl Clip {
@@ -97,7 +98,7 @@ impl Clip {
                 still: page.still.map_or(from.midpoint(to), Span::as_secs),
                 focus: page.follow.map(Focus::first_request_from),
                 message_time: None,
-                rest: None,
+                narration: None,
                 example: None,
                 focus_range: (from, to),
                 is_excerpt: true,
@@ -125,9 +126,9 @@ impl Clip {
         self.slow_down(SpeedProfile::of(outline), outline.duration)
     }
 
-    /// Adds the speed across the witness, and the rest, to the profile of a run with this duration.
+    /// Adds the speed across the witness, and the rests, to the profile of a run with this duration.
     pub fn slow_down(&self, profile: SpeedProfile, duration: f64) -> SpeedProfile {
-        profile.with_keyframes(&self.pace, duration).with_rest(self.rest_time(), duration)
+        profile.with_keyframes(&self.pace, duration).with_rests(&self.rests(), duration)
     }
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
@@ -318,7 +319,7 @@ impl<'a> ClipTiming<'a> {
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
             message_time: None,
-            rest: None,
+            narration: None,
             example: None,
             focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,

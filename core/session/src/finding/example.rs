@@ -2,7 +2,7 @@
 
 use netsplit_analysis::internal::{Attribution, Profile};
 use netsplit_base::time::Instant;
-use netsplit_replay::internal::{Example, drawing, figure_for, occurrence};
+use netsplit_replay::internal::{CauseKey, Example, drawing, figure_for, occurrence};
 use netsplit_scenario::internal::cause::{Harm, Part, Witness};
 
 use super::clip::Clip;
@@ -39,7 +39,10 @@ impl WitnessPicker<'_> {
 pub(super) fn shows(clip: &Clip, cause: &Attribution, profile: Option<&Profile>) -> bool {
     let harm = profile.filter(|_| !cause.is_before).zip(Harm::of(&cause.subject));
     let parts = harm.into_iter().flat_map(|(profile, harm)| profile.parts(harm));
-    let mut alike = parts.filter(|part| part.cause.mechanism == cause.cause.mechanism);
+    let key = |cause| profile.map(|profile| CauseKey::of(cause, &profile.plan().shape));
+    let mut alike = parts.filter(|part| {
+        part.cause.mechanism == cause.cause.mechanism && key(part.cause) == key(cause.cause)
+    });
     let request = clip.focus.and_then(|focus| focus.request).filter(|_| clip.is_excerpt());
     let is_shown = |witness: &Witness| match request.zip(witness.request) {
         Some((drawn, harmed)) => drawn == harmed,

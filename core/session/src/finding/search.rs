@@ -261,8 +261,11 @@ impl<'a> FindingSearch<'a> {
         let clip = chosen.or_else(|| self.violation_clip(picker));
         let mut clip = self.within_triggers(picker, clip.unwrap_or_else(|| picker.default_clip()));
         if let Some(lesson) = self.written_lesson() {
-            let clip = picker.with_example(picker.at_own_moment(clip));
-            return (picker.with_rest(clip, lesson.callout), None);
+            let clip = picker.at_own_moment(clip);
+            if lesson.beats.is_empty() || !self.inputs.brief.subject.is_written() {
+                return (picker.with_rest(picker.with_example(clip), lesson.callout), None);
+            }
+            return (picker.with_example(picker.timing.with_beats(clip, &lesson)), None);
         }
         let is_kept = clip.example().is_some() && !self.inputs.brief.subject.is_written();
         let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };

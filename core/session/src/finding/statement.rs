@@ -20,7 +20,7 @@ pub struct StatementTopic {
     pub opposed_metric: Option<String>,
     /// The operation whose result replaces the metrics of the whole run.
     pub operation: Option<OperationResult>,
-    /// The cause, which a callout must not repeat.
+    /// The cause. A callout then names none.
     pub cause: Option<CauseKey>,
 }
 

@@ -9,9 +9,11 @@
 //! | `cue` | finds the story's cue at an instant |
 //! | `scorecard`, `plot` | choose the tiles of an own design, and the chart |
 //! | `statement` | words the statement |
+//! | `beats` | ties it to the marks of the figure |
 //! | `heading` | chooses the heading |
 //! | `check_line` | sums up the checks |
 
+mod beats;
 pub(crate) mod check_line;
 pub(crate) mod cue;
 pub(crate) mod heading;
@@ -28,8 +30,8 @@ use netsplit_base::summary::{CheckOutcome, Metric, Summary};
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{Subject, View};
 use netsplit_replay::figures::Figure;
-use netsplit_replay::internal::{CauseKey, Example, drawing};
-use netsplit_scenario::internal::sentence::{Quantity, Sentence, sentence};
+use netsplit_replay::internal::{Beats, Example, drawing};
+use netsplit_scenario::internal::sentence::{Mention, Quantity, Sentence, sentence};
 use netsplit_scenario::internal::{bound_prefix, is_lower_bound};
 
 use crate::finding::Finding;
@@ -64,6 +66,8 @@ pub struct Screen {
     pub heading: Heading,
     /// The text above the figure.
     pub statement: Statement,
+    /// The marks of the figure that it names.
+    pub beats: Beats,
     /// An example of the harm that the statement speaks of, if the figure lacks it.
     pub harm_example: Option<Example>,
     /// The ids of the numbers, the headline first.
@@ -92,9 +96,11 @@ pub enum Callout {
     All,
     /// Those on the topic of the written text.
     OnTopic,
-    /// Those that do not repeat the cause in the statement.
-    Except(CauseKey),
-    /// None, because the statement is the callout.
+    /// Those that name no cause, because the statement does.
+    WithoutCause,
+    /// Those of close-ups. On the architecture, the statement walks the highlighted path.
+    OfCloseUps,
+    /// None, because the statement is the callout, or has beats.
     None,
 }
 
@@ -108,11 +114,12 @@ impl Callout {
         is_playing: bool,
     ) -> bool {
         match (self, figure.map(drawing::of)) {
-            (Self::All, _) | (Self::Except(_) | Self::None, None) => false,
+            (Self::All, _) | (Self::WithoutCause | Self::OfCloseUps, None) => false,
             (Self::OnTopic, None) => clip.hides_callouts(at),
             (Self::OnTopic, Some(drawing)) => clip.is_off_topic(drawing, at, is_playing),
-            (Self::Except(cause), Some(drawing)) => drawing.callout_cause.as_ref() == Some(cause),
-            (Self::None, Some(_)) => true,
+            (Self::WithoutCause, Some(drawing)) => drawing.callout_cause.is_some(),
+            (Self::OfCloseUps, Some(drawing)) => drawing.design.is_some(),
+            (Self::None, _) => true,
         }
     }
 }
@@ -159,10 +166,14 @@ impl Screen {
             None => numbers(view, lesson, results, (&topics, topic)),
         };
         let figure = view.figure.as_deref().unwrap_or(lesson.figure(results.suggested_figure));
+        let beats = beats::of(&statement, view, results);
         Self {
-            callout: match (&statement, topic.and_then(|topic| topic.cause.clone())) {
-                (Statement::Headline(_), _) => Callout::None,
-                (_, Some(cause)) => Callout::Except(cause),
+            callout: match (&statement, topic.and_then(|topic| topic.cause.as_ref())) {
+                _ if beats.are_written() => Callout::None,
+                (Statement::Headline(_), _) if results.race.is_none() => Callout::None,
+                (Statement::Headline(_), _) => Callout::All,
+                (Statement::Diagnosis(_) | Statement::Impact(_), _) => Callout::OfCloseUps,
+                (_, Some(_)) => Callout::WithoutCause,
                 _ if subject.is_written() || is_about_answer => Callout::OnTopic,
                 _ => Callout::All,
             },
@@ -186,6 +197,7 @@ impl Screen {
             scorecard,
             figure: if lesson.venue == Venue::Editor { DIAGRAM } else { figure }.to_owned(),
             subject,
+            beats,
             statement,
             is_elsewhere,
         }
@@ -250,7 +262,7 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
                 .filter(|is_better| !is_better || results.summary.is_none_or(passes));
             let unseen = lesson
                 .scorecard(view, results)
-                .and_then(|card| unseen_effect(&card, &finding.topic, results));
+                .and_then(|card| unseen_effect(&card, finding, results));
             Statement::Change(Words::of(&sentence![unseen, finding.says]), is_better)
         }
         _ if !finding.says.is_empty() => Statement::Cause(Words::of(&finding.says)),
@@ -260,13 +272,15 @@ fn measured_statement(view: &View, lesson: &Lesson<'_>, results: &Results<'_>) -
     })
 }
 
-/// The old and the new value of the metric that a change's sentence explains, if no tile shows them.
-fn unseen_effect(
-    card: &Scorecard,
-    topic: &StatementTopic,
-    results: &Results<'_>,
-) -> Option<Sentence> {
-    let id = topic.metric.as_ref().filter(|id| card.metrics().all(|shown| shown != **id))?;
+/// The old and the new value of the metric that a change's sentence explains, unless a tile or that sentence has them.
+fn unseen_effect(card: &Scorecard, finding: &Finding, results: &Results<'_>) -> Option<Sentence> {
+    let id =
+        finding.topic.metric.as_ref().filter(|id| card.metrics().all(|shown| shown != **id))?;
+    let mentions: Vec<_> =
+        finding.says.spans().into_iter().filter_map(|span| span.mention).collect();
+    if mentions.windows(2).any(|pair| pair == [Mention::Metric(id.clone()), Mention::Quantity]) {
+        return None;
+    }
     let [old, new] = [results.earlier?.summary.metric(id)?, results.summary?.metric(id)?];
     let value = |metric: &Metric| {
         let bound = bound_prefix(is_lower_bound(metric)).trim_end();

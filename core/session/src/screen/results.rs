@@ -47,6 +47,8 @@ pub struct Results<'a> {
     pub clip: Option<&'a Clip>,
     /// The time on screen, in seconds.
     pub cursor: f64,
+    /// True during playback.
+    pub is_playing: bool,
     /// The figure at that time.
     pub figure: Option<&'a Figure>,
     /// The story's cue at that time.

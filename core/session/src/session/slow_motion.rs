@@ -27,17 +27,23 @@ const CUE_MARGINS: (f64, f64) = (0.15, 0.6);
 /// are many nanoseconds apart.
 const MIN_WITNESS_SPEED: f64 = 2e-5;
 
-/// How long playback rests at the moment that a written text describes, in seconds.
-pub const REST_SECONDS: f64 = 2.0;
-
 /// Playback brakes in stages before a rest, and speeds up likewise. Each stage divides the speed by this factor.
 const BRAKING_FACTOR: f64 = 4.0;
 
 /// Playback time of the slowest stage at the default speed, in seconds.
 const BRAKING_SECONDS: f64 = 0.5;
 
-/// The maximum number of stages.
+/// The maximum number of stages, which all rests share.
 const MAX_BRAKING_STAGES: usize = 4;
+
+/// An instant at which playback holds, so that a text can be read.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Rest {
+    /// The simulated time, in seconds.
+    pub at: f64,
+    /// How long it holds, in seconds of real time.
+    pub seconds: f64,
+}
 
 /// A time range that plays at a fraction of the chosen speed.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -54,10 +60,10 @@ pub struct SpeedProfile {
     cue_ranges: Vec<SlowRange>,
     /// Consecutive ranges that set the speed while a finding's example plays. They take precedence over `cue_ranges`.
     witness_ranges: Vec<SlowRange>,
-    /// Nested ranges around the rest, which limit any other speed.
+    /// Nested ranges around the rests, which limit any other speed.
     braking_ranges: Vec<SlowRange>,
-    /// The instant at which playback rests, and the distance that it would cover meanwhile. Only [`Self::instants`] counts that distance.
-    rest: Option<(f64, f64)>,
+    /// The instants at which playback rests, each with the distance that it would cover meanwhile. Only [`Self::instants`] counts that distance.
+    rests: Vec<(f64, f64)>,
 }
 
 impl SpeedProfile {
@@ -117,20 +123,22 @@ impl SpeedProfile {
         Self { witness_ranges: ranges.collect(), ..self }
     }
 
-    /// Slows down around the instant at which playback rests.
-    pub(crate) fn with_rest(mut self, rest_time: Option<f64>, duration: f64) -> Self {
-        let Some(at) = rest_time else { return self };
+    /// Slows down around the instants at which playback rests, which must ascend.
+    pub(crate) fn with_rests(self, rests: &[Rest], duration: f64) -> Self {
         let normal_speed = Self::default_speed(duration);
-        let [before, after] = [at - 1e-9, at].map(|time| self.speed_segment_at(time).0);
-        let mut speed_factor = before.min(after).min(1.0) / BRAKING_FACTOR;
-        while speed_factor < 1.0 && self.braking_ranges.len() < MAX_BRAKING_STAGES {
-            let reach = BRAKING_SECONDS * speed_factor * normal_speed;
-            let stage =
-                SlowRange { from: at - reach, to: at + reach, speed_factor, is_event: false };
-            self.braking_ranges.push(stage);
-            speed_factor *= BRAKING_FACTOR;
+        let mut braking_ranges = Vec::new();
+        for &Rest { at, .. } in rests {
+            let [before, after] = [at - 1e-9, at].map(|time| self.speed_segment_at(time).0);
+            let slowest = before.min(after).min(1.0) / BRAKING_FACTOR;
+            let factors = std::iter::successors(Some(slowest), |it| Some(it * BRAKING_FACTOR));
+            let stages = factors.take(MAX_BRAKING_STAGES / rests.len());
+            braking_ranges.extend(stages.filter(|factor| *factor < 1.0).map(|speed_factor| {
+                let reach = BRAKING_SECONDS * speed_factor * normal_speed;
+                SlowRange { from: at - reach, to: at + reach, speed_factor, is_event: false }
+            }));
         }
-        Self { rest: Some((at, REST_SECONDS * normal_speed)), ..self }
+        let rests = rests.iter().map(|rest| (rest.at, rest.seconds * normal_speed)).collect();
+        Self { braking_ranges, rests, ..self }
     }
 
     /// The speed factor at an instant, and the next instant at which it may change.
@@ -187,15 +195,19 @@ impl SpeedProfile {
 
     /// Returns `count` animation frame times between `from` and `to`, in seconds. They are closer together in slow-motion ranges, and equal during a rest.
     pub fn instants(&self, (from, to): (f64, f64), count: usize) -> Vec<f64> {
-        let rest = self.rest.filter(|(at, _)| (from..=to).contains(at));
-        let (rest_time, rest_distance) = rest.unwrap_or((from, 0.0));
-        let lead_in = self.distance(from, rest_time);
-        let step = (self.distance(from, to) + rest_distance) / (count.max(2) - 1) as f64;
-        let instant = |index| match step * index as f64 {
-            distance if distance < lead_in => self.advance(from, distance),
-            distance => {
-                self.advance(rest_time, (distance - lead_in - rest_distance).max(0.0)).min(to)
+        let rests = self.rests.iter().filter(|(at, _)| (from..=to).contains(at));
+        let resting: f64 = rests.clone().map(|(_, distance)| distance).sum();
+        let step = (self.distance(from, to) + resting) / (count.max(2) - 1) as f64;
+        let instant = |index| {
+            let (mut start, mut distance) = (from, step * index as f64);
+            for &(at, rest_distance) in rests.clone() {
+                let lead_in = self.distance(start, at);
+                if distance < lead_in {
+                    break;
+                }
+                (start, distance) = (at, (distance - lead_in - rest_distance).max(0.0));
             }
+            self.advance(start, distance).min(to)
         };
         (0..count).map(instant).collect()
     }
@@ -232,7 +244,7 @@ mod tests {
 
     #[test]
     fn an_animation_brakes_and_rests_for_two_seconds() {
-        let profile = SpeedProfile::default().with_rest(Some(5.0), 20.0);
+        let profile = SpeedProfile::default().with_rests(&[Rest { at: 5.0, seconds: 2.0 }], 20.0);
         assert!((profile.distance(4.9, 5.0) - 0.4).abs() < 1e-9 && !profile.is_slow(4.8));
         // The range takes 4.75 s, so these frames are 50 ms apart.
         let instants = profile.instants((4.0, 6.0), 96);

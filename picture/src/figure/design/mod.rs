@@ -44,8 +44,13 @@ pub(super) fn draw(
     );
     let painters = (0..drawing.cards.len())
         .map(|index| cards::CardPainter::new(drawing, placement, plan, index));
-    let bottoms: Vec<_> =
-        painters.map(|card| [card.rect.bottom(), card.draw(canvas, &mut notes)]).collect();
+    let bottoms: Vec<_> = painters
+        .map(|painter| {
+            let drawn = canvas
+                .draw_mark(painter.card.prominence, |canvas| painter.draw(canvas, &mut notes));
+            [painter.rect.bottom(), drawn]
+        })
+        .collect();
     // A fault's row lengthens its card, and so shortens the wires at the card's bottom.
     for (wire, tracks) in drawing.wires.iter().zip(&mut tracks) {
         for (card, is_start) in wire.ends.into_iter().zip([true, false]) {

@@ -18,8 +18,10 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
         drawing.histogram_labels.each_ref().map(|text| label(Style::Plain, text));
     let gutter = Rect::new(left, rect.y, rect.x - left - 3.0, rect.height);
     canvas.draw_name(&name, (gutter, Anchor::Start));
-    let bin_width = rect.width / bins.len() as f64;
-    let height_per_count = rect.height / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
+    let [width_fill, height_fill] = drawing.histogram_fill.unwrap_or([1.0; 2]);
+    let bin_width = rect.width * width_fill / bins.len() as f64;
+    let height_per_count =
+        rect.height * height_fill / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
     let column = |index: usize, below: u32, count: u32| {
         let x = rect.x + index as f64 * bin_width;
         let height = (f64::from(count) * height_per_count).max(1.5);

@@ -1,8 +1,8 @@
 //! Writes the labels of lanes in the order of their importance. A word is repeated only a few times.
 
-use netsplit_replay::internal::drawing::{Bar, Drawing, Label, Style};
+use netsplit_replay::internal::drawing::{Bar, Drawing, Label, Prominence, Style};
 
-use super::Plot;
+use super::{PROMINENCES, Plot};
 use crate::figure::canvas::Canvas;
 use crate::figure::symbols;
 use crate::geometry::{Point, Rect};
@@ -44,23 +44,29 @@ pub(super) fn draw<'a>(
         sides: [&SIDES[2 * usize::from(is_roomy)..], &SIDES[..2]].concat(),
         written_texts: Vec::new(),
     };
-    writer.label_marks_and_bars(true);
-    for band in drawing.bands.iter().filter(|band| !band.label.text.is_empty()) {
-        symbols::label_partition(
-            writer.canvas,
-            &[plot.bar_bounds(band, whole.center().y).center()],
-        );
+    // Bars keep the labels of arrows away, but must not block their own.
+    let has_obstacles = is_roomy && !tracks.is_empty() || !drawing.quorums.is_empty();
+    let bars = plot.bars_or_marks(false).filter(|_| has_obstacles);
+    let obstacles: Vec<_> = bars.map(|(bar, y)| plot.bar_bounds(bar, y).grown(-2.0)).collect();
+    for prominence in PROMINENCES {
+        writer.canvas.prominence = prominence;
+        writer.label_marks_and_bars(true);
+        if prominence == Prominence::Usual {
+            for band in drawing.bands.iter().filter(|band| !band.label.text.is_empty()) {
+                let center = plot.bar_bounds(band, whole.center().y).center();
+                symbols::label_partition(writer.canvas, &[center]);
+            }
+        }
+        writer.label_marks_and_bars(false);
+        let first = writer.canvas.taken.len();
+        writer.canvas.taken.extend(&obstacles);
+        for (bar, ends) in tracks.iter().filter(|(bar, _)| bar.prominence == prominence) {
+            writer.label_arrow(&bar.label, *ends);
+        }
+        writer.label_parallel_calls();
+        writer.canvas.taken.drain(first..first + obstacles.len());
     }
-    writer.label_marks_and_bars(false);
-    if is_roomy && !tracks.is_empty() || !drawing.quorums.is_empty() {
-        let bars = plot.bars_or_marks(false).map(|(bar, y)| plot.bar_bounds(bar, y).grown(-2.0));
-        writer.canvas.taken.extend(bars);
-    }
-    for (bar, ends) in tracks {
-        writer.label_arrow(&bar.label, *ends);
-    }
-
-    writer.label_parallel_calls();
+    writer.canvas.prominence = Prominence::Usual;
 }
 
 impl<'a> LabelWriter<'a> {
@@ -71,16 +77,22 @@ impl<'a> LabelWriter<'a> {
     /// Writes a label with `place`, unless it has been written often enough.
     fn write(&mut self, label: &'a Label, place: impl FnOnce(&mut Self) -> bool) {
         let has_number = label.text.contains(|letter: char| letter.is_ascii_digit());
-        let max_repeats = if has_number { 8 } else { 2 + usize::from(label.style == Style::Bad) };
+        let max_repeats = match self.canvas.prominence {
+            _ if has_number => 8,
+            Prominence::Dimmed => 1,
+            _ => 2 + usize::from(label.style == Style::Bad),
+        };
         if !label.text.is_empty() && self.times_written(label) < max_repeats && place(self) {
             self.written_texts.push(&label.text);
         }
     }
 
     fn label_marks_and_bars(&mut self, is_urgent: bool) {
-        let plot = self.plot;
+        let (plot, prominence) = (self.plot, self.canvas.prominence);
         let is_in_pass = |&(bar, _): &(&Bar, f64)| {
-            matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat) == is_urgent
+            bar.prominence == prominence
+                && matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat)
+                    == is_urgent
         };
         for (Bar { from, label, .. }, y) in plot.bars_or_marks(true).rev().filter(is_in_pass) {
             let center = Point::new(plot.x(*from), y);
@@ -109,6 +121,7 @@ impl<'a> LabelWriter<'a> {
                 !prefers_short && writer.write_inside(label, rect)
                     || !short.text.is_empty() && writer.write_inside(&short, rect)
                     || is_urgent
+                        && prominence != Prominence::Dimmed
                         && writer.times_written(label) == 0
                         && writer.write_beside_bar(label, rect)
             });
@@ -195,11 +208,11 @@ impl<'a> LabelWriter<'a> {
 
     /// Names the parts of each lane's first parallel call, below the calls if there are several.
     fn label_parallel_calls(&mut self) {
-        let plot = self.plot;
+        let (plot, prominence) = (self.plot, self.canvas.prominence);
         for (_, lane, y) in &plot.lanes {
             let below = f64::from(lane.strands.len() > 1);
             let bars = lane.strands.iter().take(1).flatten();
-            for bar in bars.filter(|bar| bar.to - bar.from > 0.04) {
+            for bar in bars.filter(|bar| bar.to - bar.from > 0.04 && bar.prominence == prominence) {
                 let around = Rect::around(
                     plot.bar_bounds(bar, *y).center(),
                     0.0,

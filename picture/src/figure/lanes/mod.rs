@@ -1,4 +1,4 @@
-//! Draws lanes on a time axis. The whole picture is drawn, and an overlay dims the part after the cursor.
+//! Draws lanes on a time axis. The whole picture is drawn, and an overlay dims the part after the cursor, unless a beat dims the marks.
 
 mod histogram;
 mod labels;
@@ -6,10 +6,10 @@ mod quorums;
 mod rows;
 mod tags;
 
-use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
+use netsplit_replay::internal::drawing::{Arrow, Bar, Drawing, Lane, Mark, Prominence, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
-use super::symbols;
+use super::{beats, symbols};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 use rows::Rows;
@@ -30,6 +30,9 @@ const STYLES: [Style; 8] = [
     Style::Good,
     Style::Bad,
 ];
+
+/// The order in which marks get room for their labels.
+const PROMINENCES: [Prominence; 3] = [Prominence::Named, Prominence::Usual, Prominence::Dimmed];
 
 /// The geometry of the lanes that fit.
 struct Plot<'a> {
@@ -60,6 +63,30 @@ impl Plot<'_> {
     fn bars_or_marks(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
         let bars = self.lanes.iter().flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
         bars.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
+    }
+
+    /// The point beside which the number of a beat stands: above the start of a bar, or on an arrow.
+    fn beat_point(
+        &self,
+        drawing: &Drawing,
+        tracks: &[(&Bar, [Point; 2])],
+        mark: Mark,
+    ) -> Option<Point> {
+        match mark {
+            Mark::Bar(row, index) => {
+                let (_, lane, y) = self.lanes.iter().find(|lane| lane.0 as usize == row)?;
+                let bar = lane.all_bars().nth(index)?;
+                let inset = if bar.from < bar.to { 0.0 } else { self.mark_radius * 1.3 };
+                let rise = (self.bar_height / 2.0).max(inset);
+                Some(Point::new(self.x(bar.from) - inset, y - rise))
+            }
+            Mark::Arrow(index) => {
+                let arrow = &raw const drawing.arrows[index].bar;
+                let (_, [from, to]) = tracks.iter().find(|(bar, _)| std::ptr::eq(*bar, arrow))?;
+                Some(from.towards(*to, 0.6))
+            }
+            Mark::Card(_) | Mark::Wire(_) => None,
+        }
     }
 
     /// The bar in which the request is at `now`: that of the last lane that is not down.
@@ -97,6 +124,9 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     canvas.taken.push(Rect::new(0.0, chart_area.bottom() + 3.0, area.right(), em * 2.0));
     draw_axis(canvas, drawing, &plot, chart_area);
     quorums::draw(canvas, &drawing.quorums, &plot);
+    for prominence in PROMINENCES {
+        canvas.draw_mark(prominence, |canvas| draw_strands(canvas, &plot));
+    }
     draw_bars(canvas, &plot);
     if let Some(position) = drawing.earlier_end {
         let ends = [chart_area.y, chart_area.bottom()].map(|y| Point::new(plot.x(position), y));
@@ -109,7 +139,10 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         Rect { y: chart_area.y + em * 0.9, height: histogram_height - em * 1.4, ..chart_area },
         area.x,
     );
-    draw_marks(canvas, &plot);
+    for prominence in PROMINENCES {
+        canvas.draw_mark(prominence, |canvas| draw_marks(canvas, &plot));
+    }
+    beats::draw_numbers(canvas, drawing, &|mark| plot.beat_point(drawing, &tracks, mark));
     tags::draw(canvas, drawing, &plot, &tracks);
     labels::draw(canvas, drawing, &plot, &tracks, chart_area);
     draw_playhead(canvas, drawing, &plot, &tracks, chart_area);
@@ -124,7 +157,9 @@ fn draw_names(canvas: &mut Canvas, plot: &Plot<'_>, left: f64) {
             |x: f64, right: f64, height: f64| Rect::new(x, y - height / 2.0, right - x, height);
         let name = row(left + em * 0.1, plot.rect.x - em * 0.7, spacing);
         let first_text = canvas.taken.len();
-        canvas.draw_name_and_region(&lane.name, &lane.region, (name, Anchor::Start));
+        canvas.draw_mark(lane.prominence, |canvas| {
+            canvas.draw_name_and_region(&lane.name, &lane.region, (name, Anchor::Start));
+        });
         if !lane.id.is_empty() {
             let text_height =
                 canvas.taken[first_text..].iter().map(|text| text.height).sum::<f64>().max(em);
@@ -153,6 +188,7 @@ fn gutter_width(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
 fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<'a> {
     let em = canvas.em;
     let mut visible_lanes: Vec<_> = (0..).zip(&drawing.lanes).collect();
+    visible_lanes.retain(|(_, lane)| lane.prominence != Prominence::Omitted);
     // A crowded sequence diagram gives the room of its empty lanes to the messages.
     if canvas.is_narrow()
         && !drawing.arrows.is_empty()
@@ -234,7 +270,9 @@ fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rec
     canvas.layer = Layer::Shapes;
 }
 
-fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
+/// Draws the bars of parallel calls that have the prominence of the canvas.
+fn draw_strands(canvas: &mut Canvas, plot: &Plot<'_>) {
+    let prominence = canvas.prominence;
     for style in STYLES {
         let mut path = Path::default();
         for (_, lane, y) in &plot.lanes {
@@ -245,6 +283,7 @@ fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
                 for bar in strand
                     .iter()
                     .filter(|bar| bar.label.style == style && bar.to - bar.from > 0.001)
+                    .filter(|bar| bar.prominence == prominence)
                 {
                     path.add_rect(Rect {
                         y: middle - height / 2.0,
@@ -259,6 +298,9 @@ fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
             path,
         );
     }
+}
+
+fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
     let is_thin =
         |&(bar, _): &(&Bar, f64)| bar.label.style == Style::Bad && bar.to - bar.from < 0.02;
     for (bar, y) in plot
@@ -269,12 +311,14 @@ fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
     {
         let rect = plot.bar_bounds(bar, y);
         let corner_radius = (rect.height * 0.2).min(rect.width / 2.0);
-        if rect.width < canvas.em * 0.8 && bar.label.style != Style::Plain {
-            canvas.draw_rect(Paint::Solid(bar.label.style), rect, corner_radius);
-        } else {
-            canvas.draw_rect(Paint::Class("p-ground"), rect, corner_radius);
-            canvas.draw_rect(Paint::Tint(bar.label.style), rect, corner_radius);
-        }
+        canvas.draw_mark(bar.prominence, |canvas| {
+            if rect.width < canvas.em * 0.8 && bar.label.style != Style::Plain {
+                canvas.draw_rect(Paint::Solid(bar.label.style), rect, corner_radius);
+            } else {
+                canvas.draw_ground(rect, corner_radius);
+                canvas.draw_rect(Paint::Tint(bar.label.style), rect, corner_radius);
+            }
+        });
     }
 }
 
@@ -286,9 +330,14 @@ pub(super) fn add_arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
     path.add_polyline(&[base.shifted(dx, dy), to, base.shifted(-dx, -dy)]);
 }
 
-/// A message that has no bearing on the outcome is a hairline.
-fn arrow_width(canvas: &Canvas, style: Style) -> f64 {
-    if style == Style::Idle { 1.0 } else { (canvas.em * 0.12).max(1.5) }
+/// A message that has no bearing on the outcome is a hairline, and one that a beat names is bold.
+fn arrow_width(canvas: &Canvas, bar: &Bar) -> f64 {
+    let usual = (canvas.em * 0.12).max(1.5);
+    match (bar.prominence, bar.label.style) {
+        (Prominence::Named, _) => usual * 1.4,
+        (_, Style::Idle) => 1.0,
+        _ => usual,
+    }
 }
 
 /// Draws the arrows between lanes that are shown, and returns each with its ends. A lost message ends at a cross.
@@ -308,19 +357,23 @@ fn draw_arrows<'a>(
         let mut ends =
             [Point::new(plot.x(bar.from), from.2 + edge), Point::new(plot.x(bar.to), to.2 - edge)];
         let mut path = Path::default();
-        let width = arrow_width(canvas, bar.label.style);
+        let width = arrow_width(canvas, bar);
         if *is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
                 (plot.lane_spacing * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
             );
-            canvas.stroke(Paint::Dashed(bar.label.style), Path::polyline(&ends), width);
-            symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
+            canvas.draw_mark(bar.prominence, |canvas| {
+                canvas.stroke(Paint::Dashed(bar.label.style), Path::polyline(&ends), width);
+                symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
+            });
             let size = plot.mark_radius * 1.4;
             canvas.taken.push(Rect::around(ends[1], size, size));
         } else {
             add_arrow(&mut path, ends, canvas.em * 0.55);
-            canvas.stroke(Paint::Line(bar.label.style), path, width);
+            canvas.draw_mark(bar.prominence, |canvas| {
+                canvas.stroke(Paint::Line(bar.label.style), path, width);
+            });
         }
         if let Some(message) = message {
             let mut tip = ends[1];
@@ -345,13 +398,16 @@ fn draw_arrows<'a>(
     tracks
 }
 
+/// Draws the events that have the prominence of the canvas.
 fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     let is_crowded = plot.bars_or_marks(true).count() > MAX_MARKS;
     let mut crosses = Path::default();
     // Failures come last, so that no other mark covers one.
     let is_failure = |&(mark, _): &(&Bar, f64)| mark.label.style == Style::Bad;
-    let others = plot.bars_or_marks(true).filter(|placed| !is_failure(placed));
-    for (mark, y) in others.chain(plot.bars_or_marks(true).filter(is_failure)) {
+    let prominence = canvas.prominence;
+    let marks = || plot.bars_or_marks(true).filter(|(mark, _)| mark.prominence == prominence);
+    for (mark, y) in marks().filter(|placed| !is_failure(placed)).chain(marks().filter(is_failure))
+    {
         let center = Point::new(plot.x(mark.from), y);
         if is_crowded && mark.label.style == Style::Bad {
             canvas.taken.push(Rect::around(center, 2.0, plot.mark_radius));
@@ -382,28 +438,30 @@ fn draw_playhead(
     canvas.layer = Layer::Tokens;
     let now = drawing.now;
     let x = plot.x(drawing.now);
+    let has_beat = drawing.lanes.iter().any(|lane| lane.prominence == Prominence::Named);
     if now >= 1.0 {
-        return draw_final_highlight(canvas, plot, now);
+        if !has_beat {
+            draw_final_highlight(canvas, plot, now);
+        }
+        return;
     }
-    canvas.draw_rect(
-        Paint::Class("f-veil"),
-        Rect::new(
-            x,
-            whole.y - 2.0,
-            canvas.sheet.width - x - quorums::columns_width(canvas, &drawing.quorums) * 1.1,
-            whole.height + 2.0,
-        ),
-        0.0,
-    );
+    if !has_beat {
+        let width = canvas.sheet.width - x - quorums::columns_width(canvas, &drawing.quorums) * 1.1;
+        let veil = Rect::new(x, whole.y - 2.0, width, whole.height + 2.0);
+        canvas.draw_rect(Paint::Class("f-veil"), veil, 0.0);
+    }
     draw_cursor_line(canvas, x, whole);
     let is_now = |bar: &Bar| (bar.from..bar.to).contains(&now);
     for (bar, [from, to]) in tracks.iter().filter(|track| is_now(track.0)) {
         let place = from.towards(*to, (now - bar.from) / (bar.to - bar.from));
         let (center, radius) = symbols::disc_avoiding_text(canvas, place, plot.mark_radius * 0.7);
-        canvas.draw_circle(Paint::Solid(bar.label.style), center, radius);
+        canvas.draw_mark(bar.prominence, |canvas| {
+            canvas.draw_circle(Paint::Solid(bar.label.style), center, radius);
+        });
     }
-    if let Some((bar, y)) =
-        plot.occupied_bar(now).filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
+    if let Some((bar, y)) = plot
+        .occupied_bar(now)
+        .filter(|_| tracks.is_empty() && drawing.histogram.is_empty() && !has_beat)
     {
         let style = if bar.label.style == Style::Repeat { Style::Repeat } else { Style::Active };
         let (center, radius) =

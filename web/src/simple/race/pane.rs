@@ -2,14 +2,14 @@
 
 use netsplit_model::internal::Pictures;
 use netsplit_replay::internal::drawing::{self, TimeMap};
-use netsplit_replay::internal::{Gesture, LabelChange, on_shared_axis};
+use netsplit_replay::internal::{Beats, Gesture, LabelChange, on_shared_axis};
 use netsplit_session::internal::{CurveQuery, FindingKey, blueprint};
 use yew::prelude::*;
 
 use crate::controls::hint::missing_points;
 use crate::playback::diagram::{Diagram, evidence_processes_at, shown_frame};
 use crate::playback::fault_menu::{DisplayedRun, use_fault_menu};
-use crate::playback::figure::FigureView;
+use crate::playback::figure::{FigureView, shown_beats};
 use crate::playback::variant::{Picture, Wanted, WantedFinding, use_variant};
 use crate::simple::stage::{FittedChart, menu_target};
 use crate::store::race::{RaceCommand, RaceReport, SideId, Variant};
@@ -45,7 +45,7 @@ pub(super) fn draw(state: &StateHandle, index: usize) -> Html {
     let mut gesture = state.gesture();
     gesture.is_active |= state.race.is_pending(&state.settings);
     let rival_axes = state.race.rival_axes(variant.id);
-    html! { <Pane changes={changes(state, variant)} shows_traffic={state.shows_traffic()} variant={variant.clone()} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
+    html! { <Pane beats={shown_beats(state)} changes={changes(state, variant)} shows_traffic={state.shows_traffic()} variant={variant.clone()} {rival_axes} {gesture} {wanted} {chart} page_run={DisplayedRun::of(state)} dispatch={state.dispatcher()} /> }
 }
 
 /// The labels in which a side differs from the side that was first when the race opened.
@@ -80,6 +80,7 @@ fn wanted_points(state: &State, side: SideId) -> Option<(String, CurveQuery)> {
 #[derive(Properties, PartialEq)]
 struct PaneProps {
     variant: Variant,
+    beats: Beats,
     rival_axes: Vec<TimeMap>,
     changes: Vec<LabelChange>,
     shows_traffic: bool,
@@ -134,7 +135,7 @@ fn Pane(props: &PaneProps) -> Html {
         },
         _ if props.wanted.at.is_none() => props.chart.clone().unwrap_or_default(),
         (_, Some((figure, run)), _) => {
-            html! { <FigureView {figure} gesture={props.gesture} design={run.design.clone()} {on_pick} /> }
+            html! { <FigureView {figure} beats={props.beats.clone()} gesture={props.gesture} design={run.design.clone()} {on_pick} /> }
         }
         (_, None, Some((run, frame))) => {
             let summary = run.summary.clone();
@@ -144,7 +145,7 @@ fn Pane(props: &PaneProps) -> Html {
                 }
             };
             let evidence = evidence_processes_at(&run.summary, frame.at);
-            html! { <Diagram gesture={props.gesture} {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} frame={shown_frame(frame, props.shows_traffic)} changes={props.changes.clone()} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
+            html! { <Diagram gesture={props.gesture} beats={props.beats.clone()} {evidence} topology={run.summary.topology.clone()} design={run.design.clone()} frame={shown_frame(frame, props.shows_traffic)} changes={props.changes.clone()} class="c-diagram" on_pick={Callback::from(on_pick)} /> }
         }
         (_, None, None) => Html::default(),
     };

@@ -63,7 +63,8 @@ impl Playback {
             }
     }
 
-    /// Adopts the loop of a finding about `subject`. When a drag ends, it may ask for the example that this design had before, or for one that the drag has changed.
+    /// Adopts the loop of a finding about `subject`. When a drag ends, it may ask for the example that this design had before,
+    /// for a witness of the cause that the statement names, or for an operation that the drag has changed.
     pub(super) fn adopt(
         &mut self,
         (subject, finding): (&Subject, &Finding),
@@ -80,7 +81,10 @@ impl Playback {
         {
             let earlier =
                 self.earlier_examples.iter().find(|(design, _)| **design == **context.design);
-            let wanted = earlier.map(|(_, example)| *example).or(finding.changed_example);
+            // A page of an introduction is about its own example.
+            let witness = finding.harm_example.filter(|_| self.step.page_index().is_none());
+            let wanted =
+                earlier.map(|(_, example)| *example).or(witness).or(finding.changed_example);
             if let Some(example) = wanted.filter(|example| *example != kept) {
                 self.request_loop(Subject::Example(example), context);
                 return Effects::new();
@@ -129,8 +133,8 @@ impl Playback {
             self.loop_state == LoopState::Provisional && self.step == Step::Introduction(0);
         let from =
             if is_opening { clip.opening_time(&context.design.outline) } else { clip.range.0 };
-        let has_missed_rest = clip.rest_time() != self.clip.rest_time()
-            && clip.rest_time().is_some_and(|at| at <= self.cursor);
+        let has_missed_rest = clip.rests() != self.clip.rests()
+            && clip.rests().first().is_some_and(|rest| rest.at <= self.cursor);
         let can_continue = !has_missed_rest
             && (from..clip.range.1).contains(&self.cursor)
             && (!clip.has_slow_motion()

@@ -6,11 +6,12 @@ use super::Playback;
 use crate::store::runs::Runs;
 
 impl Playback {
-    /// The time of the next or previous cue, fault boundary or evidence.
+    /// The time of the next or previous beat, cue, fault boundary or evidence.
     pub(crate) fn next_mark(&self, forward: bool, outline: &Outline, runs: &Runs) -> f64 {
         const TOLERANCE_SECONDS: f64 = 1e-6;
         let cues = outline.cues.iter().map(|(at, _)| *at);
-        let mut marks: Vec<f64> = cues.collect();
+        let mut marks: Vec<f64> =
+            cues.chain(self.clip.beats().iter().map(|beat| beat.at)).collect();
         if let Some(summary) = runs.summary() {
             marks.extend(
                 summary

@@ -1,5 +1,6 @@
 //! The playback state: the cursor, the speed and the stage's loop. Playback also keeps the subject and the time of the page's view.
 
+mod beats;
 mod example;
 mod faults;
 mod marks;
@@ -99,6 +100,8 @@ pub(super) enum PlaybackMessage {
         by_control: bool,
     },
     ShowExample(Example),
+    /// Pauses at the beat of the loop with this index.
+    ShowBeat(usize),
     /// Asks for the finding of a failed check, and pauses at its witness.
     ShowCheck(String),
     ShowDiagnosis,
@@ -193,6 +196,7 @@ impl Playback {
             PlaybackMessage::ShowExample(example) => {
                 self.request_loop(Subject::of(subject.fault(), Some(example)), context);
             }
+            PlaybackMessage::ShowBeat(index) => return self.show_beat(index, context),
             PlaybackMessage::ShowCheck(id) => return self.show_check(id, context),
             PlaybackMessage::ShowDiagnosis => self.request_loop(Subject::Diagnosis, context),
             PlaybackMessage::Return => return self.return_to_loop(context),
@@ -431,13 +435,6 @@ impl Playback {
 
     fn bounds(&self) -> (f64, f64) {
         self.play_range.unwrap_or((0.0, f64::INFINITY))
-    }
-
-    /// The loop's rest, if it lies ahead. Play moves on from a paused still frame at once, unless the loop starts there.
-    pub(crate) fn next_rest(&self) -> Option<f64> {
-        self.clip
-            .rest_time()
-            .filter(|at| self.cursor + 1e-9 < *at || self.cursor <= self.clip.range.0)
     }
 
     /// The time at which playing ends.

@@ -1,4 +1,4 @@
-//! Draws two concurrent writes of a multi-leader store, and the result of their merge.
+//! Draws two writes of a multi-leader store that are concurrent, or whose order clock skew may reverse, and the result of their merge.
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::writer_of;
@@ -24,13 +24,48 @@ struct ConflictSide<'a> {
     has_both: bool,
 }
 
+impl ConflictSide<'_> {
+    /// The time at which this side's replica has applied a write.
+    fn applied(&self, write: &Write) -> Option<Instant> {
+        self.states.iter().find(|state| state.clock.covers(write.dot())).map(|state| state.at)
+    }
+}
+
+impl Write {
+    /// True if this write's replica had seen `other`.
+    fn follows(&self, other: &Self) -> bool {
+        self.clock.covers(other.dot())
+    }
+}
+
 impl MultiLeaderSource {
+    /// True if one of the writes has seen the other.
+    fn are_ordered(&self, pair: [u32; 2]) -> bool {
+        let [left, right] = pair.map(|write| &self.writes[write as usize]);
+        left.follows(right) || right.follows(left)
+    }
+
+    /// The write of another replica that a request's write replaces, and the latter, if its own replica's clock is behind.
+    fn skewed_succession(&self, request: u32) -> Option<[u32; 2]> {
+        let index = self.writes.iter().position(|write| writer_of(write.value) == Some(request))?;
+        let write = &self.writes[index];
+        let histories = &self.keys[self.keys.partition_point(|&(key, _)| key < write.key)].1;
+        let mut earlier = histories[write.replica as usize].iter().rev();
+        let held = *earlier.find(|state| state.at < write.at)?.siblings.first()?;
+        let is_skewed =
+            self.timestamps.is_clock_behind(self.store.first_process + write.replica, write.value);
+        (is_skewed && self.writes[held as usize].replica != write.replica)
+            .then_some([held, index as u32])
+    }
+
     fn conflict_sides(&self, pair: [u32; 2]) -> [ConflictSide<'_>; 2] {
         let writes = pair.map(|write| &self.writes[write as usize]);
         let histories = &self.keys[self.keys.partition_point(|&(key, _)| key < writes[0].key)].1;
         writes.map(|write| {
             let history = &histories[write.replica as usize];
-            let from = history.partition_point(|state| state.at < write.at).saturating_sub(1);
+            let start =
+                if self.are_ordered(pair) { writes[0].at.min(writes[1].at) } else { write.at };
+            let from = history.partition_point(|state| state.at < start).saturating_sub(1);
             let has_both =
                 |state: &KeyState| writes.iter().all(|write| state.clock.covers(write.dot()));
             let merged_offset = history[from..].iter().take(64).position(has_both);
@@ -46,7 +81,8 @@ impl MultiLeaderSource {
     fn describe_harm(&self, side: &ConflictSide<'_>, other: &Write) -> Option<String> {
         let last = side.states.last().filter(|_| side.has_both)?;
         // A later write at the same replica may harmlessly replace this write.
-        if last.clock.of(side.write.replica) > side.write.dot().number {
+        if last.clock.of(side.write.replica) > side.write.dot().number || other.follows(side.write)
+        {
             return None;
         }
         let has_element = |element: u8| last.content >> element & 1 == 1;
@@ -76,11 +112,12 @@ impl MultiLeaderSource {
             None if !holds(last, side.write)
                 && holds(last, other)
                 && last.count == last.siblings.len()
-                && side
-                    .states
-                    .iter()
-                    .rfind(|state| state.at < last.at)
-                    .is_some_and(|before| holds(before, side.write)) =>
+                && (side.write.follows(other)
+                    || side
+                        .states
+                        .iter()
+                        .rfind(|state| state.at < last.at)
+                        .is_some_and(|before| holds(before, side.write))) =>
             {
                 Some(format!("{} is lost", self.value_label(side.write)))
             }
@@ -101,7 +138,7 @@ impl MultiLeaderSource {
         changes.min(100) + 200 * u64::from(!is_clear) + 400 * u64::from(is_harmless)
     }
 
-    /// A penalty for a conflict outside any partition, and for one that the later write wins, as it should.
+    /// A penalty for a conflict outside any partition, for one that the later write wins, as it should, and for writes that are not concurrent.
     pub(super) fn irrelevance_penalty(&self, plan: &Plan, pair: [u32; 2]) -> u64 {
         let [left, right] = self.conflict_sides(pair);
         let (earlier, later) =
@@ -109,7 +146,9 @@ impl MultiLeaderSource {
         let is_inverted =
             later.write.update.is_none() && self.describe_harm(&later, earlier.write).is_some();
         let is_connected = self.partition_bands(plan, pair).is_empty();
-        100 * u64::from(is_connected) + 150 * u64::from(!is_inverted)
+        100 * u64::from(is_connected)
+            + 150 * u64::from(!is_inverted)
+            + 1000 * u64::from(self.are_ordered(pair))
     }
 
     /// The network partitions that separate the two replicas of a conflict.
@@ -120,8 +159,9 @@ impl MultiLeaderSource {
     }
 
     /// The result of a conflict that has harmed neither write at its own replica.
-    fn resolution_label(&self) -> Label {
+    fn resolution_label(&self, are_ordered: bool) -> Label {
         match (self.settings.conflicts, self.settings.data) {
+            _ if are_ordered => Style::Good.label("The later write wins, despite clock skew"),
             (Conflicts::LastWriteWins, _) => {
                 Style::Plain.label("Concurrent writes: the highest timestamp wins")
             }
@@ -135,8 +175,8 @@ impl MultiLeaderSource {
     /// The dropped messages with one side's write, and the message that took it to the other side, unless a third replica relayed it.
     fn replication_transits(&self, [side, other]: [&ConflictSide<'_>; 2]) -> Vec<Transit> {
         let ends = [side, other].map(|side| self.store.first_process + side.write.replica);
-        let merged = other.states.last().filter(|_| other.has_both);
-        let range = (side.write.at, merged.map_or(side.write.at, |state| state.at));
+        let merged = other.applied(side.write).filter(|_| other.has_both);
+        let range = (side.write.at, merged.unwrap_or(side.write.at));
         let sent = self.traffic.sent_between(ends, range).iter();
         let dropped =
             sent.filter(|transit| transit.kind == MessageKind::Entries && transit.is_dropped);
@@ -186,6 +226,7 @@ impl MultiLeaderSource {
         pairs
             .take(MAX_EXAMINED)
             .min_by_key(|pair| (!self.has_dropped_message(*pair), self.clutter_penalty(*pair)))
+            .or_else(|| self.skewed_succession(request))
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
@@ -241,11 +282,12 @@ impl MultiLeaderSource {
         }
         let axis = self.axis(plan, pair);
         let (_, end) = self.time_range(pair);
+        let are_ordered = self.are_ordered(pair);
         let requests = sides.each_ref().map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
         let request = cursor.focused_request().filter(|request| requests.contains(request));
         let request = request.unwrap_or(requests[0]);
         let mut drawing = Drawing {
-            callout: self.resolution_label(),
+            callout: self.resolution_label(are_ordered),
             bands: self.partition_bands(plan, pair),
             ticks: axis.ticks(),
             focus: Focus::request(recording, request),
@@ -259,7 +301,7 @@ impl MultiLeaderSource {
             // The value that wins a register is valid, unlike a count or a set that lacks an update.
             let ends_wrong = harm.is_some() && side.write.update.is_some();
             lane.bars = self.value_bars(side, &axis, ends_wrong);
-            let write_x = axis.x_at(side.states.get(1).map_or(side.write.at, |state| state.at));
+            let write_x = axis.x_at(side.applied(side.write).unwrap_or(side.write.at));
             lane.bars.push(self.write_label(plan, recording, side.write).marker_at(write_x));
             let other = &sides[1 - position as usize];
             let owner = Focus::request(recording, requests[position as usize]);
@@ -280,12 +322,17 @@ impl MultiLeaderSource {
                         .label(&harm)
                         .marker_at(axis.x_at(side.states[side.states.len() - 1].at)),
                 );
-                drawing.callout = Style::Bad.label(format!("Concurrent writes: {harm}"));
+                let reason = if are_ordered { "Clock skew" } else { "Concurrent writes" };
+                drawing.callout = Style::Bad.label(format!("{reason}: {harm}"));
             }
             drawing.lanes.push(lane);
         }
         if cursor.at < end {
-            drawing.callout = Style::Waiting.label("Two replicas accept concurrent writes");
+            drawing.callout = Style::Waiting.label(if are_ordered {
+                "Two replicas write the same key in turn"
+            } else {
+                "Two replicas accept concurrent writes"
+            });
         }
         axis.place_cursor(cursor, &mut drawing);
         drawing

@@ -260,6 +260,7 @@ impl<'a> QuorumDiagram<'a> {
             )
         };
         let reads_first = settings.is_some_and(|settings| settings.read_before_write);
+        drawing.lanes[0].client = crate::figures::client_name(cursor, write.call.request);
         drawing.lanes[0].bars = self.write_bars(&axis, reads_first);
         drawing.lanes[0].bars.push(mark.marker_at(replied));
         drawing.callout = if cursor.at < write.replied {

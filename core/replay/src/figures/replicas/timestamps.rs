@@ -15,6 +15,8 @@ struct Timestamp {
     seconds: f64,
     /// True if a hybrid clock has taken it from an applied write. A write that still waited for the disk may have raised it further.
     is_inherited: bool,
+    /// True if the replica had applied a write from the future of its own clock.
+    is_clock_behind: bool,
 }
 
 /// The timestamps of a store's writes, by value and process.
@@ -43,9 +45,13 @@ impl Timestamps {
             let write = match seen.what {
                 Observed::Written { value, .. } => {
                     let reading = clocks.reading(seen.process, seen.at);
-                    let is_inherited = settings.hybrid_clock && *latest > reading;
+                    let is_clock_behind = *latest > reading;
+                    let is_inherited = settings.hybrid_clock && is_clock_behind;
                     let seconds = if is_inherited { *latest } else { reading };
-                    stamps.insert((value, seen.process), Timestamp { seconds, is_inherited });
+                    stamps.insert(
+                        (value, seen.process),
+                        Timestamp { seconds, is_inherited, is_clock_behind },
+                    );
                     (value, seen.process)
                 }
                 Observed::Merged { value, replica, .. } => {
@@ -58,9 +64,14 @@ impl Timestamps {
         Self(stamps)
     }
 
+    /// True if a process wrote a value while its clock was behind a timestamp that it had seen.
+    pub(super) fn is_clock_behind(&self, process: u32, value: u32) -> bool {
+        self.0.get(&(value, process)).is_some_and(|stamp| stamp.is_clock_behind)
+    }
+
     /// The timestamp that a process has given to a value, such as `timestamp 7.420 s`.
     pub(super) fn text(&self, process: u32, value: u32) -> Option<String> {
-        let Timestamp { seconds, is_inherited } = self.0.get(&(value, process))?;
+        let Timestamp { seconds, is_inherited, .. } = self.0.get(&(value, process))?;
         Some(format!("timestamp {}{seconds:.3} s", if *is_inherited { "\u{2248} " } else { "" }))
     }
 }

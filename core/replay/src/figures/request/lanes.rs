@@ -160,6 +160,7 @@ impl<'a> RowBuilder<'a> {
                 (committed.at, published.at, LatencyCategory::Queue),
                 "event waits",
             );
+            self.assign_process(committed.process);
             if let Some(outage) =
                 traced.first_outage(published.process, (committed.at, published.at))
             {

@@ -327,6 +327,7 @@ impl Source for ReplicaTimeline {
             let (callout, callout_cause) = self.callout(moment);
             return Drawing {
                 now: time_fraction(Instant::ZERO, moment.recording.end, moment.at),
+                axis: linear_axis(Instant::ZERO, moment.recording.end.since(Instant::ZERO)),
                 callout,
                 callout_cause,
                 ..self.full_drawing.clone()

@@ -8,11 +8,11 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{MessageKind, RequestKind};
 use netsplit_machines::events::Rule;
 use netsplit_scenario::internal::LedgerSettings;
-use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
+use netsplit_scenario::internal::cause::{Mechanism, words};
 
 use super::index::{self, StateChange, TransactionIndex, TransactionRecord};
 use super::state::{self, State};
-use super::{Protocol, callout, contention};
+use super::{Protocol, callout, contention, repeats};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
@@ -70,7 +70,7 @@ pub(super) fn of(
     drawing.focus = Focus::request(cursor.recording, focused_waiter.unwrap_or(record.request));
     drawing.partner = focused_waiter.map(|_| Partner::Rival(record.request));
     if record.ended == Instant::NEVER {
-        drawing.now = axis.cursor_x(cursor.at);
+        (drawing.now, drawing.axis) = (axis.cursor_x(cursor.at), axis);
     } else {
         axis.place_cursor(cursor, &mut drawing);
     }
@@ -140,6 +140,11 @@ fn add_states(
             let label = match (change.state, record.torn) {
                 (State::Completed, Some(_)) => Style::Idle.label("reports success"),
                 (State::RolledBack, Some(_)) => Style::Idle.label("reports rollback"),
+                (State::Aborted, _)
+                    if record.changes.iter().any(|other| other.state == State::Committed) =>
+                {
+                    Style::Bad.label(change.state.label().0)
+                }
                 _ => change_label(index.protocol, change),
             };
             lane.bars.push(label.bar_over(from, to));
@@ -181,7 +186,8 @@ fn add_messages(
 ) {
     let lane = |process| record.lane_index(process);
     let messages = &record.messages;
-    for (position, message) in messages.iter().enumerate() {
+    for (position, copies) in repeats::folded(index, record) {
+        let message = &messages[position];
         // In 3PC, a participant that replaces the coordinator sends its own state to its peers.
         let is_takeover =
             message.kind == MessageKind::Prepare && record.participants.contains(&message.from);
@@ -192,8 +198,10 @@ fn add_messages(
             (state::message_label(message.kind, index.protocol), meaning)
         };
         let message_name = message.topic.map_or(word, |topic| plan.shape.topic_name(topic));
-        let label = arrow_label(message, &messages[..position], message_name, tone);
-        let is_down = index.outage_delay(message.to, message.arrives) == Some(Delay::Downtime);
+        let mut label = arrow_label(message, &messages[..position], message_name, tone);
+        if copies > 1 {
+            label.text = format!("{message_name} \u{d7}{copies}");
+        }
         let bar = label.bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
         let message_info = Message::new(
             plan,
@@ -204,7 +212,7 @@ fn add_messages(
         let message_info = message_info.meaning(meaning);
         let mut arrow =
             bar.arrow_between(lane(message.from), lane(message.to)).carrying(message_info);
-        arrow.is_lost = message.is_lost || is_down;
+        arrow.is_lost = repeats::fails(index, message);
         if let Some((topic, due)) = overtaken_event(message, &messages[..position], messages)
             .filter(|_| !arrow.is_lost && lane(message.from) == 0)
         {

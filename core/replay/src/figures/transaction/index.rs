@@ -61,6 +61,8 @@ pub(super) struct TransactionRecord {
     pub(super) participants: Vec<u32>,
     pub(super) changes: Vec<StateChange>,
     pub(super) messages: Vec<Message>,
+    /// The retries that `messages` has no room for.
+    pub(super) omitted_retries: Vec<Message>,
     /// The sender and the time of each error response to a saga.
     pub(super) errors: Vec<(u32, Instant)>,
     /// The participant whose step breaks the saga's atomicity.
@@ -572,7 +574,7 @@ impl TransactionRecord {
             && let Some(last) = self.messages.iter().rposition(is_copy)
             && Some(last) != first_delivered
         {
-            self.messages.remove(last);
+            self.omitted_retries.push(self.messages.remove(last));
         }
     }
 

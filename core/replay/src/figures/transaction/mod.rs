@@ -8,6 +8,7 @@ mod caption;
 mod contention;
 mod drawing;
 mod index;
+mod repeats;
 mod replicas;
 mod state;
 mod torn;

@@ -1,16 +1,23 @@
-//! The loop of a screen with a written text. It slows down at the moment that the text describes, rests there, and shows no callout about anything else.
+//! The loop of a screen with a written text. It slows down at each moment that the text describes, rests there, and shows no callout about anything else.
 
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::drawing::{self, Drawing, Style};
-use netsplit_replay::internal::{CauseKey, Episode, Focus, figure_for};
+use netsplit_replay::internal::{Beat, CauseKey, Episode, Focus, figure_for};
 use serde::{Deserialize, Serialize};
 
 use super::{Clip, ClipTiming, episode_time_range};
 use crate::finding::witness::WitnessPicker;
+use crate::session::slow_motion::Rest;
 use crate::session::{Outline, SpeedProfile};
 
 /// Seconds of playback from the opening of a lab to the moment that its statement describes.
 const OPENING_SECONDS: f64 = 1.5;
+
+/// The least time for which playback rests, in seconds.
+const REST_SECONDS: f64 = 2.0;
+
+/// The number of words of a clause that a reader takes in per second.
+const READING_SPEED: f64 = 4.0;
 
 /// A loop restarts as soon as it reaches its end, so it rests at least this many seconds earlier.
 const END_MARGIN: f64 = 5e-7;
@@ -24,9 +31,11 @@ const SLOW_MOTION_SECONDS: f64 = 2.5;
 /// Seconds of playback on either side of the moment in which those messages are labelled.
 const LABELLED_SECONDS: f64 = 0.5;
 
-/// What a loop shows around its still frame, if it rests there.
+/// How a loop shows a written text.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-pub(super) struct Rest {
+pub(super) struct Narration {
+    /// The text's beats. Without any, the still frame is its single beat.
+    pub beats: Vec<Beat>,
     /// Within this many simulated seconds of the rest, playback draws the paused picture.
     exact_margin: f64,
     callouts: Callouts,
@@ -61,18 +70,32 @@ impl Clip {
     /// Makes playback slow down at the still frame, and rest there.
     pub(crate) fn resting(self, has_callouts: bool) -> Self {
         let callouts = if has_callouts { Callouts::All } else { Callouts::Hidden };
-        Self { rest: Some(Rest { callouts, ..Rest::default() }), ..self }
+        Self { narration: Some(Narration { callouts, ..Narration::default() }), ..self }
     }
 
-    /// The instant at which playback rests.
-    pub fn rest_time(&self) -> Option<f64> {
-        self.rest.as_ref().map(|_| self.still.min(self.range.1 - END_MARGIN).max(self.range.0))
+    /// The beats of the written text.
+    pub fn beats(&self) -> &[Beat] {
+        self.narration.as_ref().map_or(&[], |narration| &narration.beats)
     }
 
-    /// The time at which playback starts when a lab opens: shortly before the pause, or at the start of a single operation.
+    /// Where playback rests: at each beat for as long as its clause takes to read, or else at the still frame.
+    pub fn rests(&self) -> Vec<Rest> {
+        let rest = |at: f64, clause: Option<&str>| Rest {
+            at: at.min(self.range.1 - END_MARGIN).max(self.range.0),
+            seconds: (clause.map_or(0, |text| text.split(' ').count()) as f64 / READING_SPEED)
+                .max(REST_SECONDS),
+        };
+        match self.beats() {
+            [] => self.narration.iter().map(|_| rest(self.still, None)).collect(),
+            beats => beats.iter().map(|beat| rest(beat.at, beat.clause.as_deref())).collect(),
+        }
+    }
+
+    /// The time at which playback starts when a lab opens: shortly before the first rest, or at the start of a single operation.
     pub fn opening_time(&self, outline: &Outline) -> f64 {
         let from = self.range.0;
-        let Some(rest_time) = self.rest_time().filter(|_| !self.is_excerpt) else {
+        let Some(rest_time) = self.rests().first().map(|rest| rest.at).filter(|_| !self.is_excerpt)
+        else {
             return from;
         };
         let speed = self.speed(outline);
@@ -82,8 +105,9 @@ impl Clip {
 
     /// True if playback draws the paused picture at this instant.
     pub(super) fn is_near_rest(&self, at: f64) -> bool {
-        let rest = self.rest.as_ref().zip(self.rest_time());
-        rest.is_some_and(|(rest, time)| (at - time).abs() <= rest.exact_margin + FRAME_PRECISION)
+        let margin = self.narration.as_ref().map_or(0.0, |narration| narration.exact_margin);
+        self.rests().iter().any(|rest| (at - rest.at).abs() <= margin + FRAME_PRECISION)
+            || self.is_in_slow_beat(at)
     }
 
     /// True if the author has turned off the callouts of the loop, and it includes this instant.
@@ -105,7 +129,7 @@ impl Clip {
     fn callouts_at(&self, at: f64) -> Option<&Callouts> {
         let (from, to) = self.range;
         let is_inside = (from - FRAME_PRECISION..=to + (to - from) / 4.0).contains(&at);
-        self.rest.as_ref().filter(|_| is_inside).map(|rest| &rest.callouts)
+        self.narration.as_ref().filter(|_| is_inside).map(|narration| &narration.callouts)
     }
 }
 
@@ -158,23 +182,23 @@ impl WitnessPicker<'_> {
             return clip.resting(has_callouts);
         }
         let still = Instant::from_secs(clip.still);
-        let mut rest = Rest::default();
+        let mut narration = Narration::default();
         let mut narrated = (0.0, 0.0);
         match self.paced_episode(&clip) {
             Some(episode) if episode.focus == Focus::instant(still) => {
                 let distance = LABELLED_SECONDS * self.timing.playback_second();
                 let speed = clip.speed(&self.timing.design.outline);
-                rest.exact_margin = speed.advance(clip.still, distance) - clip.still;
+                narration.exact_margin = speed.advance(clip.still, distance) - clip.still;
             }
             Some(episode) => narrated = episode_time_range(&episode),
             None => {}
         }
         let query = clip.query(self.figure, clip.still, false);
         if !has_callouts {
-            rest.callouts = Callouts::Hidden;
+            narration.callouts = Callouts::Hidden;
         } else if let Some(figure) = figure_for(self.replay, &query, still) {
-            rest.callouts = Callouts::OnTopic(Topic::of(drawing::of(&figure)), narrated);
+            narration.callouts = Callouts::OnTopic(Topic::of(drawing::of(&figure)), narrated);
         }
-        Clip { rest: Some(rest), ..clip }
+        Clip { narration: Some(narration), ..clip }
     }
 }

@@ -1,0 +1,42 @@
+//! Ties the statement to the marks of the figure that it names.
+
+use netsplit_base::summary::Summary;
+use netsplit_model::internal::View;
+use netsplit_replay::internal::{Beat, Beats};
+use netsplit_scenario::internal::sentence::{Mention, Sentence};
+
+use super::{Results, Statement, current_finding};
+
+/// The beats of a written text, or the one beat of a generated sentence.
+pub(super) fn of(statement: &Statement, view: &View, results: &Results<'_>) -> Beats {
+    let list = match statement {
+        Statement::Answer(_) | Statement::Opening(_) => {
+            results.clip.map_or_else(Vec::new, |clip| clip.beats().to_vec())
+        }
+        Statement::Cause(_) | Statement::Change(..) => {
+            let stated = current_finding(results).zip(results.summary);
+            stated.and_then(|(finding, run)| generated(&finding.says, run)).into_iter().collect()
+        }
+        _ => Vec::new(),
+    };
+    let beats = Beats { list, current: None };
+    let is_still = !results.is_playing && view.at.is_none();
+    if is_still || !beats.are_written() { beats } else { beats.at(results.cursor) }
+}
+
+/// The parts that a sentence names, and the clients, at which every harm shows. `None` if it names no part.
+fn generated(sentence: &Sentence, summary: &Summary) -> Option<Beat> {
+    let named = sentence.spans().into_iter().filter_map(|span| match span.mention? {
+        Mention::Node(id) | Mention::Replica(id) => Some(id),
+        _ => None,
+    });
+    let clients = summary.topology.nodes.iter().filter(|node| node.kind == "client");
+    let clients: Vec<_> = clients.map(|node| node.name.clone()).collect();
+    let named: Vec<_> = named.filter(|id| !clients.contains(id)).collect();
+    (!named.is_empty()).then(|| Beat {
+        clause: None,
+        from: 0.0,
+        at: summary.duration,
+        parts: [named, clients].concat(),
+    })
+}
