@@ -7,7 +7,8 @@ use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism};
 
 use super::caption::{self, Stage};
 use super::contention::LockWaiter;
-use super::index::{TransactionIndex, TransactionRecord};
+use super::index::TransactionIndex;
+use super::record::TransactionRecord;
 use super::state::State;
 use super::{Lane, Protocol, torn};
 use crate::figures::causes::effect_with_cause;

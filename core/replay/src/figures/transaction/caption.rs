@@ -5,7 +5,8 @@ use netsplit_base::time::Instant;
 use netsplit_machines::transactions::two_phase::CommitProtocol;
 use netsplit_scenario::internal::StepDefect;
 
-use super::index::{TransactionIndex, TransactionRecord};
+use super::index::TransactionIndex;
+use super::record::TransactionRecord;
 use super::state::State;
 use super::{Lane, Protocol, torn};
 use crate::figures::consensus::{Caption, join_names, outage_label};

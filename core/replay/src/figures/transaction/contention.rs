@@ -8,7 +8,8 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::Protocol;
-use super::index::{Message, StateChange, TransactionIndex, TransactionRecord};
+use super::index::TransactionIndex;
+use super::record::{Message, StateChange, TransactionRecord};
 use super::state::State;
 use crate::figures::axis::Axis;
 use crate::figures::drawing::{self, Arrow, Bar, Style};

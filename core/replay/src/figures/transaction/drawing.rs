@@ -10,7 +10,8 @@ use netsplit_machines::events::Rule;
 use netsplit_scenario::internal::LedgerSettings;
 use netsplit_scenario::internal::cause::{Mechanism, words};
 
-use super::index::{self, StateChange, TransactionIndex, TransactionRecord};
+use super::index::TransactionIndex;
+use super::record::{self, StateChange, TransactionRecord};
 use super::state::{self, State};
 use super::{Protocol, callout, contention, repeats};
 use crate::figures::axis::Axis;
@@ -137,17 +138,7 @@ fn add_states(
             };
             lane.bars.push(mark.marker_at(from));
         } else {
-            let label = match (change.state, record.torn) {
-                (State::Completed, Some(_)) => Style::Idle.label("reports success"),
-                (State::RolledBack, Some(_)) => Style::Idle.label("reports rollback"),
-                (State::Aborted, _)
-                    if record.changes.iter().any(|other| other.state == State::Committed) =>
-                {
-                    Style::Bad.label(change.state.label().0)
-                }
-                _ => change_label(index.protocol, change),
-            };
-            lane.bars.push(label.bar_over(from, to));
+            lane.bars.push(state_label(index.protocol, record, change).bar_over(from, to));
         }
     }
     if let Some((_, decided)) = record.missing_vote().filter(|(silent, _)| *silent == process) {
@@ -163,6 +154,20 @@ fn add_states(
             Some(State::Done) => lane.bars.push(Style::Bad.label("never released").marker_at(0.99)),
             Some(_) => {}
         }
+    }
+}
+
+/// The label of a state, which stands out if it contradicts the rest of the transaction.
+fn state_label(protocol: Protocol, record: &TransactionRecord, change: &StateChange) -> Label {
+    match (change.state, record.torn) {
+        (State::Completed, Some(_)) => Style::Idle.label("reports success"),
+        (State::RolledBack, Some(_)) => Style::Idle.label("reports rollback"),
+        (State::Aborted, _)
+            if record.changes.iter().any(|other| other.state == State::Committed) =>
+        {
+            Style::Bad.label(change.state.label().0)
+        }
+        _ => change_label(protocol, change),
     }
 }
 
@@ -239,7 +244,7 @@ fn add_messages(
 fn early_event_label(
     plan: &Plan,
     record: &TransactionRecord,
-    event: &index::Message,
+    event: &record::Message,
     due: Instant,
 ) -> Option<Label> {
     let node = plan.shape.processes[event.to as usize].node;
@@ -259,8 +264,8 @@ fn early_event_label(
 
 /// Names a message, and sets it off if it repeats an earlier one.
 fn arrow_label(
-    message: &index::Message,
-    earlier: &[index::Message],
+    message: &record::Message,
+    earlier: &[record::Message],
     message_name: &str,
     tone: Tone,
 ) -> Label {
@@ -286,9 +291,9 @@ fn arrow_label(
 
 /// The topic and the arrival of an event that was sent before `event`, but reaches their receiver after it or never. Only the first copy to arrive counts.
 fn overtaken_event(
-    event: &index::Message,
-    earlier: &[index::Message],
-    all: &[index::Message],
+    event: &record::Message,
+    earlier: &[record::Message],
+    all: &[record::Message],
 ) -> Option<(RequestKind, Instant)> {
     let first_arrival = |topic| {
         all.iter()

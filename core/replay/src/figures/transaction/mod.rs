@@ -8,6 +8,7 @@ mod caption;
 mod contention;
 mod drawing;
 mod index;
+mod record;
 mod repeats;
 mod replicas;
 mod state;
@@ -28,9 +29,10 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::episode::{Ending, Episode, FinalState};
 use crate::figures::example::Partner;
 use crate::figures::history::ProcessState;
-use index::{TransactionIndex, TransactionRecord};
+use index::TransactionIndex;
 use netsplit_scenario::internal::CoordinatorSettings;
 use netsplit_scenario::internal::LedgerSettings;
+use record::TransactionRecord;
 
 pub(super) const FAMILY: FigureFamily = FigureFamily {
     id_prefix: "transaction",

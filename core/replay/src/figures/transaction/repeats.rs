@@ -2,7 +2,8 @@
 
 use netsplit_scenario::internal::cause::Delay;
 
-use super::index::{Message, TransactionIndex, TransactionRecord};
+use super::index::TransactionIndex;
+use super::record::{Message, TransactionRecord};
 
 /// True if a message is lost, or finds its receiver down.
 pub(super) fn fails(index: &TransactionIndex, message: &Message) -> bool {

@@ -4,7 +4,7 @@ use netsplit_base::sort;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::MessageKind;
 
-use super::index::TransactionRecord;
+use super::record::TransactionRecord;
 use crate::figures::traffic::Transit;
 
 fn node_of(plan: &Plan, process: u32) -> u16 {

@@ -8,7 +8,7 @@ use netsplit_engine::recording::{Observation, Recording};
 use netsplit_engine::vocabulary::{Observed, SagaChange};
 use netsplit_scenario::internal::{StepDefect, TornStep, torn_steps};
 
-use super::index::{StateChange, TransactionRecord};
+use super::record::{StateChange, TransactionRecord};
 use super::state::State;
 
 /// Marks the torn sagas among `records`. `positions` has the record of each saga id.
