@@ -26,8 +26,8 @@ use crate::share::address_bar::use_link;
 use crate::share::files;
 use crate::store::race::{RaceCommand, RaceSetup};
 use crate::store::{
-    Action, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences, Section,
-    State, StateHandle,
+    Action, Destination, Dialog, Dispatch, EntryContext, Environment, EvidenceAction, Preferences,
+    Section, State, StateHandle,
 };
 use crate::ui::listener::use_listener;
 use crate::workers::session::{Report, SessionClient};
@@ -147,7 +147,7 @@ fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClien
     let action = match command {
         Command::Event { forward } => {
             match state.playback.adjacent_beat(&state.screen.beats, forward) {
-                Some(index) => Action::ShowBeat(index),
+                Some(index) => Action::GoTo(Destination::Beat(index)),
                 None => return step_to_event(state, client, forward),
             }
         }

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::evidence::change;
 use crate::evidence::notices::warning_list;
 use crate::evidence::value::value_with_previous;
-use crate::store::{Action, State, StateHandle, Tab};
+use crate::store::{Action, Destination, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 
@@ -104,7 +104,8 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
         return Html::default();
     }
     let subject = check.subject().to_owned();
-    let onclick = state.dispatcher().callback(move |_| Action::ShowCheck(subject.clone()));
+    let onclick =
+        state.dispatcher().callback(move |_| Action::GoTo(Destination::Check(subject.clone())));
     html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
 }
 

@@ -8,7 +8,7 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 use crate::lesson::glossary::{Explained, Term};
-use crate::store::{Action, State, StateHandle};
+use crate::store::{Action, Destination, State, StateHandle};
 use crate::ui::fitted::Fitted;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
@@ -57,11 +57,15 @@ pub(super) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     };
     let button = match (statement, state.screen.harm_example) {
         _ if *statement != state.screen.statement => None,
-        (Statement::Headline(_), _) => {
-            Some(("Back to the example", state.dispatcher().callback(|()| Action::ReturnToLoop)))
-        }
+        (Statement::Headline(_), _) => Some((
+            "Back to the example",
+            state.dispatcher().callback(|()| Action::GoTo(Destination::Loop)),
+        )),
         (_, example) => example.map(|example| {
-            ("Show me", state.dispatcher().callback(move |()| Action::ShowExample(example)))
+            (
+                "Show me",
+                state.dispatcher().callback(move |()| Action::GoTo(Destination::Example(example))),
+            )
         }),
     };
     let is_short = !matches!(statement, Statement::Diagnosis(_) | Statement::Impact(_))
@@ -83,7 +87,7 @@ fn draw_clauses(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let is_answer = matches!(state.screen.statement, Statement::Answer(_));
     let glossary = if is_answer { glossary.clone() } else { Shared::default() };
     let clauses = beats.list.iter().zip(PLACES).enumerate().map(|(index, (beat, place))| {
-        let onclick = state.dispatcher().callback(move |_| Action::ShowBeat(index));
+        let onclick = state.dispatcher().callback(move |_| Action::GoTo(Destination::Beat(index)));
         let current = (beats.current == Some(index)).then_some("step");
         html! {
             <>

@@ -19,6 +19,19 @@ use crate::browser::theme::Theme;
 use crate::ui::shared::Shared;
 use crate::workers::session::RunResult;
 
+/// A place in the run that the screen offers to show.
+#[derive(Clone, Debug)]
+pub enum Destination {
+    /// The statement's beat with this index. Playback pauses there.
+    Beat(usize),
+    /// A witness of the failed check on this metric or verdict. Playback pauses there.
+    Check(String),
+    /// Another example of the run.
+    Example(Example),
+    /// The loop that the cursor has left.
+    Loop,
+}
+
 /// An edit that starts or ends a fault at the instant on screen.
 #[derive(Clone, Debug)]
 pub struct Intervention {
@@ -126,16 +139,10 @@ pub enum Action {
     Seek(f64),
     /// Pauses at the next (true) or previous message of the figure.
     StepMessage(bool),
-    /// Pauses at the beat of the statement with this index.
-    ShowBeat(usize),
-    /// Pauses at a witness of the failed check on this metric or verdict.
-    ShowCheck(String),
+    /// Moves playback to something that the screen names.
+    GoTo(Destination),
     /// Selects an own design's tile, by the id of its metric or verdict.
     SelectTile(String),
-    /// Goes to another example of the run.
-    ShowExample(Example),
-    /// Returns the cursor to the loop.
-    ReturnToLoop,
     /// Advances playback to this frame. The number is the seek count at which the player started.
     Tick(Shared<Frame>, u32),
     /// Starts (true) or pauses playback.

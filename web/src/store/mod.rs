@@ -48,7 +48,7 @@ pub use netsplit_model::scenario::Tab;
 pub use netsplit_session::internal::Step;
 pub use netsplit_session::session::{MAX_SPEED, MIN_SPEED};
 
-pub use action::{Action, Intervention};
+pub use action::{Action, Destination, Intervention};
 pub use change::HistoryMode;
 pub use comparison::Baseline;
 pub use edits::FieldInput;

@@ -10,6 +10,7 @@ use netsplit_session::internal::{Statement, Target, coarse_scale};
 
 use super::worker::open_screen;
 use super::*;
+use crate::store::Destination;
 
 /// A lab whose runs are short enough for many sequences. It has an introduction, an opening, a step with a slider and a step with a race.
 fn short_lab(store: &serde_json::Value) -> Document {
@@ -93,12 +94,12 @@ fn act(state: Rc<State>, choose: &mut dyn FnMut(usize) -> usize) -> Rc<State> {
         (4, _) if step_count > 0 => Action::Approach(Step::Try(choose(step_count) as u32)),
         (5, _) => compare(),
         (6, _) => match (state.screen.harm_example, failed_check) {
-            (Some(example), _) => Action::ShowExample(example),
-            (None, Some(check)) => Action::ShowCheck(check),
-            (None, None) => Action::ReturnToLoop,
+            (Some(example), _) => Action::GoTo(Destination::Example(example)),
+            (None, Some(check)) => Action::GoTo(Destination::Check(check)),
+            (None, None) => Action::GoTo(Destination::Loop),
         },
         (7, _) => Action::Undo,
-        _ => Action::ReturnToLoop,
+        _ => Action::GoTo(Destination::Loop),
     };
     settle(state.after(action))
 }
@@ -160,7 +161,10 @@ fn a_text_gives_way_to_the_headline_outside_its_loop() {
         [visit("?lab=start&intro=0&t=3s"), settle(Rc::clone(&opened).after(Action::Seek(3.0)))]
     {
         assert!(matches!(early.screen.statement, Statement::Headline(_)), "{}", statement(&early));
-        assert_eq!(statement(&settle(early.after(Action::ReturnToLoop))), statement(&opened));
+        assert_eq!(
+            statement(&settle(early.after(Action::GoTo(Destination::Loop)))),
+            statement(&opened)
+        );
     }
 }
 

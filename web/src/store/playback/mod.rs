@@ -16,7 +16,7 @@ use super::layout::Layout;
 use super::message::{Effects, LessonMessage, Message, PanelMessage, RunsMessage, effects};
 use super::opening::linked_run;
 use super::runs::Runs;
-use super::{MAX_SPEED, MIN_SPEED, Section, Step};
+use super::{Destination, MAX_SPEED, MIN_SPEED, Section, Step};
 use crate::ui::shared::Shared;
 use faults::EarlierScreen;
 
@@ -99,14 +99,8 @@ pub(super) enum PlaybackMessage {
     Changed {
         by_control: bool,
     },
-    ShowExample(Example),
-    /// Pauses at the beat of the loop with this index.
-    ShowBeat(usize),
-    /// Asks for the finding of a failed check, and pauses at its witness.
-    ShowCheck(String),
+    GoTo(Destination),
     ShowDiagnosis,
-    /// Returns the cursor to the loop.
-    Return,
     /// Keeps a request in the paused figure.
     Follow(Option<Focus>),
     Seek(f64),
@@ -193,13 +187,15 @@ impl Playback {
             PlaybackMessage::Release | PlaybackMessage::Changed { .. } if is_opening => {}
             PlaybackMessage::Release => self.release_example(subject),
             PlaybackMessage::Changed { by_control } => self.follow_change(by_control, context),
-            PlaybackMessage::ShowExample(example) => {
+            PlaybackMessage::GoTo(Destination::Example(example)) => {
                 self.request_loop(Subject::of(subject.fault(), Some(example)), context);
             }
-            PlaybackMessage::ShowBeat(index) => return self.show_beat(index, context),
-            PlaybackMessage::ShowCheck(id) => return self.show_check(id, context),
+            PlaybackMessage::GoTo(Destination::Beat(index)) => {
+                return self.show_beat(index, context);
+            }
+            PlaybackMessage::GoTo(Destination::Check(id)) => return self.show_check(id, context),
+            PlaybackMessage::GoTo(Destination::Loop) => return self.return_to_loop(context),
             PlaybackMessage::ShowDiagnosis => self.request_loop(Subject::Diagnosis, context),
-            PlaybackMessage::Return => return self.return_to_loop(context),
             PlaybackMessage::Follow(request) => context.view.follow = request,
             // The evidence that an embed's step opens does not keep the cursor from the loop.
             PlaybackMessage::Seek(at) if context.view.is_embed => return self.seek(at, context),
