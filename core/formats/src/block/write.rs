@@ -161,8 +161,9 @@ fn split_scenario(document: &Document, is_lab: bool) -> (Map<String, Value>, Opt
         });
     }
     // The steps of a block cannot express these keys, so such steps stay in the story.
-    let is_plain =
-        |step: &Value| ["moment", "callout", "versus"].iter().all(|key| step.get(key).is_none());
+    let is_plain = |step: &Value| {
+        ["moment", "beats", "callout", "versus"].iter().all(|key| step.get(key).is_none())
+    };
     let tries = story.get("tries").and_then(Value::as_array);
     let moved = tries.is_none_or(|steps| steps.iter().all(is_plain)).then(|| story.remove("tries"));
     let mut steps = moved.flatten().and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
