@@ -86,7 +86,7 @@ export const tests = {
     const page = await world.open("?lab=quorum&step=2");
     await page.locator('[data-figure^="replicas"]').waitFor();
     await showFigure(page);
-    await page.locator('[data-figure^="system"] .f-head').waitFor({ state: "attached" });
+    await page.locator('[data-figure^="system"] .f-head').first().waitFor({ state: "attached" });
     assert.deepEqual(await violations(page), []);
     await showFigure(page, "replicas");
     await page.locator('[data-figure^="replicas"]').waitFor();
