@@ -362,7 +362,7 @@ fn a_second_large_effect_is_stated() {
             ("cqrs", "reads=14%", "p50"),
             ("hedged-requests", "leaves=5", "p50"),
             ("flash-sale", "acknowledge=sync", "Reprice"),
-            ("cap", "third=east", "ast-read"),
+            ("cap", "third=east", "East read requests"),
             ("multi-paxos", "rate=15/s", "But the number of messages"),
         ],
     );
