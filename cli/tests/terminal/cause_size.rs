@@ -54,6 +54,19 @@ fn faults_that_do_equal_harm_are_one_trigger() {
 }
 
 #[test]
+fn nodes_in_the_same_state_share_a_clause() {
+    for (second, expected) in [
+        ("crash", "From 2 to 4 s, app/1 and app/2 are down."),
+        ("pause", "From 2 to 4 s, app/1 is down and app/2 is paused."),
+    ] {
+        let mut design = design(&json!([crash("app/1", 2, 2000), crash("app/2", 2, 2000)]));
+        design["faults"][1]["fault"] = second.into();
+        let answer = answer(&design);
+        assert!(answer["trigger"].as_str().unwrap().starts_with(expected), "{answer}");
+    }
+}
+
+#[test]
 fn a_harmless_member_of_a_series_is_no_trigger() {
     // The backup `app/3` gets no request. The members of a long series are tested by target.
     for (count, kind, slo) in [

@@ -161,6 +161,19 @@ fn a_stronger_fault_buys_no_latency_with_its_failures() {
 }
 
 #[test]
+fn more_capacity_is_named_as_the_reader_added_it() {
+    let mut target = super::service(&json!([{ "work": "80ms" }]));
+    target["concurrency"] = 1.into();
+    let design = super::document(&super::design(&json!([{ "call": "target" }]), &target));
+    for (key, expected) in
+        [("replicas", "target runs more replicas"), ("concurrency", "target has more threads")]
+    {
+        let [more, _] = drag(&design, &format!("nodes.target.{key}"), "3");
+        assert!(more.says.to_string().starts_with(expected), "{}", more.says);
+    }
+}
+
+#[test]
 fn a_fault_of_both_runs_is_stated_by_its_change() {
     let mut design = super::document(&super::design(
         &json!([{ "call": "target" }]),

@@ -114,7 +114,7 @@ impl TriggerSearch<'_> {
         for suspect in &suspects {
             if includes(&removals, suspect) {
                 triggers.paths.push(suspect.path.clone());
-                triggers.nodes.extend(suspect.clause.nodes().map(|node| node.key.clone()));
+                triggers.nodes.extend(suspect.clause.text.nodes().map(|node| node.key.clone()));
                 triggers.occasion.get_or_insert_with(|| suspect.occasion.clone());
                 triggers.periods.extend(&suspect.periods);
             } else {

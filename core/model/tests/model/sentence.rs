@@ -63,6 +63,18 @@ fn a_number_stays_with_its_unit() {
 }
 
 #[test]
+fn a_check_is_a_short_noun_phrase() {
+    for (name, expected) in [
+        ("Linearizability", "the linearizability check"),
+        ("Durability of acknowledged writes", "the durability check"),
+        ("Recovery after faults", "the recovery check"),
+        ("Absence of crash loops", "the check for crash loops"),
+    ] {
+        assert_eq!(Sentence::check("id", name).clause(), expected);
+    }
+}
+
+#[test]
 fn a_metric_is_a_noun_phrase() {
     for (id, name, unit, expected) in [
         ("availability", "Availability", Unit::Share, "availability"),

@@ -1,6 +1,6 @@
 //! Evaluates recordings: metrics, charts, verdicts and objectives.
 
-use netsplit_base::internal::{Caveat, SortedMap};
+use netsplit_base::internal::{Caveat, SortedMap, split_metric_id};
 use netsplit_base::summary::{CheckOutcome, FaultSpan, Metric, ObjectiveResult, Summary, Verdict};
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
@@ -16,6 +16,7 @@ use crate::assumptions;
 use crate::censoring::{in_worst_case, is_lower_bound, measurement_note, value_text};
 use crate::evaluation::incident::is_incident_metric;
 use crate::evaluation::{self, InFlightEffect, requests::Latencies};
+use crate::sentence::Sentence;
 
 /// Evaluates a recording: computes its metrics, charts, verdicts (built-in checks) and SLO results.
 pub fn evaluate_recording(plan: &Plan, recording: &Recording) -> Summary {
@@ -228,7 +229,10 @@ pub fn objective(
             let metric = metrics.iter().find(|metric| metric.id == *id);
             match metric.and_then(|metric| Some((metric, metric.value?, value_text(metric)?))) {
                 Some((metric, value, text)) => {
-                    let value_says = format!("{} is {text}.", metric.name);
+                    let value_says = match split_metric_id(id) {
+                        (_, Some(_)) => format!("{} is {text}.", Sentence::metric(metric)),
+                        (_, None) => format!("{} is {text}.", metric.name),
+                    };
                     let note = measurement_note(metric).map(|note| format!(" {note}"));
                     let message = value_says + &note.unwrap_or_default();
                     (comparison.holds(value, *bound), message)

@@ -8,17 +8,39 @@ use super::fault_sentence::MESSAGE_LOSS;
 use super::phrase::region_title;
 use super::{Clock, FaultKind, Scenario, Scope};
 use crate::internal_sentence as sentence;
-use crate::sentence::{IS, Names, Quantity, Sentence, verb};
+use crate::sentence::{ARE, IS, Names, Quantity, Sentence, verb};
 
 /// What a fault does, without its time.
+#[derive(Clone)]
 pub struct FaultClause {
     /// A clause in the present tense, such as "Orders database is down".
     pub text: Sentence,
     /// True if it happens at one instant, so that it has no time range.
     pub is_event: bool,
+    /// The subject and the state of a clause such as "Shop is down", which several subjects can share.
+    state: Option<(Sentence, Sentence)>,
 }
 
 impl FaultClause {
+    /// A clause of any other form.
+    pub const fn new(text: Sentence, is_event: bool) -> Self {
+        Self { text, is_event, state: None }
+    }
+
+    fn of_state(subject: Sentence, state: Sentence) -> Self {
+        Self { text: sentence![subject, IS, state], is_event: false, state: Some((subject, state)) }
+    }
+
+    /// Joins clauses. Those with one state become one, as in "Cache and Queue are down".
+    pub fn list(clauses: &[&Self]) -> Sentence {
+        let states: Option<Vec<_>> = clauses.iter().map(|clause| clause.state.clone()).collect();
+        let (subjects, states): (Vec<_>, Vec<_>) = states.into_iter().flatten().unzip();
+        if subjects.len() > 1 && states.iter().all(|state| *state == states[0]) {
+            return sentence![Sentence::list(&subjects, "and"), ARE, states[0]];
+        }
+        Sentence::list(&clauses.iter().map(|clause| clause.text.clone()).collect::<Vec<_>>(), "and")
+    }
+
     /// The clause for the scenario's fault with this index.
     pub fn of(scenario: &Scenario, index: usize, names: Names<'_>) -> Self {
         let kind = &scenario.faults[index].kind;
@@ -28,8 +50,10 @@ impl FaultClause {
             FaultKind::Crash(crash) => {
                 let state =
                     if crash.scope == Scope::Host { "down and unreachable" } else { "down" };
-                let disk = keys.crash.wipe_disk.then_some("and loses its disk");
-                (sentence![target(&crash.target), IS, state, disk], false)
+                if !keys.crash.wipe_disk {
+                    return Self::of_state(target(&crash.target), state.into());
+                }
+                (sentence![target(&crash.target), IS, state, "and loses its disk"], false)
             }
             FaultKind::Restart(restart) => {
                 let disk = keys.crash.wipe_disk.then_some("with an empty disk");
@@ -50,7 +74,9 @@ impl FaultClause {
             FaultKind::Chaos(chaos) => {
                 (sentence!["random faults hit", targets(&chaos.targets, names)], false)
             }
-            FaultKind::Pause(pause) => (sentence![target(&pause.target), IS, "paused"], false),
+            FaultKind::Pause(pause) => {
+                return Self::of_state(target(&pause.target), "paused".into());
+            }
             FaultKind::Slow(slow) => {
                 let disk = keys.slow.disk.then_some("the disk of");
                 let (factor, word) = if slow.factor < 1.0 {
@@ -59,7 +85,8 @@ impl FaultClause {
                     (slow.factor, "slower")
                 };
                 let factor = Quantity::with_unit(&factor.to_string(), "times");
-                (sentence![disk, target(&slow.target), IS, factor, word], false)
+                let subject = sentence![disk, target(&slow.target)];
+                return Self::of_state(subject, sentence![factor, word]);
             }
             FaultKind::Errors(errors) => {
                 let calls = match errors.share.0 {
@@ -79,7 +106,7 @@ impl FaultClause {
                 return Self::on_links(kind, names);
             }
         };
-        Self { text, is_event }
+        Self::new(text, is_event)
     }
 
     fn on_links(kind: &FaultKind, names: Names<'_>) -> Self {
@@ -95,7 +122,7 @@ impl FaultClause {
                 let to = cut.to.as_deref().map_or_else(|| "all other nodes".into(), side);
                 if cut.lasts == Some(MESSAGE_LOSS) {
                     let text = sentence!["a message from", side(&cut.from), "to", to, "is lost"];
-                    return Self { text, is_event: true };
+                    return Self::new(text, true);
                 }
                 sentence![
                     "a one-way network partition blocks messages from",
@@ -125,7 +152,7 @@ impl FaultClause {
             }
             _ => Sentence::default(),
         };
-        Self { text, is_event: false }
+        Self::new(text, false)
     }
 }
 

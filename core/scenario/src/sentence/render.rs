@@ -168,8 +168,7 @@ fn noun_phrase(name: &str, unit: Option<Unit>) -> (&'static str, String) {
     let mut head = noun.split(' ').take_while(|word| !["of", "per", "to", "("].contains(word));
     let is_plural = head.any(|word| word.ends_with('s') && !word.ends_with("ss") && word.len() > 2);
     let article = match unit {
-        None if noun.contains(" of ") => "the check of",
-        None => return ("the", noun + " check"),
+        None => return check_phrase(&noun),
         Some(Unit::Count) if noun.starts_with("peak") && !is_plural => "the",
         Some(Unit::Count) if noun.starts_with("smallest") => "the",
         Some(Unit::Count) => "the number of",
@@ -179,6 +178,15 @@ fn noun_phrase(name: &str, unit: Option<Unit>) -> (&'static str, String) {
         _ => "the",
     };
     (article, noun)
+}
+
+/// Shortens the name of a check to the property that it tests, or else to the harm that it looks for.
+fn check_phrase(name: &str) -> (&'static str, String) {
+    match name.split_once(" of ").or_else(|| name.split_once(" after ")) {
+        Some(("absence" | "rejection" | "resolution", harm)) => ("the check for", harm.to_owned()),
+        Some((property, _)) => ("the", format!("{property} check")),
+        None => ("the", format!("{name} check")),
+    }
 }
 
 pub(super) fn metric_phrase(metric: &Metric) -> Sentence {

@@ -18,7 +18,7 @@ pub(in crate::diagnosis) struct Suspect {
     /// The path, or the slider's name.
     pub(in crate::diagnosis) path: String,
     /// What it does, without its time.
-    pub(super) clause: Sentence,
+    pub(super) clause: FaultClause,
     time: Sentence,
     /// The opening of a sentence about its consequences.
     pub(super) occasion: Sentence,
@@ -50,14 +50,14 @@ pub(in crate::diagnosis) fn of(
     let scenario = document.scenario().ok()?;
     let names = Names(&plan.shape.topology);
     let of_fault = |index: usize, path: String, periods: Vec<(f64, f64)>, signature| {
-        let FaultClause { text, is_event } = FaultClause::of(&scenario, index, names);
+        let clause = FaultClause::of(&scenario, index, names);
         let from = periods.iter().map(|(from, _)| *from).fold(f64::INFINITY, f64::min);
         let to = periods.iter().map(|(_, to)| *to).fold(from, f64::max);
         Suspect {
             path,
-            time: period(from, if is_event { from } else { to }, summary.duration),
-            occasion: sentence![if is_event { "after" } else { "while" }, text],
-            clause: text,
+            time: period(from, if clause.is_event { from } else { to }, summary.duration),
+            occasion: sentence![if clause.is_event { "after" } else { "while" }, clause.text],
+            clause,
             removal: (format!("faults.{index}.enabled"), false.into()),
             fault: Some(index as u32),
             periods,
@@ -119,13 +119,9 @@ fn load_changes((client, open): (&str, &Open), names: Names<'_>, end: f64) -> Ve
     let suspects = changes.map(|(key, verb, rate, [at, length, lasts])| {
         let path = parameter_path("workload", client, key);
         let load = sentence!["the load from", names.node_with_key(client)];
+        let rate = Quantity::with_unit(&rate.0.to_string(), "requests/s");
         Suspect {
-            clause: sentence![
-                load,
-                verb,
-                "to",
-                Quantity::with_unit(&rate.0.to_string(), "requests/s")
-            ],
+            clause: FaultClause::new(sentence![load, verb, "to", rate], false),
             time: period(at, at + length, end),
             occasion: sentence!["when", load, verb],
             removal: (path.clone(), Value::Null),
@@ -142,7 +138,7 @@ fn load_changes((client, open): (&str, &Open), names: Names<'_>, end: f64) -> Ve
 /// The sentence for some suspects, without its full stop. Equal or numerous faults are counted.
 pub(in crate::diagnosis) fn describe(suspects: &[&Suspect]) -> Sentence {
     let mut clauses: Vec<_> =
-        suspects.iter().map(|suspect| sentence![suspect.clause, suspect.time]).collect();
+        suspects.iter().map(|suspect| sentence![suspect.clause.text, suspect.time]).collect();
     let count = suspects.iter().take_while(|suspect| suspect.fault.is_some()).count();
     let are_equal = suspects[..count].iter().all(|fault| fault.equals(suspects[0]));
     if count > MAX_LISTED || count == MAX_LISTED && are_equal {
@@ -159,8 +155,8 @@ pub(in crate::diagnosis) fn describe(suspects: &[&Suspect]) -> Sentence {
         && !rest.is_empty()
         && rest.iter().all(|other| other.time == first.time)
     {
-        let clauses: Vec<_> = suspects.iter().map(|suspect| suspect.clause.clone()).collect();
-        return sentence![first.time, ",", Sentence::list(&clauses, "and")];
+        let clauses: Vec<_> = suspects.iter().map(|suspect| &suspect.clause).collect();
+        return sentence![first.time, ",", FaultClause::list(&clauses)];
     }
     Sentence::list(&clauses, ", and")
 }

@@ -43,7 +43,7 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
     assert_eq!(value("p50 of slow"), Some(0.05));
     assert_eq!(value("availability of slow"), Some(1.0));
     assert_eq!(value("availability of never"), None);
-    assert!(run.summary.objectives[0].says.contains("for Slow"));
+    assert!(run.summary.objectives[0].says.contains("of Slow requests"));
     let total_goodput = value("goodput").unwrap();
     let slow_goodput = value("goodput of slow").unwrap();
     assert!(

@@ -1,5 +1,6 @@
 //! Joins statements, and drops lesser sentences until they fit.
 
+use netsplit_scenario::internal::cause::Mechanism;
 use netsplit_scenario::internal::sentence::{Sentence, sentence};
 
 use super::clauses::{attribution, cause_clause, describe_effect, quoted_values};
@@ -125,11 +126,9 @@ impl Draft<'_> {
                 .is_some_and(|found| Some(found.cause.mechanism.name()) == self.study.taught_cause)
         });
         let key = taught.or(self.statements.iter().position(Statement::is_explained)).unwrap_or(0);
-        let mechanism =
-            |index: usize| Some(self.statements[index].attribution()?.cause.mechanism.name());
         let has_companion = count > 1
             && self.statements[1].effect.is_better() == self.statements[0].effect.is_better();
-        let is_repetitive = has_companion && (count > 2 || mechanism(0) == mechanism(1));
+        let is_repetitive = has_companion && (count > 2 || self.repeats_cause());
         if is_repetitive || !self.fit_all_causes() {
             for (index, statement) in self.statements.iter_mut().enumerate() {
                 statement.detail = if index == key { Detail::Full } else { Detail::Values };
@@ -157,6 +156,14 @@ impl Draft<'_> {
             causes: self.statements.iter().filter_map(Statement::attribution).collect(),
             ..Change::default()
         }
+    }
+
+    /// True if the first two statements have one mechanism, or are both about a queue, and so would give the same reason.
+    fn repeats_cause(&self) -> bool {
+        let [first, second] =
+            [0, 1].map(|index| Some(self.statements[index].attribution()?.cause.mechanism));
+        first.map(Mechanism::name) == second.map(Mechanism::name)
+            || [first, second].into_iter().all(|it| it.is_some_and(Mechanism::is_queueing))
     }
 
     /// Drops the values beside the causes as needed, and returns true if that suffices.

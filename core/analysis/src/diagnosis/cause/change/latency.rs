@@ -188,7 +188,8 @@ fn call_count_phrase(
     if bad > good.max(1.0) {
         Some(sentence![calls, "instead of", Quantity::number(before)])
     } else {
-        (bad > 1.0 && bad == good).then_some(calls)
+        // The same number of calls explains only why a slower network counts so often.
+        (bad > 1.0 && bad == good && is_degraded(&pair.good.plan, &pair.bad.plan)).then_some(calls)
     }
 }
 

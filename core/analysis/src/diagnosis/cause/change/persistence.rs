@@ -7,7 +7,7 @@ use netsplit_engine::plan::PlannedFault;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::replication::quorum::Regions;
 use netsplit_scenario::internal::cause::{Delay, Mechanism};
-use netsplit_scenario::internal::sentence::{Sentence, sentence};
+use netsplit_scenario::internal::sentence::{Piece, Sentence, sentence};
 
 use super::super::conditions::outage_delay;
 use super::super::{Place, words};
@@ -36,6 +36,7 @@ pub(super) fn describe_improvement(
         ]);
     }
     let quorums = sentence!["the read and write quorums", at.of()];
+    let is_about_check = matches!(effect.pieces(), [Piece::Metric { unit: None, .. }, ..]);
     Some(match persists(pair, growth) {
         Some(true) if mechanism == Mechanism::DisjointQuorums => {
             sentence![effect, ", although", quorums, "need not overlap"]
@@ -45,7 +46,8 @@ pub(super) fn describe_improvement(
             sentence![quorums, "now overlap, so", effect]
         }
         Some(false) if !still_harms => sentence![effect.clone().stop(), "before,", state.in_past()],
-        _ => sentence![effect.clone().stop(), "that happened when", state.in_past()],
+        _ if is_about_check => sentence![effect.clone().stop(), "it failed when", state.in_past()],
+        _ => sentence![effect.clone().stop(), "before, that happened when", state.in_past()],
     })
 }
 

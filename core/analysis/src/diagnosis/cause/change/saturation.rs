@@ -3,7 +3,7 @@
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::{Delay, Harm, Mechanism};
-use netsplit_scenario::internal::sentence::{HAS, Sentence, sentence};
+use netsplit_scenario::internal::sentence::{HAS, Piece, Sentence, sentence, verb};
 
 use super::super::{Place, words};
 use super::profile::Profile;
@@ -132,7 +132,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<Sentence>
         Some(0) => return thread_holder_clause(pair, queue, &long.largest_growth_since(short)?),
         Some(1) if is_spike && peak(bad) > peak(good) => bursts,
         Some(1) => sentence!["the load on", node, pair.pick_by_direction("rises", "falls")],
-        Some(_) => sentence![node, HAS, pair.pick_by_direction("fewer", "more"), "threads"],
+        Some(_) => capacity_clause(pair, &node, [low, high]),
         // Retries are also an effect of saturation, so any other cause comes first.
         None if all_high / all_low > load_ratio * MIN_FACTORS[1] => {
             sentence!["retries add", pair.pick_by_direction("more", "less"), "load to", node]
@@ -140,6 +140,17 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<Sentence>
         None if peak(bad) > peak(good) * MIN_BURST_FACTOR => bursts,
         None => return None,
     })
+}
+
+/// The clause for a node whose threads in all have changed: by its replicas, or by the threads of each. It has these indices in the good and the bad run.
+fn capacity_clause(pair: RunPair<'_>, node: &Piece, [low, high]: [usize; 2]) -> Sentence {
+    let threads = |run: &Profile, index: usize| run.plan.settings[0].nodes[index].pool.slots;
+    let more = pair.pick_by_direction("fewer", "more");
+    if threads(pair.good, low) == threads(pair.bad, high) {
+        sentence![node, verb("runs", "ran"), more, "replicas"]
+    } else {
+        sentence![node, HAS, more, "threads"]
+    }
 }
 
 /// The clause for the activity that holds a node's threads for longer.
