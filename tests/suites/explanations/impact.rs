@@ -91,7 +91,19 @@ fn a_ratio_ends_with_its_harm_although_the_fault_lasts() {
         text(&scenario)
     });
     assert_eq!(short, long);
-    assert!(short.starts_with("The leader of target is down from 3 s on. Until 5"), "{short}");
+    assert!(short.starts_with("The leader of target is down from 3 s on."), "{short}");
+    assert!(short.contains(" sent from 3 to 5"), "{short}");
+}
+
+#[test]
+fn requests_that_hang_are_dated_by_when_they_were_sent() {
+    // The pause outlasts the timeout only for the requests of its first 2 s, which are 80 % of those in 2.5 s.
+    let pause = json!({ "fault": "pause", "target": "target", "at": "2s", "duration": "5s" });
+    let mut scenario = shop(&pause);
+    scenario["calls"] =
+        json!({ "users->app": { "timeout": "3s" }, "app->target": { "timeout": "3s" } });
+    let text = text(&scenario);
+    assert!(text.contains("79 % of Order requests sent from 2 to 4.5 s fail"), "{text}");
 }
 
 #[test]

@@ -61,7 +61,10 @@ pub(super) fn describe(
     } else {
         "no more requests fail than usual"
     };
-    let clauses = period_clauses(harms, active);
+    let periods = harmful.iter().flat_map(|incident| &incident.periods);
+    let start = periods.clone().map(|(from, _)| *from).fold(f64::INFINITY, f64::min);
+    let end = periods.map(|(_, to)| *to).fold(0.0, f64::max);
+    let clauses = period_clauses(harms, active, [start, end]);
     if clauses.is_empty() {
         let has_harm = harms.iter().any(|harm| !harm.is_unrelated);
         let verdict = (!has_harm && !breaks_check).then_some("that does no harm:");
@@ -72,8 +75,7 @@ pub(super) fn describe(
     }
     let has_failures = harms.iter().any(|harm| harm.damage == Damage::Failed);
     let contrast = (!has_failures).then(|| sentence![none_fails, ", but"]);
-    let ends = harmful.iter().flat_map(|incident| &incident.periods).map(|(_, to)| *to);
-    let timed = with_times(clauses, [ends.fold(0.0, f64::max), run.summary.duration], has_failures);
+    let timed = with_times(clauses, [end, run.summary.duration], has_failures);
     let middle = sentence![contrast, timed];
     let is_harmed =
         |victim: &Victim| harms.iter().any(|harm| harm.victim == *victim && !harm.is_unrelated);
@@ -87,17 +89,26 @@ pub(super) fn describe(
     }
 }
 
+/// The clause for a harm that lasts `until` a time in seconds.
+struct TimedClause {
+    clause: Sentence,
+    until: f64,
+    /// True if the clause itself gives that time.
+    has_time: bool,
+}
+
 /// Joins clauses, each with the end of its harm unless the one before it has said so. The incidents last until `end`.
 fn with_times(
-    clauses: Vec<(Sentence, f64)>,
+    clauses: Vec<TimedClause>,
     [end, duration]: [f64; 2],
     starts_sentence: bool,
 ) -> Sentence {
     let mut stated: Option<f64> = None;
-    let timed = clauses.into_iter().map(|(clause, until)| {
+    let timed = clauses.into_iter().map(|TimedClause { clause, until, has_time }| {
         let is_about = |time: f64| (until - time).abs() < MIN_RECOVERY;
         let time = match stated {
             Some(time) if is_about(time) => return clause,
+            _ if has_time => Sentence::default(),
             None if is_about(end) && starts_sentence => "meanwhile,".into(),
             None if is_about(end) => "meanwhile".into(),
             _ if until >= duration => "until the end of the run,".into(),
@@ -120,8 +131,12 @@ fn is_requests(victim: &Victim) -> bool {
     matches!(victim, Victim::Requests(_))
 }
 
-/// The clauses for failures, fallbacks and slowness, each with the end of its harm.
-fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<(Sentence, f64)> {
+/// The clauses for failures, fallbacks and slowness, during incidents from `start` to `end`.
+fn period_clauses(
+    harms: &[MeasuredHarm],
+    active: &[&Victim],
+    [start, end]: [f64; 2],
+) -> Vec<TimedClause> {
     let worst_first = |damage: Damage, of_requests: bool| {
         let mut harms: Vec<_> = harms
             .iter()
@@ -144,13 +159,25 @@ fn period_clauses(harms: &[MeasuredHarm], active: &[&Victim]) -> Vec<(Sentence, 
     let degraded = worst_first(Damage::Fallback, true);
     let mut late = worst_first(Damage::Slow, false);
     late.retain(|harm| failed.is_empty() || value(harm) >= MIN_LAG_BESIDE_FAILURES);
+    let ratio = |harms: &[&MeasuredHarm], verbs: [&'static str; 2]| {
+        let until = harms.first()?.until;
+        // Requests count when they are sent, and those that hang fail long after that.
+        let sent = (start < until && until + MIN_RECOVERY <= end)
+            .then(|| sentence!["sent", period(start, until, end)]);
+        let clause = ratio_clause(harms, type_count, verbs.map(|verb| sentence![sent, verb]))?;
+        Some(TimedClause { clause, until, has_time: sent.is_some() })
+    };
+    let latency = |harms: &[&MeasuredHarm], noun| {
+        let clause = latency_clause(harms, noun)?;
+        Some(TimedClause { clause, until: harms[0].until, has_time: false })
+    };
     let clauses = [
-        (ratio_clause(&failed, type_count, ["fails", "fail"]), &failed),
-        (ratio_clause(&degraded, type_count, ["gets a fallback", "get a fallback"]), &degraded),
-        (latency_clause(&slow, "request type"), &slow),
-        (latency_clause(&late, "topic"), &late),
+        ratio(&failed, ["fails", "fail"]),
+        ratio(&degraded, ["gets a fallback", "get a fallback"]),
+        latency(&slow, "request type"),
+        latency(&late, "topic"),
     ];
-    clauses.into_iter().filter_map(|(clause, harms)| Some((clause?, harms[0].until))).collect()
+    clauses.into_iter().flatten().collect()
 }
 
 fn value(harm: &MeasuredHarm) -> f64 {
@@ -161,7 +188,7 @@ fn value(harm: &MeasuredHarm) -> f64 {
 fn ratio_clause(
     harms: &[&MeasuredHarm],
     type_count: usize,
-    [singular, plural]: [&'static str; 2],
+    [singular, plural]: [Sentence; 2],
 ) -> Option<Sentence> {
     let (highest, lowest) = (value(harms.first()?), value(harms.last()?));
     let is_alike = harms.len() == type_count && lowest >= ALIKE_RATIO * highest;
