@@ -161,6 +161,24 @@ fn a_stronger_fault_buys_no_latency_with_its_failures() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_price_stands_beside_the_gain_that_it_opposes() {
+    let lab = presets::find("paxos").expect("a lab").document();
+    let [backoff, _] = drag(&lab, "backoff", "140ms");
+    let text = backoff.says.to_string();
+    assert!(text.contains("rises, but fewer requests time out."), "{text}");
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_partition_is_not_placed_between_the_ends_of_a_call() {
+    let lab = presets::find("cap").expect("a lab").document();
+    let [shorter, _] = drag(&lab, "lasts", "3s");
+    let text = shorter.says.to_string();
+    assert!(text.starts_with("The network partition is shorter, so"), "{text}");
+}
+
+#[test]
 fn more_capacity_is_named_as_the_reader_added_it() {
     let mut target = super::service(&json!([{ "work": "80ms" }]));
     target["concurrency"] = 1.into();

@@ -46,7 +46,6 @@ pub(super) fn changed_intensity(pair: RunPair<'_>, growth: &CauseGrowth) -> Opti
             &|run| positive(partition_seconds(run)),
             sentence![
                 "the network partition",
-                at.between(),
                 pair.pick_by_direction("lasts longer", "is shorter")
             ],
         ),

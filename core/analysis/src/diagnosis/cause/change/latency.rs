@@ -48,8 +48,7 @@ impl<'a> LatencyBand<'a> {
             // "Typical successful requests" is a mouthful, and most requests are typical.
             "p50" if success.is_some() => "",
             "p50" => "typical",
-            "p90" => "90th-percentile",
-            "p95" => "95th-percentile",
+            "p90" | "p95" => "the slower",
             _ => "the slowest",
         };
         sentence![rank, success, Sentence::of_request_type("requests", self.request_type)]

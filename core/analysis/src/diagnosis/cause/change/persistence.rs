@@ -47,7 +47,7 @@ pub(super) fn describe_improvement(
         }
         Some(false) if !still_harms => sentence![effect.clone().stop(), "before,", state.in_past()],
         _ if is_about_check => sentence![effect.clone().stop(), "it failed when", state.in_past()],
-        _ => sentence![effect.clone().stop(), "before, that happened when", state.in_past()],
+        _ => sentence![effect.clone().stop(), "before, they did so when", state.in_past()],
     })
 }
 

@@ -263,12 +263,16 @@ fn word(
         prices.push(sentence![describe_direction(other), unexplained(other)]);
     }
     let with_prices = |text: &Sentence| -> Vec<Sentence> {
-        let text = match text.sentence_count() {
-            _ if prices.is_empty() => return vec![text.clone().stop()],
-            0 => sentence![text.clone().stop(), "but"],
-            _ => sentence![text, ", but"],
+        // After a second sentence, the price would seem to oppose that one.
+        let join = |price: &Sentence| match text.sentence_count() {
+            0 => sentence![text.clone().stop(), "but", price].stop(),
+            _ => sentence![price, ", but", text].stop(),
         };
-        prices.iter().map(|price| sentence![text, price].stop()).collect()
+        if prices.is_empty() {
+            vec![text.clone().stop()]
+        } else {
+            prices.iter().map(join).collect()
+        }
     };
     for wording in [Wording::Full, Wording::Reason, Wording::Cause] {
         let Some(clause) = cause_clause(study, effect, wording)? else { continue };
