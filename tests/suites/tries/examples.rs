@@ -158,6 +158,21 @@ fn every_figure_of_an_operation_draws_the_same_request_on_the_same_axis() {
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
+fn a_drag_that_does_harm_moves_on_only_to_one_of_its_victims() {
+    let opening = Opening::of("out-of-order-events");
+    let moved = opening.with("refused", "50%");
+    let run = labs::run(&moved, 1);
+    let find = |options: &FindingOptions| {
+        Finder::default().find(&moved, &run, Some(&opening.document), options).expect("valid")
+    };
+    let example = find(&opening.keeping()).changed_example.expect("more payments fail");
+    let changed = find(&FindingOptions::about(Subject::Example(example)));
+    assert_eq!(changed.harm_example, None);
+    assert!(Still::of(labs::run(&moved, 1), &changed).is_harmed());
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
 fn a_shorter_outage_and_a_lower_peak_look_smaller_after_a_drag() {
     let outage_width = |drawing: &Drawing| {
         let outage = drawing.lanes[0].bars.iter().find(|bar| bar.label.text == "down").unwrap();

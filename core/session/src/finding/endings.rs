@@ -1,6 +1,6 @@
 //! How operations end, and the first operation whose ending a change has moved.
 
-use netsplit_analysis::internal::Profile;
+use netsplit_analysis::internal::{Attribution, Profile};
 use netsplit_base::sort;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
@@ -86,9 +86,10 @@ fn durations_differ(factor: f64, endings: &[Ending; 2]) -> bool {
 
 impl WitnessPicker<'_> {
     /// The first operation that ends differently in the `earlier` run; `None` unless `kept` is an operation that looks the same in both.
+    /// If the statement speaks of a `harm` to some requests, it is one of those.
     pub(super) fn first_changed(
         &self,
-        kept: Example,
+        (kept, harm): (Example, Option<&Attribution>),
         shown: &Profile,
         earlier: (&Plan, &Replay),
     ) -> Option<Example> {
@@ -117,6 +118,11 @@ impl WitnessPicker<'_> {
         // The end of the run may cut off a late operation in only one of the runs.
         let last_start = recording.end.as_secs() - CLEAR_FACTOR * length(&drawn);
         let requests = requests.take_while(|focus| focus.at.as_secs() < last_start);
+        let witnesses = harm.iter().flat_map(|harm| &harm.witnesses);
+        let mut victims: Vec<_> = witnesses.filter_map(|witness| witness.request).collect();
+        sort::by_key(&mut victims, |request| *request);
+        let is_victim = |request| victims.is_empty() || victims.binary_search(&request).is_ok();
+        let requests = requests.filter(|focus| focus.request.is_some_and(is_victim));
         let operations = requests.filter_map(|focus| Some((focus, endings_of(focus)?)));
         let first_where = |differs: &dyn Fn(&[Ending; 2]) -> bool| {
             let affected = operations.clone().filter(|(_, endings)| differs(endings));

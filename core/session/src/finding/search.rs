@@ -157,7 +157,7 @@ impl<'a> FindingSearch<'a> {
             setting: location
                 .and_then(|location| location.relevant_setting_path(document))
                 .or_else(|| self.incident_setting()),
-            changed_example: self.changed_example(&picker, store),
+            changed_example: self.changed_example(&picker, harm, store),
             figure,
             impact: None,
             harm_example,
@@ -176,14 +176,23 @@ impl<'a> FindingSearch<'a> {
     }
 
     /// The operation to follow after a drag that has not changed the kept example. A page of an introduction is about its own.
-    fn changed_example(&self, picker: &WitnessPicker<'_>, store: &RunStore) -> Option<Example> {
+    fn changed_example(
+        &self,
+        picker: &WitnessPicker<'_>,
+        harm: Option<&Attribution>,
+        store: &RunStore,
+    ) -> Option<Example> {
         let Subject::Example(kept) = self.inputs.brief.subject else { return None };
         let (document, seed) =
             self.inputs.before.as_ref().filter(|_| self.inputs.brief.page.is_none())?;
         let (plan, recording) = store.recording(document, *seed)?;
         let earlier = Replay::new(plan, recording);
         let anywhere = WitnessPicker { timing: &picker.timing.unconstrained(), ..*picker };
-        anywhere.first_changed(kept, self.shown_profile?, (self.baseline_profile?.plan(), &earlier))
+        anywhere.first_changed(
+            (kept, harm),
+            self.shown_profile?,
+            (self.baseline_profile?.plan(), &earlier),
+        )
     }
 
     /// The effect of the last change, or else the cause of the run's own result.
