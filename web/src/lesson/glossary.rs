@@ -91,8 +91,28 @@ fn color_names(text: &str, names: &[(String, &'static str)]) -> Html {
         Some((range, class)) => html! {
             <>{ color_names(&text[..range.start], names) }<span {class}>{ &text[range.clone()] }</span>{ color_names(&text[range.end..], names) }</>
         },
+        None => keep_units(text),
+    }
+}
+
+/// Keeps each number on one line with its unit.
+fn keep_units(text: &str) -> Html {
+    match find_quantity(text) {
+        Some(range) => html! {
+            <>{ &text[..range.start] }<span class="quantity">{ &text[range.clone()] }</span>{ keep_units(&text[range.end..]) }</>
+        },
         None => html! { { text } },
     }
+}
+
+/// Finds a number that a space and a unit follow.
+fn find_quantity(text: &str) -> Option<Range<usize>> {
+    text.match_indices(' ').find_map(|(space, _)| {
+        let start = text[..space].trim_end_matches(|next: char| next.is_ascii_digit()).len();
+        let unit = ["%", "ms", "s"].into_iter().find(|unit| text[space + 1..].starts_with(unit))?;
+        let end = space + 1 + unit.len();
+        (start < space && !text[end..].starts_with(char::is_alphanumeric)).then_some(start..end)
+    })
 }
 
 /// The start, end and glossary index of each term's first occurrence.
@@ -149,6 +169,13 @@ mod tests {
         assert_eq!(find_name("Do events reach Events?", "Events"), Some(16..22));
         assert_eq!(find_name("Crash service B.", "Service B"), Some(6..15));
         assert_eq!(find_name("Give the service a queue.", "Service A"), None);
+    }
+
+    #[test]
+    fn a_quantity_is_a_number_with_a_unit() {
+        assert_eq!(find_quantity("from 52 % to 20 %"), Some(5..9));
+        assert_eq!(find_quantity("3 servers wait 150 ms."), Some(15..21));
+        assert_eq!(find_quantity("the % sign"), None);
     }
 
     #[test]
