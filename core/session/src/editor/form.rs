@@ -107,6 +107,7 @@ const NODE: &[Entry<'_>] = &[
 const SERVICE: &[Entry<'_>] = &[
     ("concurrency", "Threads", Style::Slider(1.0, 1024.0)),
     ("handlers.any.0.work", "Service time", MEAN_TIME),
+    ("external", "Third party", Style::Switch("false", "true")),
 ];
 const AFTER_REPLICAS: &[Entry<'_>] = &[
     ("replication.acknowledge", "Standby", Style::Choice),

@@ -222,3 +222,9 @@ fn a_store_with_a_standby_offers_sync_and_async() {
         control_names(&press(single, "store", &["Increase Replicas"]), "store").contains(&path)
     );
 }
+
+#[test]
+fn a_service_becomes_a_third_party_by_a_switch() {
+    let document = press(drawn(&[]), "service", &["Third party"]);
+    assert_eq!(document.value()["nodes"]["service"]["external"], true);
+}
