@@ -72,7 +72,7 @@ impl MeasuredRequests {
     /// The note that a latency metric includes failed requests.
     pub(super) fn failures_included_note(&self) -> Option<String> {
         let percentage = self.notable_failure_ratio()?;
-        Some(format!("It includes the {percentage} of requests that failed."))
+        Some(format!("It includes the {percentage} that failed."))
     }
 }
 
