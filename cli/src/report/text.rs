@@ -175,7 +175,7 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
     let mut printed_warnings = Vec::new();
     let mut printed_changes = Vec::new();
     for (answer, members) in groups {
-        for slo in members {
+        for slo in &members {
             write_slo(out, &report.summary, slo);
             for warning in report.caveats_of(Some(&slo.want)) {
                 if !printed_warnings.contains(&&warning.text) {
@@ -185,6 +185,9 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
             }
         }
         if let Some(mut answer) = answer.cloned() {
+            if members.len() > 1 {
+                answer.remedy.share();
+            }
             if let Some(set) = answer.remedy.change().map(|change| change.set.clone()) {
                 if printed_changes.last() == Some(&set) {
                     answer.remedy.shorten();

@@ -27,6 +27,9 @@ use crate::guidance::simulator::{Run, Sample, Simulator, without_lesson};
 
 const MAX_NAME_LENGTH: usize = 40;
 
+const ONE_PASSES: &str = "the SLO passes";
+const ALL_PASS: &str = "these SLOs pass";
+
 /// On the page, a longer description gives way to the change's name.
 const MAX_DESCRIPTION_LENGTH: usize = 140;
 
@@ -44,6 +47,9 @@ pub struct Fix {
     /// The text for a reader who has just read the same change for another SLO.
     #[serde(skip)]
     pub repeated_text: Sentence,
+    /// The text below several SLOs that the change meets.
+    #[serde(skip)]
+    pub shared_text: Sentence,
     /// A short name for the changed design.
     #[serde(skip)]
     pub name: String,
@@ -115,6 +121,13 @@ impl Remedy {
         }
     }
 
+    /// Words the result for several SLOs that share this answer.
+    pub fn share(&mut self) {
+        if let Self::Fix(fix) = self {
+            fix.text = fix.shared_text.clone();
+        }
+    }
+
     /// States the result of the search for `check`, the target at `index`, whose chain of causes is `causes`.
     pub(in crate::diagnosis) fn of(
         search: &SearchResult,
@@ -160,11 +173,14 @@ impl Fix {
             .first()
             .cloned()
             .unwrap_or_else(|| "no other main result gets clearly worse".into());
-        let [text, repeated_text, statement] = match verdict {
+        let [text, shared_text, repeated_text, statement] = match verdict {
             Ok(mark) => {
-                let result = sentence![clause, pass_clause(check, mark, &before)].stop();
+                let [result, shared_result] = [ONE_PASSES, ALL_PASS].map(|passes| {
+                    sentence![clause, pass_clause(check, passes, mark, &before)].stop()
+                });
                 [
                     sentence![change, result],
+                    sentence![change, shared_result],
                     sentence!["the same change", Piece::Stop, result],
                     sentence![short_change, clause.stop(), main_cost],
                 ]
@@ -172,8 +188,10 @@ impl Fix {
             Err(failure) => {
                 let result = sentence![clause, partial_pass_clause(check, &after)].stop();
                 let helps = "what helps most:";
+                let text = sentence![failure, helps, change, result];
                 [
-                    sentence![failure, helps, change, result],
+                    text.clone(),
+                    text,
                     sentence![failure, "the same change helps most", Piece::Stop, result],
                     sentence![failure, helps, short_change, result, costs.first()],
                 ]
@@ -184,6 +202,7 @@ impl Fix {
             cost: cost(check, costs, &after),
             set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
             repeated_text,
+            shared_text,
             name,
             statement: statement.stop(),
             trigger_setting: None,
@@ -266,15 +285,16 @@ fn limit_phrase(mark: Mark) -> Option<&'static str> {
 }
 
 /// The seeds on which a fix passes, and its limit. A pass is evidence only on a seed on which the check did not pass before.
-fn pass_clause(check: &Check, mark: Mark, before: &Sample) -> Sentence {
+fn pass_clause(check: &Check, passes: &'static str, mark: Mark, before: &Sample) -> Sentence {
     let total = before.runs.len();
     let failed = before.runs.iter().filter(|run| check.outcome(run) == Some(CheckOutcome::No));
-    let seeds = match failed.count() {
-        count if count == total => format!("on {total} of {total} seeds"),
-        1 => format!("on this seed, the only one of {total} on which it failed"),
-        count => format!("on the {count} of {total} seeds on which it failed"),
+    // The seeds of a failure are known only for this check.
+    let (passes, seeds) = match failed.count() {
+        count if count == total => (passes, format!("on {total} of {total} seeds")),
+        1 => (ONE_PASSES, format!("on this seed, the only one of {total} on which it failed")),
+        count => (ONE_PASSES, format!("on the {count} of {total} seeds on which it failed")),
     };
-    let passes = matches!(check.goal, Slo::Metric { .. }).then_some(", and the SLO passes");
+    let passes = matches!(check.goal, Slo::Metric { .. }).then(|| sentence![", and", passes]);
     sentence![passes, seeds, limit_phrase(mark).map(|phrase| sentence![", but not", phrase])]
 }
 
