@@ -33,22 +33,22 @@ fn the_cause_names_the_setting_that_the_fix_changes() {
         (
             HANGS,
             "timeout: 500ms, retry: { attempts: 3, on: [error] }",
-            "The retry policy on calls from app to dep omits \u{201c}timeout\u{201d}.",
+            "The retry policy on calls from app to dep omits \u{201c}timeout\u{201d}",
             &[r#"retry.on=["error","timeout"]"#],
         ),
         (
             FLAKY,
             "breaker: { rate: { failures: 2% }, open_duration: 5s }",
-            "The breaker's failure-rate threshold on calls from app to dep is too low: 2 %.",
+            "The breaker's failure-rate threshold on calls from app to dep is too low (2 %)",
             &["breaker.rate.failures=50%"],
         ),
         (
             FAST,
             "limit: { by: fixed-window, limit: 1, window: 10ms }",
-            "The rate limiter's window on calls from app to dep is too short: 10 ms.",
+            "The rate limiter's window on calls from app to dep is too short (10 ms)",
             &["limit.window=1s", "limit.limit=100"],
         ),
-        (scarce, "timeout: 1s, backups: 3", "is too high: 3.", &["backups=1"]),
+        (scarce, "timeout: 1s, backups: 3", "is too high (3)", &["backups=1"]),
     ] {
         let answer = answer(dep, call, "");
         assert!(answer["cause"].as_str().is_some_and(|cause| cause.contains(blame)), "{answer}");

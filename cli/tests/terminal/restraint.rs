@@ -175,7 +175,7 @@ fn dead_letters_get_more_deliveries_and_never_fewer() {
     let once = queue(1, "5%", "dead_letters = 0");
     assert_eq!(once["fix"]["set"], json!(["nodes.queue.topics.mails.max_deliveries=5"]));
     assert!(
-        once["cause"].to_string().contains("The delivery limit of the topic mails is too low: 1.")
+        once["cause"].to_string().contains("The delivery limit of the topic mails is too low (1)")
     );
     let slow = queue(5, "20%", "event_p99 <= 1ms");
     assert!(!slow.to_string().contains("max_deliveries"), "{slow}");
@@ -187,7 +187,7 @@ fn a_short_ttl_is_raised_instead_of_the_threads_behind_it() {
         + ", memo: { kind: cache, ttl: 200ms, warm: true }, db: { kind: store, threads: 1, read: 50ms }";
     let answer = answer(&design(&nodes, "slos: [p95 <= 200ms]").replace("100%", "100%, keys: 40"));
     assert!(
-        answer["cause"].to_string().contains("The TTL of memo is too short: 200 ms."),
+        answer["cause"].to_string().contains("The TTL of memo is too short (200 ms)"),
         "{answer}"
     );
     assert_eq!(answer["fix"]["set"], json!(["nodes.memo.ttl=5s"]));
@@ -258,4 +258,27 @@ fn a_shorter_session_is_no_fix_if_it_duplicates_events() {
         answer["no_fix"],
         "Nothing that was tried meets the SLO without duplicating more work."
     );
+}
+
+#[test]
+fn a_raised_timeout_stays_within_those_of_all_its_callers() {
+    let text = "v: 1\nduration: 12s\nrequests: { browse: {}, add: {} }\n\
+        nodes: { users: { kind: client }, cart: { kind: client }, db: { kind: store, threads: 200, read: 20ms }, \
+          app: { kind: service, threads: 200, handlers: { any: [{ call: db }] } } }\n\
+        workload: { users: { loop: open, to: app, rate: 30/s, mix: { requests: [browse] } }, \
+          cart: { loop: open, to: app, rate: 5/s, mix: { requests: [add] } } }\n\
+        calls: { users->app: { timeout: 5s }, cart->app: { timeout: 450ms }, app->db: { timeout: 400ms } }\n\
+        faults: [{ fault: slow, factor: 25, target: db, at: 3s, duration: 8s }]\n\
+        slos: [availability of browse >= 99%]";
+    assert_eq!(
+        answer(text)["fix"]["set"],
+        json!(["calls.app->db.timeout=1.6s", "calls.cart->app.timeout=1.8s"])
+    );
+}
+
+#[test]
+fn a_shared_fix_speaks_of_all_its_slos() {
+    let rest = fault("crash", "ranker").replace("99%", "99%, availability >= 95%");
+    let report = run_with_stdin(&["run", "-"], design(&shop(""), &rest).as_bytes()).stdout;
+    assert!(report.contains("and these SLOs pass on 3 of 3 seeds."), "{report}");
 }

@@ -4,6 +4,7 @@
 //! - It leaves external nodes, and the calls that they make, as they are.
 //! - Each new value lies in its setting's usual range.
 //! - If the design is healthy without its triggers, no timeout grows more than fourfold.
+//! - No timeout grows beyond that of a call that waits for it.
 //! - A failover timeout spans several round trips between the replicas. `trials` tests the margin of other times by a rerun.
 
 use netsplit_base::params::Kind;
@@ -30,6 +31,8 @@ pub(super) struct Restraint {
     pub(super) is_healthy: bool,
     /// For each replicated node, the longest mean round trip between its replicas, in seconds.
     round_trips: Vec<(String, f64)>,
+    /// The paths of each timeout that fits within the timeout of a call that waits for it: the inner one, then the outer one.
+    nested_timeouts: Vec<[String; 2]>,
 }
 
 impl Restraint {
@@ -46,6 +49,7 @@ impl Restraint {
             max_nodes: all_hit.map_or(0, Distances::origin_count).max(MAX_NODES),
             is_healthy,
             round_trips: round_trips.collect(),
+            nested_timeouts: nested_timeouts(system),
         }
     }
 
@@ -59,6 +63,17 @@ impl Restraint {
             !is_external(&self.original, path)
                 && (value_at(&self.original, path) == Some(value)
                     || magnitude(value).is_none_or(is_usual))
+        })
+    }
+
+    /// True if a candidate raises a timeout so far that a caller further up gives up first, and leaves wasted work behind.
+    pub(super) fn outlasts_caller(&self, candidate: &Candidate) -> bool {
+        let new = |path: &String| {
+            let assigned = candidate.assignments().filter(|(other, _)| other == path).last();
+            assigned.map_or_else(|| self.old(path), |(_, value)| magnitude(value))
+        };
+        self.nested_timeouts.iter().any(|[inner, outer]| {
+            new(inner) > self.old(inner) && new(outer).is_some() && new(inner) > new(outer)
         })
     }
 
@@ -99,6 +114,18 @@ impl Restraint {
     fn old(&self, path: &str) -> Option<f64> {
         magnitude(value_at(&self.original, path)?)
     }
+}
+
+fn nested_timeouts(system: &System<'_>) -> Vec<[String; 2]> {
+    let mut pairs = Vec::new();
+    // A propagated deadline stops the inner call in time.
+    for outer in system.calls().filter(|call| !call.settings.propagate) {
+        let fitting = system.nested_calls(&outer).filter(|inner| {
+            inner.settings.timeout.is_some() && inner.settings.timeout <= outer.settings.timeout
+        });
+        pairs.extend(fitting.map(|inner| [&inner, &outer].map(|it| it.policy_path("timeout"))));
+    }
+    pairs
 }
 
 /// A count, a duration or a ratio in its base unit.

@@ -224,7 +224,9 @@ impl Search<'_> {
             if is_more_of_harm || !self.is_worth_trying(climb, &addition) {
                 continue;
             }
-            let Some(candidate) = self.combine(attempt, &addition, climb.index) else {
+            let candidate = self.combine(attempt, &addition, climb.index);
+            let Some(candidate) = candidate.filter(|it| !trials.restraint.outlasts_caller(it))
+            else {
                 continue;
             };
             let Some(probe) = self.probe(&candidate, climb.index, trial) else {

@@ -277,6 +277,7 @@ impl<'a> Trials<'a> {
         let tight =
             with_settings(&design, &lowered).ok().filter(|tight| experiment::plan(tight).is_ok());
         if count_missing_guarantees(&design)? > count_missing_guarantees(&self.failing.document)?
+            || self.restraint.outlasts_caller(candidate)
             || candidate.may_refuse() && self.harms_healthy_run(tight.as_ref().unwrap_or(&design))
         {
             return None;

@@ -126,10 +126,10 @@ pub(in crate::diagnosis::fix) fn blame(trials: &Trials<'_>, step: &Step) -> Opti
     let problem = match (direction, param.kind, item) {
         (Direction::Up, _, Some(item)) => sentence!["omits", item],
         (_, _, Some(item)) => sentence!["includes", item],
-        (Direction::Up, Kind::Time, _) => sentence!["is too short:", value],
-        (Direction::Down, Kind::Time, _) => sentence!["is too long:", value],
-        (Direction::Up, ..) => sentence!["is too low:", value],
-        (Direction::Down, ..) => sentence!["is too high:", value],
+        (Direction::Up, Kind::Time, _) => sentence!["is too short", "(", value, ")"],
+        (Direction::Down, Kind::Time, _) => sentence!["is too long", "(", value, ")"],
+        (Direction::Up, ..) => sentence!["is too low", "(", value, ")"],
+        (Direction::Down, ..) => sentence!["is too high", "(", value, ")"],
         (Direction::Sideways, ..) => sentence!["is", value],
     };
     Some(sentence![noun, problem].stop())

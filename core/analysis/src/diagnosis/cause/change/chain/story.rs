@@ -83,12 +83,16 @@ impl Story {
         let is_short = matches!(self.causes[..], [_] | [_, (Role::Condition, _)])
             && !joined.has_detail()
             && joined.nominal_word_count() <= MAX_JOINED_WORDS;
-        let link = if let Some(Blame::Presence(_)) = setting { "with it," } else { "as a result," };
+        let link = match setting {
+            Some(Blame::Value(problem)) => sentence![problem.clone().without_stop(), ", so"],
+            Some(presence) => sentence![presence.sentence(), "with it,"],
+            None => "as a result,".into(),
+        };
         let setting = setting.map(Blame::sentence);
         let text = match rest {
             _ if first.is_empty() => sentence![opening, setting, effect],
             _ if is_short && setting.is_none() => joined,
-            [] => sentence![causes.stop(), setting, link, effect],
+            [] => sentence![causes.stop(), link, effect],
             [_, (Role::Result | Role::Threads, _), ..] => {
                 sentence![causes.stop(), setting, join_clauses(rest), ", and", effect]
             }
