@@ -179,7 +179,7 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
         "Trigger: App 2 is down",
-        "Calls from Load balancer to App are not retried.",
+        "Calls from Load balancer to App are not retried, so requests fail.",
         "Fix: Retry calls from Load balancer to App",
         "passes on 2 of 2 seeds instead of 0",
     ] {
