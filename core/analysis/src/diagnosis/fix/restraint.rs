@@ -4,7 +4,7 @@
 //! - It leaves external nodes, and the calls that they make, as they are.
 //! - Each new value lies in its setting's usual range.
 //! - If the design is healthy without its triggers, no timeout grows more than fourfold.
-//! - No timeout grows beyond that of a call that waits for it.
+//! - No timeout is raised above the timeout of an enclosing call.
 //! - A failover timeout spans several round trips between the replicas. `trials` tests the margin of other times by a rerun.
 
 use netsplit_base::params::Kind;
@@ -31,7 +31,7 @@ pub(super) struct Restraint {
     pub(super) is_healthy: bool,
     /// For each replicated node, the longest mean round trip between its replicas, in seconds.
     round_trips: Vec<(String, f64)>,
-    /// The paths of each timeout that fits within the timeout of a call that waits for it: the inner one, then the outer one.
+    /// The `[inner, outer]` timeout paths of nested calls whose inner timeout does not exceed the outer timeout.
     nested_timeouts: Vec<[String; 2]>,
 }
 
@@ -66,7 +66,7 @@ impl Restraint {
         })
     }
 
-    /// True if a candidate raises a timeout so far that a caller further up gives up first, and leaves wasted work behind.
+    /// True if a candidate raises an inner timeout above an outer timeout, which causes wasted work.
     pub(super) fn outlasts_caller(&self, candidate: &Candidate) -> bool {
         let new = |path: &String| {
             let assigned = candidate.assignments().filter(|(other, _)| other == path).last();

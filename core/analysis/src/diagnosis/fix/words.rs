@@ -47,7 +47,7 @@ pub struct Fix {
     /// The text for a reader who has just read the same change for another SLO.
     #[serde(skip)]
     pub repeated_text: Sentence,
-    /// The text below several SLOs that the change meets.
+    /// The variant of `text` for an answer that covers several SLOs.
     #[serde(skip)]
     pub shared_text: Sentence,
     /// A short name for the changed design.
@@ -121,7 +121,7 @@ impl Remedy {
         }
     }
 
-    /// Words the result for several SLOs that share this answer.
+    /// Switches a fix's text to the variant for several SLOs.
     pub fn share(&mut self) {
         if let Self::Fix(fix) = self {
             fix.text = fix.shared_text.clone();
