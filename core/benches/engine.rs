@@ -18,13 +18,13 @@ use netsplit_core::consensus::CommandId;
 use netsplit_core::consensus::key_value::{Command, KeyValue};
 use netsplit_core::consensus::raft::Parameters;
 use netsplit_core::experiment::{self, catalogue};
-use netsplit_core::nodes::Simulation;
 use netsplit_core::plan::Plan;
 use netsplit_core::presets;
 use netsplit_core::random::Seed;
 use netsplit_core::recording::{Budget, Level, Recording};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
+use netsplit_core::simulation::Simulation;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Instant;
 use netsplit_core::verdicts::checker::{self, CheckOptions};
@@ -107,7 +107,7 @@ fn document(name: &str) -> Document {
 
 fn plan(name: &str) -> Arc<Plan> {
     let scenario = document(name).scenario().expect("it is fine");
-    Arc::new(Plan::new(&scenario, &catalogue()).expect("it is fine"))
+    Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"))
 }
 
 fn record(plan: &Arc<Plan>) -> Recording {
@@ -143,7 +143,7 @@ fn run(bencher: Bencher<'_, '_>, name: &str) {
 fn engine_long(bencher: Bencher<'_, '_>, events: u64) {
     let document = Document::parse(LONG_TEXT).expect("written above");
     let scenario = document.scenario().expect("it is fine");
-    let plan = Arc::new(Plan::new(&scenario, &catalogue()).expect("it is fine"));
+    let plan = Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"));
     bencher.counter(ItemsCount::new(events)).bench(|| {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
         let recording = simulation.run();
@@ -242,7 +242,7 @@ fn raft_plan(users: u64) -> Arc<Plan> {
         document.set(path, value).expect("it is there");
     }
     let scenario = document.scenario().expect("it is fine");
-    Arc::new(Plan::new(&scenario, &catalogue()).expect("it is fine"))
+    Arc::new(netsplit_core::planner::plan(&scenario, &catalogue()).expect("it is fine"))
 }
 
 fn writes(recording: &Recording) -> usize {

@@ -28,31 +28,23 @@
 //! # Crates and features
 //!
 //! This crate is a facade over several crates. Depend on `netsplit-machines` or `netsplit-checker` directly if you need only the state
-//! machines or the history checkers. Internals and the released names of renamed items compile but are hidden here;
-//! `docs/upgrading.md` lists the replacements.
+//! machines or the history checkers.
 //!
 //! The default feature `presets` includes every lab. Without it, only `start` is included.
 
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
-
 // The supported API.
-
-pub mod plan;
-pub mod recording;
-pub mod verdicts;
 
 #[doc(inline)]
 pub use netsplit_analysis::{experiment, guidance, validation, views};
 #[doc(inline)]
 pub use netsplit_base::{frame, machine, panel, params, random, summary, time, topology, unit};
 #[doc(inline)]
-pub use netsplit_checker::history;
+pub use netsplit_checker::{history, verdicts};
 #[doc(inline)]
-pub use netsplit_engine::{ENGINE, simulation, vocabulary};
+pub use netsplit_engine::{ENGINE, plan, recording, simulation, vocabulary};
 #[doc(inline)]
 pub use netsplit_interop::{
     config_export, config_import, input, latency_import, products, run_export, system_import,
@@ -81,21 +73,3 @@ pub use netsplit_interop::block;
 pub use netsplit_model::{assumptions, planner};
 #[doc(hidden)]
 pub use netsplit_session::{editor, session};
-
-// Released names of renamed modules.
-
-#[doc(hidden)]
-#[expect(deprecated, reason = "released paths")]
-pub use deprecated::{metrics, outcome};
-#[doc(hidden)]
-pub use netsplit_engine::simulation as nodes;
-#[doc(hidden)]
-pub use netsplit_interop::{
-    config_export as exports, config_import as imports, latency_import as measured,
-    run_export as formats,
-};
-#[doc(hidden)]
-pub use netsplit_model::{evaluation as observers, node_kinds as kinds};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;

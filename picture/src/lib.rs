@@ -64,14 +64,5 @@ mod spans;
 mod stage;
 mod steps;
 
-#[doc(hidden)]
-mod deprecated;
-#[doc(hidden)]
-#[expect(deprecated, reason = "a released path")]
-pub use deprecated::bands;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;
-
 /// The style sheet of every scene: the variables of both themes, and the classes of the shapes.
 pub const STYLE: &str = include_str!("style.css");

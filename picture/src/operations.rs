@@ -13,9 +13,6 @@ use crate::time_axis::TimeAxis;
 use crate::time_range::{FOOTER_HEIGHT, HEADER_HEIGHT, TimeRangeOptions};
 use crate::typography::{Face, display_text, name};
 
-#[doc(hidden)]
-pub use crate::deprecated::operations::*;
-
 /// Height of a lane.
 const LANE_HEIGHT: f64 = 24.0;
 /// Height of a bar.

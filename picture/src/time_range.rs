@@ -7,9 +7,6 @@ use crate::scene::{Element, Scene};
 use crate::spans;
 use crate::time_axis::TimeAxis;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::time_range::*;
-
 /// Space above the rows for a line of text.
 pub(crate) const HEADER_HEIGHT: f64 = 20.0;
 /// Space below the rows for the axis labels.

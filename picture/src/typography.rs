@@ -5,9 +5,6 @@
 
 use std::borrow::Cow;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::typography::*;
-
 /// The maximum number of characters shown for a name. A longer name is truncated with an ellipsis.
 pub const NAME_LIMIT: usize = 40;
 

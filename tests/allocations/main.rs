@@ -4,9 +4,9 @@
 use std::sync::Arc;
 
 use netsplit_core::experiment;
-use netsplit_core::nodes::{Progress, Simulation};
 use netsplit_core::random::Seed;
 use netsplit_core::scenario::Document;
+use netsplit_core::simulation::{Progress, Simulation};
 
 /// 1000 requests a second to two servers with queues.
 const BUSY_SCENARIO: &str = include_str!("../../core/benches/busy.json");

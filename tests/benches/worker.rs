@@ -9,12 +9,12 @@ use std::sync::Arc;
 
 use kernel::Kernel;
 use netsplit_core::experiment;
-use netsplit_core::nodes::Simulation;
 use netsplit_core::plan::Plan;
 use netsplit_core::presets;
 use netsplit_core::random::Seed;
 use netsplit_core::recording::{Level, Recording};
 use netsplit_core::scenario::Document;
+use netsplit_core::simulation::Simulation;
 use wasm_bindgen_test::{Criterion, wasm_bindgen_bench, wasm_bindgen_test_configure};
 
 wasm_bindgen_test_configure!(run_in_dedicated_worker);

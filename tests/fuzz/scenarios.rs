@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use netsplit_core::experiment;
 use netsplit_core::input::{self, decode};
-use netsplit_core::nodes::Simulation;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::random::Seed;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::{Scenario, controls};
+use netsplit_core::simulation::Simulation;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::time::Instant;
 use netsplit_tests::sentence;
@@ -86,7 +86,7 @@ fn check_decoding(text: &str) {
 fn parse_and_plan(text: &str) -> Result<(Arc<Scenario>, Plan), Issues> {
     let document = input::scenario(text)?;
     let scenario = document.scenario()?;
-    let plan = Plan::new(&scenario, &experiment::catalogue())?;
+    let plan = netsplit_core::planner::plan(&scenario, &experiment::catalogue())?;
     controls(&document, &document);
     Ok((scenario, plan))
 }

@@ -3,12 +3,12 @@
 use std::sync::Arc;
 
 use netsplit_core::experiment::{self, Run};
-use netsplit_core::nodes::Simulation;
 use netsplit_core::params::Issues;
 use netsplit_core::plan::Plan;
 use netsplit_core::random::Seed;
 use netsplit_core::recording::Recording;
 use netsplit_core::scenario::Document;
+use netsplit_core::simulation::Simulation;
 use netsplit_core::summary::{CheckOutcome, Summary};
 use serde_json::Value;
 

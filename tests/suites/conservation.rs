@@ -5,11 +5,11 @@ use std::sync::Arc;
 
 use netsplit_core::events::EventChange;
 use netsplit_core::experiment;
-use netsplit_core::nodes::{Progress, Simulation};
 use netsplit_core::plan::Plan;
 use netsplit_core::recording::Recording;
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
+use netsplit_core::simulation::{Progress, Simulation};
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::vocabulary::Observed;
 use netsplit_tests::architecture::architecture;

@@ -1,7 +1,7 @@
 //! Tests that controls affect the results, display their current value, and survive a round trip through a link.
 
-use netsplit_core::kinds;
 use netsplit_core::link::Link;
+use netsplit_core::node_kinds;
 use netsplit_core::presets::{self, Preset};
 use netsplit_core::scenario::{ControlState, Document, Widget, apply, controls, parameters};
 use netsplit_tests::dice::Dice;
@@ -89,7 +89,7 @@ fn the_printed_value_of_a_parameter_changes_nothing() {
             // A client's traffic is set in `workload`, so its node has no numeric parameters.
             let is_client = |name: &str| {
                 let node = scenario.nodes.get(name);
-                node.is_some_and(|node| kinds::of(node).traits().sends)
+                node.is_some_and(|node| node_kinds::of(node).traits().sends)
             };
             let may_be_empty =
                 path == "faults" || path.strip_prefix("nodes.").is_some_and(is_client);

@@ -5,11 +5,11 @@ use std::collections::BTreeSet;
 use netsplit_core::experiment::evaluate_recording;
 use netsplit_core::experiment::seeds::{self, Design, Estimate};
 use netsplit_core::experiment::sweep::Threshold;
-use netsplit_core::formats::Format;
+use netsplit_core::run_export::Format;
 use netsplit_core::scenario::{self, Document, RunLimits, changed};
 use netsplit_core::summary::{CheckOutcome, Summary};
 use netsplit_core::verdicts::checker::{self, CheckOptions};
-use netsplit_core::{observers, presets};
+use netsplit_core::{evaluation, presets};
 use netsplit_tests::architecture::architecture;
 use netsplit_tests::labs;
 use rayon::prelude::*;
@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 
 /// Makes every registered verdict an objective of the scenario.
 fn with_all_verdicts(mut document: Document) -> Document {
-    let slos = observers::verdicts().map(|verdict| json!({ "want": verdict.id }));
+    let slos = evaluation::verdicts().map(|verdict| json!({ "want": verdict.id }));
     document.set("objectives", slos.collect()).expect("a path");
     document
 }
@@ -80,7 +80,7 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     }
     // Some verdicts fail in every lab's initial design, so also try the settings of the claims that make them pass.
     let registered_ids: BTreeSet<_> =
-        observers::verdicts().map(|verdict| verdict.id.to_owned()).collect();
+        evaluation::verdicts().map(|verdict| verdict.id.to_owned()).collect();
     for lab in presets::all() {
         for claim in &lab.document().scenario().expect("a lab").claims {
             let is_uncovered =

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::formats::Format;
 use netsplit_core::internal::base::CaveatCode;
 use netsplit_core::internal::engine::accesses as recorded_accesses;
 use netsplit_core::observer::EvaluationContext;
+use netsplit_core::run_export::Format;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::verdicts::checker::{CheckOptions, check};
 use netsplit_core::vocabulary::{Observed, TransactionChange};

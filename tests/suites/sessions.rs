@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
-use netsplit_core::formats::Format;
 use netsplit_core::recording::Outcome;
+use netsplit_core::run_export::Format;
 use netsplit_core::summary::CheckOutcome;
 use netsplit_core::verdicts::checker::{CheckOptions, check};
 use netsplit_core::verdicts::guarantees::GUARANTEES;

@@ -4,7 +4,6 @@ mod audit;
 mod bench;
 mod build;
 mod fidelity;
-mod freeze_api;
 mod fuzz;
 mod lint;
 mod mutants;
@@ -89,11 +88,6 @@ enum Task {
     Audit,
     /// Packages the libraries and the CLI, installs the CLI from the packages and from a git URL, and runs a lab with each. Then does the same for the Python wheel.
     Package,
-    /// Generates the program in `tests/consumer` that guards the Rust API of the checked-out release.
-    FreezeApi {
-        /// The tag or commit that names the release.
-        release: String,
-    },
     /// Runs the benchmarks: all of them, or the named parts.
     Bench(bench::Options),
     /// Starts real servers on loopback, and prints predicted beside measured values. Takes ten to fifteen minutes.
@@ -130,7 +124,6 @@ fn run_task(task: Task) -> TaskResult {
         }
         Task::Audit => audit::audit(),
         Task::Package => package::test_packaging(),
-        Task::FreezeApi { release } => freeze_api::freeze_api(&release),
         Task::Bench(options) => bench::bench(&options),
         Task::Fidelity(options) => fidelity::run_fidelity_tests(&options),
     }

@@ -20,7 +20,7 @@ pub(crate) fn lint() -> TaskResult {
     run_step(eslint.args(checked_scripts()?), "Fix what is reported above.")
 }
 
-/// Runs `tsc` on the published types and on every script that is neither exempt nor a test, and compares the types with each release.
+/// Runs `tsc` on the published types and on every script that is neither exempt nor a test.
 pub(crate) fn type_check() -> TaskResult {
     let mut sources = checked_scripts()?;
     sources.retain(|file| !file.starts_with("tests/"));
@@ -28,11 +28,7 @@ pub(crate) fn type_check() -> TaskResult {
         .into_iter()
         .partition(|file| NODE_FOLDERS.iter().any(|folder| file.starts_with(folder)));
     tsc(&[PUBLISHED_TYPES_FILE], &browser_scripts)?;
-    tsc(&["--typeRoots", "tests/e2e/node_modules/@types", "--types", "node"], &node_scripts)?;
-    run_step(
-        &mut command("node", ["tests/e2e/types/check.mjs"]),
-        "Keep the TypeScript types compatible with every release.",
-    )
+    tsc(&["--typeRoots", "tests/e2e/node_modules/@types", "--types", "node"], &node_scripts)
 }
 
 fn tsc(arguments: &[&str], sources: &[String]) -> TaskResult {

@@ -33,8 +33,6 @@
 // `forbid` stops any module from overriding the determinism lints in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
 mod diagnosis;
 mod distinct;
 

@@ -4,9 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::panel::Mark;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::frame::*;
-
 /// A snapshot of the simulated system at one instant: its processes, traffic and active faults.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Frame {

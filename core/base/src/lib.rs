@@ -29,9 +29,6 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
-
 mod caveat;
 mod collections;
 mod csv;
@@ -49,6 +46,3 @@ pub mod summary;
 pub mod time;
 pub mod topology;
 pub mod unit;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;

@@ -2,12 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::deprecated::panel::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::panel::*;
-
 /// The status category that determines how a UI element is styled. It is shown by shape or letter too, never by colour alone.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

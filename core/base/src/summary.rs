@@ -6,9 +6,6 @@ use crate::panel::StateTimeline;
 use crate::topology::Topology;
 use crate::unit::Unit;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::summary::*;
-
 /// The results of a simulation run: metrics, charts, correctness checks and SLO outcomes.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Summary {

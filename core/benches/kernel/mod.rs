@@ -1,8 +1,8 @@
 //! The kernel alone, on a queue that every simulation library can run.
 
 use netsplit_core::kernel::{Class, Queue};
-use netsplit_core::nodes::Event;
 use netsplit_core::random::{Distribution, DrawKey, Entity, Purpose, Rng, Sampler, Seed};
+use netsplit_core::simulation::Event;
 use netsplit_core::time::{Instant, Span};
 use netsplit_core::traffic::{
     Admission, Dequeued, InterarrivalTimes, PoolSettings, QueueDiscipline, ThreadPool,

@@ -38,8 +38,6 @@
 #[path = "../../../tests/sample.rs"]
 mod sample;
 
-#[doc(hidden)]
-mod deprecated;
 #[cfg(test)]
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;
@@ -51,6 +49,3 @@ pub mod verdicts;
 pub use netsplit_base::params::Issue;
 #[doc(inline)]
 pub use netsplit_base::summary::{CheckOutcome, Evidence, Verdict};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;

@@ -21,9 +21,6 @@ use netsplit_base::time::{Instant, Span};
 use crate::packet::CallId;
 use crate::vocabulary::{BreakerState, Cause, EndpointChange, Feedback, Outcome};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::gate::*;
-
 /// The maximum number of gates (admission control policies) on a call.
 pub const GATES: usize = 4;
 

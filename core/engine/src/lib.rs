@@ -46,9 +46,6 @@
     reason = "short functions that most events run; `cargo xtask bench instructions` shows the gain"
 )]
 
-#[doc(hidden)]
-pub mod deprecated;
-
 pub mod driver;
 pub mod gate;
 #[doc(hidden)]
@@ -64,9 +61,6 @@ pub mod recording;
 pub mod simulation;
 pub mod vocabulary;
 mod write_values;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;
 
 /// The engine version. It increases whenever a change may make the same scenario and seed produce a different recording.
 pub const ENGINE: &str = "9";

@@ -17,9 +17,6 @@ use crate::payload_store::PayloadHandle;
 use crate::vocabulary::{EventId, MessageKind, Outcome, Verb};
 use crate::write_values::write_value;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::packet::*;
-
 new_key_type! {
     /// The id of a call in flight.
     pub struct CallId;

@@ -13,9 +13,6 @@ use std::rc::Rc;
 
 use slotmap::{SlotMap, new_key_type};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::payload_store::*;
-
 new_key_type! {
     struct MessageKey;
 }

@@ -3,9 +3,6 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
-
 #[cfg(test)]
 #[path = "../../../tests/sample.rs"]
 mod sample;

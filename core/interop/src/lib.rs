@@ -30,9 +30,6 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
-
 #[cfg(test)]
 #[path = "../../../tests/shared_data.rs"]
 mod shared_data;

@@ -44,8 +44,6 @@
 // To keep the machines deterministic, no module may opt out of the bans in `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-#[doc(hidden)]
-mod deprecated;
 mod errors;
 #[cfg(test)]
 #[path = "../../../tests/shared_data.rs"]
@@ -63,6 +61,3 @@ pub mod transactions;
 
 #[doc(inline)]
 pub use netsplit_base::{machine, random, time};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::root::*;

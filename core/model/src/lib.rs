@@ -37,9 +37,6 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]
-mod deprecated;
-
-#[doc(hidden)]
 pub mod assumptions;
 #[doc(hidden)]
 pub mod internal;

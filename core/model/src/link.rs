@@ -29,9 +29,6 @@ pub use prefix::LinkPrefix;
 use tracking::without_tracking;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::link::*;
-
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Link {

@@ -17,9 +17,6 @@ use netsplit_scenario::internal::as_lab;
 use netsplit_scenario::scenario::Document;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::presets::*;
-
 /// A built-in scenario: a lab (interactive example) or a challenge (graded design exercise).
 #[doc(alias = "Lab")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -9,6 +9,3 @@ pub use netsplit_scenario::editing::{apply, change, changed};
 #[doc(hidden)]
 pub use netsplit_scenario::internal::Locks;
 pub use netsplit_scenario::scenario::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::scenario::*;

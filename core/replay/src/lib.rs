@@ -5,8 +5,6 @@
 // Determinism: no module may make an exception to `clippy.toml`.
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
-mod deprecated;
-
 pub mod figures;
 #[doc(hidden)]
 pub mod internal;

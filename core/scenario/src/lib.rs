@@ -22,9 +22,6 @@
 #![forbid(clippy::disallowed_methods, clippy::disallowed_types)]
 
 #[doc(hidden)]
-mod deprecated;
-
-#[doc(hidden)]
 pub mod assumptions;
 mod badge;
 mod cause;

@@ -109,12 +109,6 @@ pub enum Form {
     Bar,
 }
 
-/// The former name of [`ProcessPosition`], kept for compatibility.
-pub use self::ProcessPosition as Seat;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::layout::*;
-
 /// The position of a process in the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ProcessPosition {

@@ -87,9 +87,8 @@ export const tests = {
     assert.deepEqual(readdirSync(folder).filter((name) => name.startsWith("LICENSE")).sort(), ["LICENSE-APACHE", "LICENSE-MIT"]);
   },
 
-  "a TypeScript consumer, and the program of each release, type-check": async () => {
-    const released = readdirSync(path.join(ROOT, "tests/e2e/released")).map((name) => [`${name}.ts`, read(`tests/e2e/released/${name}/program.ts`)]);
-    const files = { "consumer.ts": CONSUMER, "current.ts": read("tests/e2e/types/program.ts"), ...Object.fromEntries(released) };
+  "a TypeScript consumer type-checks": async () => {
+    const files = { "consumer.ts": CONSUMER, "current.ts": read("tests/e2e/types/program.ts") };
     assert.equal(await execute(await project(files), process.execPath, TSC, "--noEmit", "--strict", "--module", "nodenext", ...Object.keys(files)), "");
   },
 

@@ -13,7 +13,7 @@ const PATH_ROOTS: [&str; 5] = ["crate", "super", "self", MODEL_CRATE, SCENARIO_C
 
 const SEPARATOR: &[&str] = &[":", ":"];
 
-/// The module path of a file, crate name first. `None` for tests, crate roots and deprecated aliases.
+/// The module path of a file, crate name first. `None` for tests and crate roots.
 pub(super) fn module(path: &str) -> Option<Vec<String>> {
     let (folder, file) = path.split_once("/src/")?;
     let name = folder.strip_prefix("core/").or((folder == "core").then_some(folder))?;
@@ -22,8 +22,7 @@ pub(super) fn module(path: &str) -> Option<Vec<String>> {
     let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO_CRATE, MODEL_CRATE)];
     module_path.extend(segments.map(str::to_owned));
     let is_test = module_path.iter().any(|word| word == "tests");
-    (!is_test && file != "lib" && !["deprecated", "internal"].contains(&module_path[1].as_str()))
-        .then_some(module_path)
+    (!is_test && file != "lib" && module_path[1] != "internal").then_some(module_path)
 }
 
 /// Returns the absolute form of every path in non-test code that starts with one of `PATH_ROOTS`.

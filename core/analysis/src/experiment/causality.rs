@@ -17,9 +17,6 @@ use super::trial::{Experiment, Reseed, Trial, TrialId, TrialResult};
 use super::violated::{checks_to_evaluate, evaluate_checks};
 use super::{InconclusiveRuns, Probability, RequestGoal, evaluate_recording, plan, record};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::experiment_causality::*;
-
 /// The number of evenly spaced branch points in the first round.
 const INITIAL_BRANCH_POINTS: u32 = 5;
 

@@ -54,9 +54,3 @@ pub(crate) use traced_rerun::traced_rerun;
 pub use traced_rerun::{TracedRerun, explain, latency_breakdown, waterfall};
 pub use trial::{Experiment, Reseed, Trial, TrialId, TrialResult};
 pub use tries::validate_tries;
-
-#[doc(hidden)]
-pub use crate::deprecated::experiment::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::experiment::*;

@@ -20,9 +20,6 @@ use super::plan;
 use super::violated::bounded_metric;
 use crate::distinct::distinct;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::experiment_seeds::*;
-
 /// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
 pub struct Design(pub(super) Arc<Plan>);

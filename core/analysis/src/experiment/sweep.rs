@@ -13,9 +13,6 @@ use netsplit_engine::plan::{Comparison, Slo};
 use super::catalogue;
 use super::seeds::{Estimate, RunResults};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::experiment_sweep::*;
-
 /// An SLO's threshold on a metric.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Threshold {

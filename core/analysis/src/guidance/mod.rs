@@ -22,6 +22,3 @@ pub use difference::{Difference, FixTrial, PairedRuns, affordable_seeds, measure
 pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};
 pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test, stress_test_with};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::guidance::*;

@@ -19,8 +19,5 @@ pub use statistic::Statistic;
 pub use tolerance::Tolerance;
 pub use topics::{Source, TOPICS};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::validation::*;
-
 #[cfg(test)]
 mod tests;

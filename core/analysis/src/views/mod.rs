@@ -39,9 +39,6 @@ use lanes::LaneAssignment;
 #[doc(hidden)]
 pub use lanes::Lanes;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::views::*;
-
 /// Builds the views of one run for any time range. Data that the views share is computed once, on first use.
 #[derive(Debug)]
 pub struct Viewer {

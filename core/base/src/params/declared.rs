@@ -4,9 +4,6 @@ use serde_json::{Map, Value, json};
 
 use super::{Field, Issues, Kind, Param, Path, expected};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::params_declared::*;
-
 /// Static metadata of a scenario field: its name, type, help text, range and default.
 pub struct Declaration {
     /// The field's Rust identifier, including any `r#` prefix.

@@ -34,16 +34,13 @@ pub use issue::{Issue, Issues, Path, capitalize, shorten};
 #[doc(hidden)]
 pub use issue::{counted, join_names};
 #[doc(hidden)]
-pub use suggestion::{KeyHint, nearest, unknown, unknown_key};
+pub use suggestion::{nearest, unknown, unknown_key};
 pub use terms::{OPTION_TERMS, STANDARD_TERMS};
 #[doc(hidden)]
 pub use terms::{is_same_term, option_of};
 pub use unit::{Bytes, Money, Rate, Ratio};
 
 use serde::{Deserialize, Serialize};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::params::*;
 
 /// Parses and validates a JSON document as a `T`.
 ///

@@ -1,6 +1,6 @@
 //! Error messages for unknown names, with "did you mean" suggestions.
 
-use super::{Issue, STANDARD_TERMS, join_names, shorten};
+use super::{STANDARD_TERMS, join_names, shorten};
 
 /// The largest number of alternatives that an error lists in full.
 pub const MAX_LISTED_NAMES: usize = 20;
@@ -142,57 +142,9 @@ pub fn unknown_key(input: &str, known: &[&str]) -> String {
     unknown_name_message(NameSource::Schema, "key", input, suggestion, known)
 }
 
-/// The valid keys that an unknown-key error suggests.
-#[derive(PartialEq, Eq, Debug)]
-#[non_exhaustive]
-pub enum KeyHint<'a> {
-    /// The key that was probably meant.
-    Nearest(&'a str),
-    /// All keys of the object.
-    All(Vec<&'a str>),
-    /// The error names only one valid key, or a few examples.
-    Examples,
-}
-
-impl Issue {
-    /// Parses the suggested keys out of an [`unknown_key`] message; `None` for any other error.
-    #[doc(hidden)]
-    #[deprecated = "depends on the wording of the message; `Field::schema` lists the valid keys"]
-    pub fn key_hint(&self) -> Option<KeyHint<'_>> {
-        let rest = self.problem.strip_prefix("found the unknown key \"")?;
-        let (_, hint) = rest.rsplit_once("; ")?;
-        Some(if let Some(key) = hint.strip_prefix("did you mean `") {
-            KeyHint::Nearest(key.split('`').next()?)
-        } else if let Some(list) =
-            hint.strip_prefix("expected ").filter(|list| list.contains(", ") && !list.contains('`'))
-        {
-            let key_groups = list.trim_start_matches("one of ").split(", ");
-            KeyHint::All(key_groups.flat_map(|keys| keys.split(" or ")).collect())
-        } else {
-            KeyHint::Examples
-        })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    #[expect(deprecated, reason = "released programs still call it")]
-    fn key_hint_parses_every_message_form() {
-        for (input, known, hint) in [
-            ("too", &["to", "from"][..], KeyHint::Nearest("to")),
-            ("a; `b`", &["to", "from"], KeyHint::All(vec!["to", "from"])),
-            ("colour", &["to"], KeyHint::Examples),
-            ("colour", &["to"; 9], KeyHint::All(vec!["to"; 9])),
-            ("colour", &["to"; MAX_LISTED_NAMES + 1], KeyHint::Examples),
-        ] {
-            let issue = Issue::whole(unknown_key(input, known));
-            assert_eq!(issue.key_hint(), Some(hint), "{issue}");
-        }
-        assert_eq!(Issue::whole(unknown("node", "a", ["b"])).key_hint(), None);
-    }
 
     #[test]
     fn typos_and_affixes_match_and_other_words_do_not() {

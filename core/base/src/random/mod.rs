@@ -27,9 +27,6 @@ pub use logarithm::ln;
 pub use normal::quantile as normal_quantile;
 pub use zipf::Zipf;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::random::*;
-
 /// The random seed of a simulation run. The same scenario and seed always give the same run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Debug)]
 pub struct Seed(pub u64);

@@ -61,9 +61,3 @@ pub use keys::Keys;
 pub(crate) use operation::WriteOrder;
 pub use operation::{Call, Clock, Completion, History, Operation, Timestamp, Value, decimals};
 pub use options::ReadOptions;
-
-#[doc(hidden)]
-pub use crate::deprecated::history::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::history::*;

@@ -20,9 +20,6 @@ use super::form::Form;
 use super::format;
 use super::operation::Value;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::history_workload::*;
-
 /// One operation of a Jepsen workload history (such as a set, queue or transaction test), with its outcome.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct WorkloadOperation {

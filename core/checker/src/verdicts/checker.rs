@@ -13,9 +13,6 @@ use super::{initial_hint, settings};
 use crate::history::workload::WorkloadOperation;
 use crate::history::{self, History, Keys, ReadOptions, WriteOrder};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::verdicts_checker::*;
-
 /// The checker to run on a history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Checker {

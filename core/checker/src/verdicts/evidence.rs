@@ -5,9 +5,6 @@ use super::linearizability::{FailedCas, Options};
 use crate::history::workload::{End, WorkloadOperation};
 use crate::history::{self, Clock, Completion, History, Operation, Timestamp, Value};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::verdicts_evidence::*;
-
 /// Column headings of the counterexample table.
 pub const HEADINGS: [&str; 5] = ["client", "operation", "result", "invoked", "completed"];
 

@@ -18,6 +18,3 @@ pub mod linearizability;
 mod minimal;
 mod settings;
 pub mod workloads;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::verdicts::*;

@@ -53,9 +53,6 @@ use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReportName, Verb};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::driver::*;
-
 new_key_type! {
     /// The id of a task, which is a request that a process is handling.
     pub struct TaskId;

@@ -21,9 +21,6 @@ use crate::driver::{Driver, Effect, Protocol, Replica, Runtime, TaskId, TimerKey
 use crate::packet::Request;
 use crate::vocabulary::{MessageKind, Observed, Outcome, ReplicaRole, ReportName};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::driver_replicated_log::*;
-
 /// The number of timer ids that the log reserves, starting at 0. The driver that owns the log must use ids of `TIMERS` or above.
 pub const TIMERS: u32 = 3;
 

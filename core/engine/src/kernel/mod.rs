@@ -19,6 +19,3 @@ pub(crate) use network::{RETRANSMISSION_LIMIT, transmission_offsets};
 pub(crate) use queue::Sequence;
 pub use queue::{Class, Queue};
 pub(crate) use streams::{Expiry, SegmentId, StreamId, Streams};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::kernel::*;

@@ -48,13 +48,6 @@ impl CheckResult {
         Self::inconclusive(format!("Nothing to check: this run has no {cases}."))
     }
 
-    /// A failed check if `evidence` holds a counterexample; otherwise a passed check, even if nothing was examined.
-    #[doc(hidden)]
-    #[deprecated(note = "use `Judgement::checked`, which does not pass without cases")]
-    pub fn by(says: String, evidence: Option<Evidence>) -> Self {
-        Self::checked(1, "", says, evidence)
-    }
-
     /// Makes the result inconclusive if `count`, the number of cases still unfinished at the end of the run, is not 0. A failure stays a failure.
     #[must_use]
     #[doc(hidden)]

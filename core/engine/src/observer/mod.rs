@@ -30,9 +30,6 @@ use crate::plan::Plan;
 use crate::recording::{Observation, Recording};
 use crate::write_values::writer_of;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::observer::*;
-
 /// The metrics, correctness checks, charts, tables and log text that one design pattern, such as caching, contributes to a run's results.
 #[derive(Clone, Copy, Debug)]
 pub struct Observer {

@@ -2,20 +2,18 @@
 
 use netsplit_base::random::Sampler;
 
-use super::Extensions;
 use crate::vocabulary::MessageKind;
 
 /// The extra delay of each message kind on a route (caller-to-callee edge), on top of link latency.
 #[derive(Clone, Debug, Default)]
 pub struct MessageTimes {
     times: Vec<(MessageKind, Sampler)>,
-    pub(crate) extensions: Extensions,
 }
 
 impl MessageTimes {
     /// Creates the delays from a distribution for each message kind.
     pub fn of_kinds(times: Vec<(MessageKind, Sampler)>) -> Self {
-        Self { times, extensions: Extensions::default() }
+        Self { times }
     }
 
     /// The extra delay of a message kind, if it has one.

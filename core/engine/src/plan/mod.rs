@@ -26,8 +26,6 @@ mod slo;
 use std::sync::Arc;
 
 #[doc(hidden)]
-pub use crate::deprecated::extensions::{Extensions, data_access};
-#[doc(hidden)]
 pub use capacity::Capacity;
 pub use cpu::CpuSettings;
 #[doc(hidden)]
@@ -59,9 +57,6 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
 use crate::driver::Leadership;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::plan::*;
 
 /// The input of a simulation: a validated scenario with names resolved to indices.
 #[derive(Clone, Debug)]

@@ -123,8 +123,7 @@ impl PlanOptions {
     /// The options of a route.
     #[inline]
     pub fn route(settings: &Settings, route: usize) -> RouteOptions {
-        let options = Self::of(settings).routes.get(route).copied();
-        crate::deprecated::extensions::with_markers(options.unwrap_or_default(), settings, route)
+        Self::of(settings).routes.get(route).copied().unwrap_or_default()
     }
 
     /// Stores these options in `settings`, replacing any previous options.

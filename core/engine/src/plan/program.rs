@@ -383,7 +383,6 @@ pub struct Handlers {
     /// The request types that the node rejects. They run their type's handler instead of any endpoint handler.
     rejected_types: Vec<RequestKind>,
     pub(super) options: Option<std::sync::Arc<super::options::PlanOptions>>,
-    pub(crate) extensions: super::Extensions,
 }
 
 impl Handlers {
@@ -396,7 +395,6 @@ impl Handlers {
             endpoints: BTreeMap::new(),
             rejected_types: Vec::new(),
             options: None,
-            extensions: super::Extensions::default(),
         }
     }
 

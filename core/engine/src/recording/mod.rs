@@ -50,9 +50,6 @@ use crate::vocabulary::{RequestKind, Verb};
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::recording::*;
-
 /// The output of a run, from which every metric, verdict (correctness check) and view is computed.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {

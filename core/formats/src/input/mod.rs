@@ -15,6 +15,3 @@ pub use open::{Opened, open};
 pub use scenario::{scenario, scenario_json};
 pub use source::{locate_paths, print_source, update_source};
 pub(crate) use source::{print_line, print_map};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::input::*;

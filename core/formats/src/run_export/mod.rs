@@ -22,9 +22,6 @@ use netsplit_base::params::{Issue, choose};
 use netsplit_scenario::runner::Run;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::run_export::*;
-
 /// An export format for a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Format {

@@ -53,9 +53,6 @@ use request::ImportRequest;
 use stream::Input;
 use table::Layout;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::latency_import::*;
-
 /// An empirical latency distribution, imported from measurements.
 #[derive(Clone, PartialEq, Debug)]
 pub struct EmpiricalDistribution {

@@ -13,9 +13,6 @@ use netsplit_base::internal::SortedMap;
 
 use super::StateMachine;
 
-#[doc(hidden)]
-pub use crate::deprecated::key_value::*;
-
 /// A change to one key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

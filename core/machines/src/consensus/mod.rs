@@ -22,6 +22,3 @@ mod waiting;
 pub use client::{ClientCommand, ClientReply, Payload};
 pub use sessions::{CommandId, Sessions};
 pub use state_machine::StateMachine;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::consensus::*;

@@ -11,9 +11,6 @@
 //!
 //! Source: Thomas 1979, "A majority consensus approach to concurrency control".
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::consensus_quorum::*;
-
 /// Result of a vote so far.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Vote {

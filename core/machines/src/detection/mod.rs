@@ -40,9 +40,6 @@ pub use swim::{MembershipUpdate, Swim, SwimMessage, SwimSettings};
 use netsplit_base::random::Draw;
 use netsplit_base::time::{Instant, Span};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::detection::*;
-
 /// A member's status, as seen by another member's failure detector.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

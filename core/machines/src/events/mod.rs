@@ -25,6 +25,3 @@ pub use log_reader::{LogReader, ReaderInput, ReaderOutput};
 pub use outbox::{Outbox, OutboxInput, OutboxOutput};
 pub use sequences::Sequences;
 pub use subscription::{DeliveryOrder, End, Input, Output, Subscription, SubscriptionSettings};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::events::*;

@@ -15,9 +15,3 @@ mod single;
 mod waiting;
 
 pub use single::{Input, Output, Record, SingleNode, SingleReply};
-
-#[doc(hidden)]
-pub use crate::deprecated::replication::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::replication::*;

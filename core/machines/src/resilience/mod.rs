@@ -39,9 +39,3 @@ pub use probe::{ProbeAction, ProbeSettings, StartupProbe};
 pub use reconnect::ConnectBackoff;
 pub use retry_limits::{ActiveSettings, RetryLimitSettings, RetryLimits, TokenSettings};
 pub use rules::{CallKind, Failure, Method, Retry, RetryRules, expected_attempts};
-
-#[doc(hidden)]
-pub use crate::deprecated::resilience::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::resilience::*;

@@ -41,9 +41,3 @@ pub use rollout::{
     Adjustment, Analysis, Check, Deployment, ReplicaCounts, RolloutSettings, Strategy,
 };
 pub use slowdown::SlowdownModel;
-
-#[doc(hidden)]
-pub use crate::deprecated::traffic::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::traffic::*;

@@ -22,9 +22,6 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 
 use super::locks::{LockMode, LockResult, Locks};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::transactions_cross_shard::*;
-
 /// A two-key (cross-shard) transaction. A retry with the same request number and keys writes only once.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

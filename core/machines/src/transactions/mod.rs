@@ -16,6 +16,3 @@ pub mod leases;
 mod locks;
 pub mod saga;
 pub mod two_phase;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::transactions::*;

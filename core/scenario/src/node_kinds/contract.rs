@@ -16,9 +16,6 @@ pub use super::shared::SharedFields;
 use crate::scenario::phrase::{Phrase, Role};
 use crate::scenario::{Accepts, Call, FaultKind, Node, Order, Queueing, Scenario, Step};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::node_kinds_contract::*;
-
 /// The context of a node during validation: its name and its scenario.
 #[derive(Clone, Copy)]
 pub struct NodeContext<'a> {

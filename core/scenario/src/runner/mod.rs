@@ -24,9 +24,6 @@ use crate::evaluation;
 use crate::results::Declaration;
 use crate::scenario::Document;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::runner::*;
-
 /// A finished simulation run, with its recording and results.
 #[derive(Clone, Debug)]
 pub struct Run {

@@ -103,9 +103,6 @@ pub use workload::{Arrivals, Closed, Deed, Mix, Open, Ramp, RequestType, Spike, 
 use netsplit_base::params::{self, Field, Issues, Path, declare};
 use netsplit_base::time::Span;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::scenario::*;
-
 /// The version of the scenario format that this engine writes.
 pub const VERSION: u32 = 1;
 

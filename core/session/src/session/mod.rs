@@ -65,12 +65,6 @@ use moves::{PageSession, Update};
 use prefetch::{Prefetch, Prefetcher};
 use reviewer::Reviewer;
 
-#[doc(hidden)]
-pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::session::*;
-
 /// A response from the simulation worker to the UI, with bulk data that is transferred separately.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Reply {

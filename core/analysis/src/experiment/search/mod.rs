@@ -32,9 +32,6 @@ use shrink::{Case, SHRINK_STRATEGIES, ShrinkConstraints};
 use space::FaultSpace;
 use tally::RunTally;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::experiment_search::*;
-
 /// The maximum number of runs for shrinking.
 const MAX_SHRINK_RUNS: u32 = 300;
 

@@ -29,9 +29,6 @@ use serde_json::Value;
 pub use evidence::assumptions;
 use system::System;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::guidance_advisor::*;
-
 /// The node that the importer adds to a topic without a traced consumer.
 pub(crate) const UNTRACED_CONSUMERS: &str = "untraced_consumers";
 

@@ -28,9 +28,6 @@ use crate::verdicts::isolation::{IsolationLevel, Level};
 use crate::verdicts::linearizability::Options;
 pub(super) use set::is_keyed as is_keyed_set;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::verdicts_workloads::*;
-
 /// A Jepsen workload: the data type and operations of a test.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Workload {

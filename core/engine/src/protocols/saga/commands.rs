@@ -10,9 +10,6 @@ use crate::driver::{Address, Runtime, TimerKey};
 use crate::packet::Packet;
 use crate::vocabulary::{MessageKind, Outcome};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::saga_commands::*;
-
 /// The key of the random draws for one attempt of a command.
 fn draw_key(packet: &Packet) -> DrawKey {
     DrawKey::leg(packet.fortune, packet.attempt, 0)

@@ -4,9 +4,6 @@ use netsplit_base::internal::SortedMap;
 
 use crate::driver::TimerKey;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::saga_keyed_timers::*;
-
 /// Keyed timers: at most one running timer for each key `K`.
 pub struct KeyedTimers<K> {
     /// The timer id shared by all timers in this set. It distinguishes them from the process's other timers.

@@ -21,6 +21,3 @@ pub(crate) use calls::is_rejection;
 #[doc(hidden)]
 pub use calls::{CallStep, CallTarget, StepCall};
 pub use settings::{BalanceChange, OrchestratorSettings, ParticipantSettings, SagaStepPlan};
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::protocols_saga::*;

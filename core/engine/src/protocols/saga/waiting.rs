@@ -6,9 +6,6 @@ use crate::driver::Runtime;
 use crate::kernel::Disk;
 use crate::vocabulary::Observed;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::saga_waiting::*;
-
 /// An effect that is held back until its log records are durable.
 pub enum DeferredEffect<O> {
     /// An observation to record.

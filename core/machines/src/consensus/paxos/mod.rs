@@ -42,9 +42,6 @@ use netsplit_base::internal::SortedMap;
 use super::{Sessions, StateMachine, quorum};
 use proposer::Proposer;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::consensus_paxos::*;
-
 /// Maximum number of values per catch-up message.
 const MAX_CATCH_UP: usize = 64;
 

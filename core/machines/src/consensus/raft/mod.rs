@@ -75,11 +75,6 @@ use lease::Lease;
 
 #[doc(hidden)]
 pub use super::Payload;
-#[doc(hidden)]
-pub use crate::deprecated::raft::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::consensus_raft::*;
 
 /// Volatile state on all servers (figure 2), and the state of the current election.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]

@@ -40,9 +40,6 @@ use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 pub use replica::Replica;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::replication_in_sync::*;
-
 /// The replication that an entry needs before it is acknowledged, like Kafka's `acks`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Acks {

@@ -48,9 +48,6 @@ pub use monitor::Monitor;
 use netsplit_base::machine;
 use netsplit_base::time::{Instant, Span};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::replication_leader_follower::*;
-
 /// The replication mode: which replicas must persist a write before the client gets an acknowledgement.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum AckMode {

@@ -56,9 +56,6 @@ pub use settings::{Conflicts, MultiLeaderSettings};
 pub use vector::{Dot, VersionVector};
 use versions::Versions;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::replication_multi_leader::*;
-
 /// Maximum number of writes per message.
 const MAX_BATCH: usize = 64;
 

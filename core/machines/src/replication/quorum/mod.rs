@@ -85,12 +85,6 @@ pub use ring::Ring;
 pub use variants::{QuorumVariants, ReadRouting};
 pub use wars::{WarsLatencies, fresh_after};
 
-#[doc(hidden)]
-pub use crate::deprecated::quorum::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::replication_quorum::*;
-
 /// Settings of a store with quorums.
 #[expect(clippy::struct_excessive_bools, reason = "independent choices, each asked by its name")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

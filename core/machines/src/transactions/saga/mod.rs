@@ -41,12 +41,6 @@ pub use participant::{Command, Effect, Entry, Participant, ParticipantOutput, tr
 pub use settings::SagaSettings;
 pub use undo::UndoPolicy;
 
-#[doc(hidden)]
-pub use crate::deprecated::saga::*;
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::transactions_saga::*;
-
 /// The idempotency key of a saga command, by which participants detect duplicates.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 #[cfg_attr(feature = "serde", derive(serde::Serialize, serde::Deserialize))]

@@ -56,9 +56,6 @@ pub use transaction::Phase;
 
 use netsplit_base::time::Span;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::transactions_two_phase::*;
-
 /// Timeouts and the retry limit of coordinators and participants.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Timeouts {

@@ -17,9 +17,6 @@ use netsplit_engine::vocabulary::{Outcome, Status};
 
 use super::LatencyCategory;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::request_call_tree::*;
-
 /// The call tree of one request. The first call is the root.
 #[derive(Clone, Debug, Default)]
 pub struct CallTree {

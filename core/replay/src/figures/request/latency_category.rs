@@ -4,9 +4,6 @@ use netsplit_engine::plan::Shape;
 pub use netsplit_scenario::internal::cause::Place;
 use serde::{Deserialize, Serialize};
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::request_latency_category::*;
-
 /// A category in the latency breakdown of a request.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -29,9 +29,6 @@ use super::{FigureFamily, Subject};
 use examples::Selection;
 pub use latency_category::LatencyCategory;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::figures_request::*;
-
 pub(super) const FAMILY: FigureFamily = FigureFamily {
     id_prefix: "request",
     subjects,

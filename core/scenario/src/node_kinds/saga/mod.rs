@@ -18,6 +18,3 @@ mod steps;
 pub use netsplit_engine::protocols::saga::{
     OrchestratorSettings, ParticipantSettings, SagaStepPlan,
 };
-
-#[doc(hidden)]
-pub use crate::deprecated::renamed::node_kinds_saga::*;

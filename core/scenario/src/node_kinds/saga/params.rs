@@ -7,9 +7,6 @@ pub use netsplit_engine::protocols::saga::BalanceChange;
 
 use crate::node_kinds::shared::node;
 
-#[doc(hidden)]
-pub use crate::deprecated::renamed::saga_params::*;
-
 node! {
     /// A saga orchestrator or two-phase commit (2PC) coordinator. Each write starts a
     /// transaction, and a retry joins the same transaction. A read returns the number of open transactions.

@@ -1,3 +1,0 @@
-//! Released paths that have a replacement.
-
-pub(crate) mod renamed;
