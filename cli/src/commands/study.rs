@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use netsplit_core::assumptions::Assumptions;
 use netsplit_core::experiment::seeds::{Design, Domain, Estimate, RunResults};
 use netsplit_core::guidance::Job;
 use netsplit_core::internal::analysis::{run_design_with_caveats, run_job_with_caveats};
@@ -65,7 +64,7 @@ pub(super) fn print_assumptions<'a>(
 ) {
     let mut printed_kinds = [false, false, false, !shows_cost];
     for (index, (name, design)) in designs.enumerate() {
-        let assumptions = Assumptions::of(design.plan());
+        let assumptions = &design.plan().assumptions;
         for (text, is_printed) in
             [&assumptions.fit, &assumptions.capacity, &assumptions.slos, &assumptions.prices]
                 .into_iter()

@@ -4,11 +4,10 @@ pub use crate::driver::operation_keys::{RoundTrip, request_key, with_random_key}
 pub use crate::driver::relay::group::RelayGroup;
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::message_names::message_name;
-pub use crate::plan::options::{
-    PlanOptions, RouteOptions, ServiceHandlers, Timetable, settings_at,
-};
+pub use crate::plan::service_handlers::ServiceHandlers;
+pub use crate::plan::timetable::{Timetable, settings_at};
 pub use crate::plan::program::is_in_degrading_try;
-pub use crate::plan::sliders::{injected_faults, is_slider};
+pub use crate::plan::sliders::injected_faults;
 pub use crate::protocols::quorum::QuorumStore;
 pub use crate::protocols::raft::RaftOptions;
 pub use crate::protocols::saga::footprint::{Footprint, repeats};

@@ -12,7 +12,6 @@ use netsplit_base::params::Issues;
 use netsplit_base::random::Seed;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Level, Recording};
@@ -458,9 +457,9 @@ impl RunStore {
     /// Evaluation reads no trace, so a run that is repeated for its trace keeps its summary.
     fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, needs_summary: bool) {
         let facts = EvaluationContext::new(&run.plan, recording);
-        let options = PlanOptions::of(&run.plan.settings[0]);
+        let source = &run.plan.source;
         let shows_incident =
-            !options.is_lab || options.shown_metrics.iter().any(|id| is_incident_metric(id));
+            !source.is_lab || source.shown_metrics.iter().any(|id| is_incident_metric(id));
         if self.skips_incidents || !needs_summary || !shows_incident {
             skip_fault_free_run(&facts);
         }

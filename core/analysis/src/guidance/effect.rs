@@ -5,7 +5,6 @@
 
 use netsplit_base::summary::{CheckOutcome, Metric, Polarity};
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Plan, Slo};
 use netsplit_scenario::assumptions::is_cost;
 use netsplit_scenario::evaluation;
@@ -123,7 +122,7 @@ impl MeasuredEffect {
         key_metrics: &[&str],
     ) -> Self {
         let goals = &plan.goals;
-        let assumptions = Assumptions::of(plan);
+        let assumptions = &plan.assumptions;
         let mut effect = Self::default();
         let availability_change =
             MetricChange::of("availability", MetricClass::Service, before, after);
@@ -202,7 +201,7 @@ impl MeasuredEffect {
 
     fn add_check(&mut self, name: &str, plan: &Plan, before: &[RunResults], after: &[RunResults]) {
         let is_objective = plan.goals.iter().any(|(want, _)| want == name);
-        let label = if Assumptions::of(plan).is_assumed_slo(name) {
+        let label = if plan.assumptions.is_assumed_slo(name) {
             format!("the assumed SLO \"{name}\"")
         } else {
             format!("\"{name}\"")

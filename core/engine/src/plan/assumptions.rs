@@ -1,12 +1,8 @@
 //! The guesses that the results of a plan depend on.
 
-use super::Plan;
-use super::options::{NONE, PlanOptions};
-
 /// Warnings about guessed inputs that a scenario's results depend on, such as default prices. Each warning is display text
 /// that says how to replace the guess.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-#[non_exhaustive]
 pub struct Assumptions {
     /// A warning that the imported scenario did not match the traces it was fitted to; `None` if no mismatch is recorded.
     pub fit: Option<String>,
@@ -18,16 +14,11 @@ pub struct Assumptions {
     pub slos: Option<String>,
     /// A warning that the cost estimate uses default prices; `None` if it uses none.
     pub prices: Option<String>,
-    pub(super) assumed_slos: Vec<String>,
+    /// The texts of the SLOs that the importer chose.
+    pub assumed_slos: Vec<String>,
 }
 
 impl Assumptions {
-    /// The assumptions recorded in `plan`. All fields are `None` if the plan was not built from a `Document`.
-    pub fn of(plan: &Plan) -> &Self {
-        let settings = plan.settings.first();
-        &settings.map_or(&NONE, |settings| PlanOptions::of(settings)).assumptions
-    }
-
     /// True if the SLO with the text `want` was chosen by the importer rather than by the user.
     pub fn is_assumed_slo(&self, want: &str) -> bool {
         self.assumed_slos.iter().any(|slo| slo == want)

@@ -9,7 +9,7 @@ use super::shape::Shape;
 pub struct DynamicTarget {
     /// The fault's `leader:` targets, in the order in which the scenario lists them.
     pub leaders: Vec<LeaderTarget>,
-    #[doc(hidden)]
+    /// The processes or links that the fault affects once the leaders are known.
     pub hits: TargetKind,
 }
 
@@ -41,11 +41,11 @@ pub enum TargetKind {
 #[derive(Clone, PartialEq, Eq, Debug)]
 #[doc(hidden)]
 pub struct Sides {
-    #[doc(hidden)]
+    /// The sending side.
     pub from: Option<Vec<bool>>,
-    #[doc(hidden)]
+    /// The receiving side.
     pub to: Option<Vec<bool>>,
-    #[doc(hidden)]
+    /// True if the links from `to` back to `from` are unaffected.
     pub one_way: bool,
 }
 
@@ -148,24 +148,11 @@ impl ResolvedTarget {
     /// The fault's label, with each leader target replaced by the processes that it selected.
     pub fn label(&self, plan: &super::Plan) -> String {
         let fault = &plan.faults[self.fault as usize];
-        let targets = fault.dynamic_target.iter().flat_map(|target| &target.leaders);
-        let mut label = fault.label.clone();
-        for (target, processes) in targets.zip(&self.found) {
-            let name = |process: &u32| plan.process_label(*process).to_owned();
-            let names: Vec<_> = processes.iter().map(name).collect();
-            let is_alone = |process: &u32| {
-                let node = plan.shape.processes[*process as usize].node;
-                plan.shape.topology.nodes[node as usize].members() == 1
-            };
-            let names = match names.split_first() {
-                Some((name, [])) if processes.iter().all(is_alone) => name.clone(),
-                Some((leader, [])) => format!("{leader} (leader)"),
-                Some((leader, followers)) => format!("{leader} (leader), {}", followers.join(", ")),
-                None => "the leader (none elected)".to_owned(),
-            };
-            label = label.replacen(&target.text, &names, 1);
-        }
-        label
+        fault.label.with_leaders(&|text| {
+            let targets = fault.dynamic_target.iter().flat_map(|target| &target.leaders);
+            let found = targets.zip(&self.found).find(|(target, _)| target.text == text);
+            found.map_or_else(|| text.to_owned(), |(_, processes)| leader_names(plan, processes))
+        })
     }
 
     /// A warning message for each `leader:` target whose store had no leader when the fault started.
@@ -184,5 +171,20 @@ impl ResolvedTarget {
                 )
             })
             .collect()
+    }
+}
+
+/// The names of the processes that a leader target has selected. The first is the leader.
+fn leader_names(plan: &super::Plan, processes: &[u32]) -> String {
+    let names: Vec<_> = processes.iter().map(|process| plan.process_label(*process)).collect();
+    let is_alone = |process: &u32| {
+        let node = plan.shape.processes[*process as usize].node;
+        plan.shape.topology.nodes[node as usize].members() == 1
+    };
+    match names.split_first() {
+        Some((name, [])) if processes.iter().all(is_alone) => (*name).to_owned(),
+        Some((leader, [])) => format!("{leader} (leader)"),
+        Some((leader, followers)) => format!("{leader} (leader), {}", followers.join(", ")),
+        None => "the leader (none elected)".to_owned(),
     }
 }

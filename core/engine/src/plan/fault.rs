@@ -4,6 +4,7 @@ use netsplit_base::params::Path;
 use netsplit_base::time::{Instant, Span};
 
 use super::dynamic_target::DynamicTarget;
+use super::fault_label::FaultLabel;
 use crate::kernel::Effect;
 
 /// A fault with its times and targets resolved.
@@ -14,7 +15,7 @@ pub struct PlannedFault {
     /// The fault's path in the scenario, by name if it has one: `faults.outage`.
     pub path: Path,
     /// A short description of the fault.
-    pub label: String,
+    pub label: FaultLabel,
     /// Start time; [`Instant::NEVER`] if it is disabled.
     pub from: Instant,
     /// End time; [`Instant::NEVER`] if the fault is permanent.
@@ -33,6 +34,10 @@ pub struct PlannedFault {
     pub dynamic_target: Option<DynamicTarget>,
     /// For random outages and rolling updates, the schedule by which individual processes stop and restart; `None` for other faults.
     pub turns: Option<FaultSchedule>,
+    /// True if the fault hits the disks of its targets: a crash or restart erases them, and a slowdown applies only to them.
+    pub hits_disk: bool,
+    /// True if the fault is the slider of a part. A slider belongs to the system, and is no incident.
+    pub is_slider: bool,
 }
 
 /// The schedule by which a fault takes individual processes down.
@@ -51,6 +56,8 @@ pub struct Rollout {
     pub serve: u32,
     /// The time that a process takes to restart.
     pub boot: Span,
+    /// True if the processes restart one at a time.
+    pub is_serial: bool,
 }
 
 /// Random outages: each target process alternates between up and down with these mean times.
@@ -74,6 +81,11 @@ impl PlannedFault {
         };
         let has_target = !self.processes.is_empty() || !self.links.is_empty();
         effect.has_magnitude() && (has_target || self.dynamic_target.is_some())
+    }
+
+    /// True if the fault erases the disks of its targets.
+    pub fn wipes_disk(&self) -> bool {
+        self.hits_disk && self.effect.is_some_and(Effect::stops)
     }
 }
 

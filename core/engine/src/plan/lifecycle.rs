@@ -1,13 +1,11 @@
-//! Lifecycle settings. They are separate from [`NodeSettings`](super::NodeSettings), because adding fields to it would break the public API.
+//! How replicas start and leave load balancing.
 
 use netsplit_base::time::Span;
 
-use super::options::PlanOptions;
 use super::{Settings, Shape};
 
 /// How the replicas of a node start, and how they leave load balancing. The values are fixed for a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct LifecycleSettings {
     /// True if replicas can be added to and removed from load balancing. False if callers address fixed replicas, as with a store.
     pub has_endpoints: bool,
@@ -38,29 +36,22 @@ impl Default for LifecycleSettings {
     }
 }
 
-#[doc(hidden)]
 impl Settings {
-    /// The lifecycle settings of a node.
-    pub fn lifecycle(&self, node: u16) -> LifecycleSettings {
-        let lifecycle = PlanOptions::of(self).lifecycles.get(usize::from(node));
-        lifecycle.copied().unwrap_or_default()
+    /// True if this process is the failover monitor of its node.
+    pub fn is_monitor(&self, shape: &Shape, process: u32) -> bool {
+        let node = shape.processes[process as usize].node;
+        self.nodes[usize::from(node)].lifecycle.monitor == Some(process)
     }
 
-    /// Changes the lifecycle settings of a node.
-    pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
-        let node_count = self.nodes.len();
-        PlanOptions::edit(self, |options| {
-            options.lifecycles.resize(node_count, LifecycleSettings::default());
-            edit(&mut options.lifecycles[usize::from(node)]);
-        });
+    /// True if a fault can erase the disk of this process: it belongs to a store, and is not its failover monitor.
+    pub fn has_erasable_disk(&self, shape: &Shape, process: u32) -> bool {
+        let node = shape.processes[process as usize].node;
+        shape.topology.nodes[usize::from(node)].kind == "store" && !self.is_monitor(shape, process)
     }
 
     /// Returns the processes in `target` except failover monitors, which a rollout does not replace. A single-process target is returned unchanged.
     pub fn without_monitors(&self, shape: &Shape, target: &[u32]) -> Vec<u32> {
-        let is_replica = |process: &u32| {
-            self.lifecycle(shape.processes[*process as usize].node).monitor != Some(*process)
-        };
         let processes = target.iter().copied();
-        processes.filter(|process| target.len() == 1 || is_replica(process)).collect()
+        processes.filter(|process| target.len() == 1 || !self.is_monitor(shape, *process)).collect()
     }
 }

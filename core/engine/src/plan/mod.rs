@@ -9,22 +9,26 @@ mod data_path;
 mod deployment;
 mod dynamic_target;
 mod fault;
+mod fault_label;
 mod health;
 mod lifecycle;
 pub(crate) mod message_names;
 mod message_times;
 mod notice;
-pub(crate) mod options;
 pub(crate) mod program;
 mod route;
 mod run_limits;
+pub(crate) mod service_handlers;
 mod settings;
 mod shape;
 pub(crate) mod sliders;
 mod slo;
+mod source;
+pub(crate) mod timetable;
 
 use std::sync::Arc;
 
+pub use assumptions::Assumptions;
 #[doc(hidden)]
 pub use capacity::Capacity;
 pub use cpu::CpuSettings;
@@ -35,6 +39,7 @@ pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 #[doc(hidden)]
 pub use dynamic_target::{Sides, TargetKind, links_between};
 pub use fault::{Change, FaultSchedule, Outages, PlannedFault, Rollout};
+pub use fault_label::FaultLabel;
 pub use health::{CheckSettings, HealthCheckSettings};
 #[doc(hidden)]
 pub use lifecycle::LifecycleSettings;
@@ -52,11 +57,13 @@ pub use settings::{
 };
 pub use shape::{Capabilities, Distance, ProcessPlan, RoutePlan, Shape};
 pub use slo::{Catalogue, Comparison, Slo, check_type};
+pub use source::Source;
 
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::topology::NodeShape;
 
 use crate::driver::Leadership;
+use service_handlers::ServiceHandlers;
 
 /// The input of a simulation: a validated scenario with names resolved to indices.
 #[derive(Clone, Debug)]
@@ -83,6 +90,10 @@ pub struct Plan {
     pub expected: SizeEstimate,
     /// Warnings about settings that have no effect.
     pub notices: Vec<Notice>,
+    /// The notice of the first enabled fault that targets an instance, zone or region that the scenario does not use.
+    pub missing_target: Option<Notice>,
+    /// Warnings about guessed inputs that the results depend on.
+    pub assumptions: Assumptions,
     /// The names of the request types, in index order.
     pub request_types: Vec<String>,
     /// The cost of a stale response for each request type, in dollars.
@@ -93,6 +104,10 @@ pub struct Plan {
     pub deployments: Vec<DeploymentPlan>,
     /// Limits at which a run is truncated.
     pub limits: RunLimits,
+    /// The handlers of each service, in the order of the nodes. Empty in a scenario without an orchestrator.
+    pub services: Vec<ServiceHandlers>,
+    /// The document that the plan was built from.
+    pub source: Source,
 }
 
 /// Trace sampling settings. They depend only on the fault-free load estimate, so adding a fault does not change the trace before that fault starts.

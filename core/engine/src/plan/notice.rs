@@ -9,13 +9,6 @@ use serde::Serialize;
 
 use super::{Catalogue, Comparison, Slo};
 
-/// The end of the message of [`Notice::vanished`].
-const MISSING_INSTANCE_SUFFIX: &str =
-    ", but the node has no such instance, so this target has no effect";
-
-/// The end of the message of [`Notice::empty_area`].
-const EMPTY_AREA_SUFFIX: &str = ", but no instance is there, so this target has no effect";
-
 /// A warning about a valid scenario, such as a setting that has no effect.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize)]
 pub struct Notice {
@@ -58,23 +51,15 @@ impl Notice {
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
-        let problem = format!("the fault targets {target}{MISSING_INSTANCE_SUFFIX}");
+        let problem = format!("the fault targets {target}, but the node has no such instance, so this target has no effect");
         Self::new(path, problem, "add replicas, or target an existing instance or the whole node")
     }
 
     /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
-        let problem = format!("the fault targets {}{EMPTY_AREA_SUFFIX}", shorten(target));
+        let problem = format!("the fault targets {}, but no instance is there, so this target has no effect", shorten(target));
         Self::new(path, problem, "add replicas, or target a zone that is in use")
-    }
-
-    /// True if this notice was made by [`Self::vanished`] or [`Self::empty_area`].
-    ///
-    /// Kept for compatibility only, because it depends on the wording. Use `planner::missing_target`.
-    #[doc(hidden)]
-    pub fn is_vanished(&self) -> bool {
-        self.problem.ends_with(MISSING_INSTANCE_SUFFIX) || self.problem.ends_with(EMPTY_AREA_SUFFIX)
     }
 
     /// Warns that a rolling update cannot replace any process, because its minimum number of serving processes leaves none to spare.

@@ -382,7 +382,6 @@ pub struct Handlers {
     endpoints: BTreeMap<u16, [Program; 2]>,
     /// The request types that the node rejects. They run their type's handler instead of any endpoint handler.
     rejected_types: Vec<RequestKind>,
-    pub(super) options: Option<std::sync::Arc<super::options::PlanOptions>>,
 }
 
 impl Handlers {
@@ -394,7 +393,6 @@ impl Handlers {
             by_request_type: BTreeMap::new(),
             endpoints: BTreeMap::new(),
             rejected_types: Vec::new(),
-            options: None,
         }
     }
 

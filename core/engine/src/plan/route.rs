@@ -8,6 +8,7 @@ use netsplit_machines::resilience::{
 use netsplit_machines::traffic::{LoadBalancer, Policy};
 
 use super::health::HealthCheckSettings;
+use super::message_times::MessageTimes;
 use crate::gate::Gates;
 use crate::vocabulary::{Outcome, Verb};
 
@@ -25,10 +26,14 @@ pub struct RouteSettings {
     pub retry: Retry,
     /// The outcomes that are retried.
     pub retried: Outcomes,
+    /// True if a call whose retry backoff would exceed its deadline waits until the deadline before failing.
+    pub waits_for_deadline: bool,
     /// True if the callee deduplicates retried writes.
     pub knows_repetitions: bool,
     /// True if reads may go to any replica of the callee, not only to its leader.
     pub spreads_reads: bool,
+    /// True if reads prefer the callee's followers to its primary.
+    pub reads_from_followers: bool,
     /// True if the callee has several processes, of which only the leader takes writes.
     pub has_primary: bool,
     /// True if the caller honours the callee's `Retry-After`.
@@ -47,6 +52,8 @@ pub struct RouteSettings {
     pub eject: Option<EjectionSettings>,
     /// Active health checks of the processes of the callee.
     pub health_check: Option<HealthCheckSettings>,
+    /// True if in-flight attempts to a process are reset when a health check marks that process down.
+    pub shuts_down_sessions: bool,
     /// The service discovery settings, if the caller looks up the callee in a registry.
     pub discovery: Option<DiscoverySettings>,
     /// The TTL of DNS responses, if the caller finds the callee's processes through DNS.
@@ -59,10 +66,14 @@ pub struct RouteSettings {
     pub has_pool: bool,
     /// True if the pool keeps separate connections for each process of the callee.
     pub pools_per_instance: bool,
+    /// True if a request keeps its pooled connection until its handler ends.
+    pub holds_connection: bool,
     /// True if an attempt may be pinned to a callee instance, by admission control (such as a connection pool) or by the caller's driver.
     pub binds: bool,
     /// True if the circuit breaker admits and counts a call once, with all its attempts.
     pub breaker_counts_calls: bool,
+    /// True if a call keeps one permit of its bulkhead for all its attempts and backoffs.
+    pub bulkhead_counts_calls: bool,
     /// Round trips that open a connection: one for TCP, plus those of the TLS handshake.
     pub connect_round_trips: u16,
     /// The timeout of each handshake round trip.
@@ -77,6 +88,8 @@ pub struct RouteSettings {
     pub request_size: u64,
     /// Size of a response in bytes.
     pub response_size: u64,
+    /// The extra delays by message kind.
+    pub message_times: MessageTimes,
 }
 
 /// A load-balancing algorithm that needs weights or the request's key, which a [`Policy`] does not receive.

@@ -12,7 +12,7 @@ use netsplit_machines::traffic::{PoolSettings, RateCurve, SlowdownModel};
 use super::SizeEstimate;
 use super::cpu::CpuSettings;
 use super::health::CheckSettings;
-use super::message_times::MessageTimes;
+use super::lifecycle::LifecycleSettings;
 use super::program::{Handlers, Op, Program};
 use super::route::RouteSettings;
 use super::shape::Shape;
@@ -29,8 +29,6 @@ pub struct Settings {
     pub routes: Vec<RouteSettings>,
     /// The link properties for each entry of [`Shape::distances`].
     pub profiles: Vec<LinkProfile>,
-    /// The extra delays by message kind, for each route (caller-to-callee edge).
-    pub message_times: Vec<MessageTimes>,
     /// The queueing priority of each request type, by type id; higher values are served first. Entry 0 is for untyped requests.
     pub priorities: Vec<u8>,
 }
@@ -52,6 +50,10 @@ pub struct NodeSettings {
     pub machine: Option<Arc<dyn MachineSettings>>,
     /// The duration of a disk sync, if the node has a disk.
     pub fsync: Option<Sampler>,
+    /// True if the replicas acknowledge a record before its fsync.
+    pub defers_fsync: bool,
+    /// How the replicas start and leave load balancing.
+    pub lifecycle: LifecycleSettings,
     /// The connection limit of each process, if any.
     pub accepts: Option<u32>,
     /// The boot time and startup probe, if configured.

@@ -10,7 +10,6 @@ use super::replicas;
 use super::run::Simulation;
 use super::state::controller::{Context, Controller, Effect, Input};
 use super::state::replica;
-use crate::plan::options::PlanOptions;
 use crate::plan::{Plan, Rollout};
 use crate::vocabulary::{Observed, Outcome, ReportName};
 
@@ -41,15 +40,13 @@ pub(super) fn input_for_fault(plan: &Plan, fault: u32) -> Option<(u32, Input<'st
 /// Starts a controller for the rollout of a target that is not a whole service.
 pub(super) fn start_target_rollout(
     run: &mut Simulation,
-    fault: u32,
     rollout: Rollout,
     target: &[u32],
 ) {
     let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
     processes.retain(|process| run.processes.replica(*process).is_live());
     let mut controller = Controller::new(&processes, None);
-    let serial_rollouts = &PlanOptions::of(&run.plan.settings[0]).serial_rollouts;
-    if serial_rollouts.contains(&run.plan.faults[fault as usize].origin) && processes.len() > 1 {
+    if rollout.is_serial && processes.len() > 1 {
         controller.restart_serially();
     }
     let index = run.deployments.add(controller, &run.plan);

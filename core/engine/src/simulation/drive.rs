@@ -17,7 +17,6 @@ use crate::driver::{
 use crate::packet::{Body, Packet, Request};
 use crate::payload::{Payload, SessionVersions};
 use crate::payload_store::{PayloadHandle, PayloadStore};
-use crate::plan::options::PlanOptions;
 use crate::protocols::saga::StepCall;
 use crate::recording::accesses::BranchAccess;
 use crate::recording::{Annotation, StepEvent};
@@ -361,10 +360,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn defers_fsync(&self) -> bool {
-        PlanOptions::defers_fsync(
-            &self.simulation.settings,
-            self.simulation.processes[self.process].node,
-        )
+        let node = self.simulation.processes[self.process].node;
+        self.simulation.settings.nodes[usize::from(node)].defers_fsync
     }
 
     fn observe(&mut self, observation: Observed) {
@@ -437,7 +434,7 @@ impl Runtime for DriverRuntime<'_> {
         let rate = run.faults.replica_error_rate(self.process);
         let is_probe = || {
             let sender = run.shape.topology.links[packet.link as usize].from;
-            run.settings.lifecycle(run.processes[self.process].node).monitor == Some(sender)
+            run.settings.nodes[usize::from(run.processes[self.process].node)].lifecycle.monitor == Some(sender)
         };
         rate > 0.0
             && !is_probe()

@@ -9,7 +9,6 @@ use super::state::replica::Input;
 use super::state::transport::DeliverySink;
 use super::{controllers, replicas};
 use crate::kernel::{Class, Effect, ProcessCondition};
-use crate::plan::options::PlanOptions;
 use crate::plan::sliders::independent_loss;
 use crate::plan::{Change, FaultSchedule};
 use crate::recording::TraceEvent;
@@ -43,17 +42,17 @@ impl Simulation {
             match schedule {
                 FaultSchedule::Outages(_) => self.begin_outages(fault, &targets.processes),
                 FaultSchedule::Rollout(settings) => {
-                    controllers::start_target_rollout(self, fault, settings, &targets.processes);
+                    controllers::start_target_rollout(self, settings, &targets.processes);
                 }
             }
         } else if let Some(effect @ Effect::Slow(_)) = planned_fault.effect
-            && PlanOptions::hits_disk(&self.plan, planned_fault)
+            && planned_fault.hits_disk
         {
             self.faults.slow_disks(fault, effect, &targets);
-        } else if independent_loss(&self.plan, planned_fault).is_some() {
+        } else if independent_loss(planned_fault).is_some() {
             self.recompute_conditions(&[], &targets.links);
         } else if let Some(effect) = planned_fault.effect {
-            let wipes_disks = PlanOptions::wipes_disk(&self.plan, planned_fault);
+            let wipes_disks = planned_fault.wipes_disk();
             self.faults.apply(fault, effect, &targets);
             if let Effect::Errors(_) = effect {
                 self.faults.fail_peers(fault, effect, &targets.processes, &self.shape);
@@ -71,7 +70,7 @@ impl Simulation {
     /// Erases the disks of stopped processes. The observation tells the checks of every store mode that nothing has survived.
     fn wipe_disks(&mut self, processes: &[u32]) {
         for &process in processes {
-            if PlanOptions::has_erasable_disk(&self.shape, &self.settings, process) {
+            if self.settings.has_erasable_disk(&self.shape, process) {
                 self.lose_disk(process);
                 self.recorder.observe(self.now, process, Observed::Crashed { after: 0 });
             }

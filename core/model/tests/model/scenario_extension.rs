@@ -5,7 +5,6 @@ use std::sync::OnceLock;
 
 use netsplit_base::params::{Field, Issues, Path, declare};
 use netsplit_base::time::Span;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::tested::pattern::Segment::{Any, AnyDepth, At, When};
 use netsplit_scenario::internal::{Group, NodeKeys, WholeCall, put, take};
@@ -55,7 +54,7 @@ fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
     let plan = runner::plan(&document).unwrap();
     for (settings, millis) in plan.settings.iter().zip([50, 10]) {
         assert_eq!(settings.routes[0].connect_timeout, Some(Span::from_millis(millis)));
-        assert_eq!(PlanOptions::of(settings).lifecycles[0].endpoint_delay, Span::from_millis(4000));
+        assert_eq!(settings.nodes[0].lifecycle.endpoint_delay, Span::from_millis(4000));
     }
     document.intervene(json!({ "fault": "set", "at": "4s", "path": DELAY_PATH, "value": "6s" }));
     let error = runner::plan(&document).unwrap_err().to_string();
@@ -122,7 +121,7 @@ fn a_scenario_keeps_its_settings_without_its_document() {
     let scenario =
         Scenario { title: "Edited".to_owned(), ..(*document.scenario().unwrap()).clone() };
     let delay = Span::from_millis(4000);
-    assert_eq!(plan(&scenario).unwrap().settings[0].lifecycle(0).endpoint_delay, delay);
+    assert_eq!(plan(&scenario).unwrap().settings[0].nodes[0].lifecycle.endpoint_delay, delay);
     assert_eq!(NodeKeys::of(&scenario, "app").endpoints.endpoint_delay, delay);
     assert_eq!(NodeKeys::of(&scenario, "ap"), NodeKeys::default());
     let call = WholeCall::of(&scenario, "users->app");

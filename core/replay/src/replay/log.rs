@@ -4,7 +4,7 @@ use std::iter;
 
 use netsplit_base::panel::{EventKind, LogFilter, LogLine};
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{is_slider, message_name};
+use netsplit_engine::internal::{message_name};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{NO_REQUEST, Status};
@@ -193,7 +193,7 @@ impl Replay {
             ),
             TraceEvent::Fault { fault, .. }
                 if !self.plan.faults[fault as usize].does_something()
-                    || is_slider(&self.plan, &self.plan.faults[fault as usize]) =>
+                    || self.plan.faults[fault as usize].is_slider =>
             {
                 return None;
             }
@@ -220,7 +220,7 @@ impl Replay {
         let mut resolved_targets = self.recording.resolved_targets.iter();
         match resolved_targets.find(|resolved_targets| resolved_targets.fault == fault) {
             Some(resolved_targets) => resolved_targets.label(&self.plan),
-            None => self.plan.faults[fault as usize].label.clone(),
+            None => self.plan.faults[fault as usize].label.to_string(),
         }
     }
 

@@ -10,15 +10,14 @@ use netsplit_base::internal::{Caveat, CaveatCode};
 use netsplit_base::params::join_names;
 use netsplit_base::summary::{CheckOutcome, Metric, ObjectiveResult};
 pub use netsplit_engine::internal::Assumptions;
-use netsplit_engine::internal::PlanOptions;
-use netsplit_engine::plan::{Plan, Slo};
+use netsplit_engine::plan::{Plan, Slo, Source};
 
 use crate::node_kinds;
 use crate::results::Declaration;
 use crate::scenario::built_in::is_lab;
 use crate::scenario::part_slider::{PartSlider, fault_values};
 use crate::scenario::recorded::Fit;
-use crate::scenario::{Document, Scenario};
+use crate::scenario::{Document, Scenario, StepTarget};
 
 const FAILED_FIT_WARNING: &str = "This model failed its fit: it does not match the traces that it was built from, so its results may be wrong. See the fit report of `netsplit model`.";
 
@@ -50,10 +49,9 @@ fn prevents_pass(assumptions: &Assumptions, goal: &Slo) -> bool {
 
 /// Labels the cost metrics that use placeholder prices. The label goes in the metric's name, which every table, tile and chart shows.
 pub(crate) fn mark_placeholder_costs(plan: &Plan, metrics: &mut [Metric]) {
-    let options = PlanOptions::of(&plan.settings[0]);
-    let prices = &options.assumptions.prices;
+    let prices = &plan.assumptions.prices;
     // A lab describes no real system, so its cost metrics keep their names.
-    if prices.is_none() || options.is_lab {
+    if prices.is_none() || plan.source.is_lab {
         return;
     }
     for metric in metrics.iter_mut().filter(|metric| is_cost(&metric.id)) {
@@ -69,46 +67,46 @@ pub fn is_cost(id: &str) -> bool {
 
 /// Returns the document that `plan` was built from. Returns `None` for a lab, whose defaults are deliberate, and for a plan built in code.
 pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
-    PlanOptions::of(&plan.settings[0]).document.as_deref()?.downcast_ref()
+    source_document(plan).filter(|_| !plan.source.is_lab)
 }
 
-/// The sliders of single parts that are above zero, with their values. A lab's plan keeps them in place of its document.
+fn source_document(plan: &Plan) -> Option<&Document> {
+    plan.source.document.as_deref()?.downcast_ref()
+}
+
+/// The sliders of single parts that are above zero, with their values.
 pub(crate) fn raised_sliders(plan: &Plan) -> Vec<(PartSlider, f64)> {
-    let of_lab = || PlanOptions::of(&plan.settings[0]).document.as_deref()?.downcast_ref().cloned();
-    document_of(plan).map(fault_values).map(PartSlider::raised).or_else(of_lab).unwrap_or_default()
+    source_document(plan).map(fault_values).map(PartSlider::raised).unwrap_or_default()
 }
 
-/// Stores a document's assumptions in its plan.
+/// Stores a document and its assumptions in its plan.
 pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mut Plan) {
-    let mut assumptions = Assumptions::default();
-    let mut slos = Vec::new();
-    assumptions.prices = placeholder_price_caveat(document, scenario);
+    let prices = placeholder_price_caveat(document, scenario);
+    let mut assumptions = Assumptions { prices, ..Assumptions::default() };
     if document.has_provenance() || document.value().get("recorded").is_some() {
         let recorded = document.recorded_section();
         assumptions.fit =
             (recorded.fit == Some(Fit::Failed)).then(|| FAILED_FIT_WARNING.to_owned());
         assumptions.capacity = capacity::caveat(document, scenario, &recorded, plan);
-        slos = document.assumed_slos();
+        let slos = document.assumed_slos();
         assumptions.slos = (!slos.is_empty()).then(|| {
             let slo_list = slos.join(", ");
             format!("These SLOs are assumed: {slo_list}. Set your own in `slos`.")
         });
+        assumptions.assumed_slos = slos;
     }
-    PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
-        options.assume(assumptions, slos);
-        options.is_lab = is_lab(document);
-        options.shown_metrics.clone_from(&scenario.story.tiles);
-        for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {
-            if let crate::scenario::StepTarget::Metric(id) = shown {
-                options.shown_metrics.push(id.clone());
-            }
+    let mut shown_metrics = scenario.story.tiles.clone();
+    for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {
+        if let StepTarget::Metric(id) = shown {
+            shown_metrics.push(id.clone());
         }
-        if options.is_lab {
-            options.document = Some(Arc::new(PartSlider::raised(fault_values(document))));
-        } else {
-            options.document = Some(Arc::new(document.clone()));
-        }
-    });
+    }
+    plan.assumptions = assumptions;
+    plan.source = Source {
+        is_lab: is_lab(document),
+        document: Some(Arc::new(document.clone())),
+        shown_metrics,
+    };
 }
 
 fn placeholder_price_caveat(document: &Document, scenario: &Scenario) -> Option<String> {

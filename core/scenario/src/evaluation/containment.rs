@@ -6,7 +6,7 @@
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::{exhausted_periods, is_slider};
+use netsplit_engine::internal::{exhausted_periods};
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::PlannedFault;
 
@@ -95,7 +95,7 @@ enum Finding {
 fn examine(facts: &EvaluationContext<'_>, node: usize) -> Finding {
     let faults = (0..).zip(&facts.plan.faults).filter(|(index, fault)| {
         fault.from < facts.recording.end
-            && !is_slider(facts.plan, fault)
+            && !fault.is_slider
             && facts.recording.does_something(facts.plan, *index)
     });
     let faults: Vec<_> = faults.map(|(_, fault)| (fault, own_part(facts, node, fault))).collect();

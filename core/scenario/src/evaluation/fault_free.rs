@@ -4,9 +4,9 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND, Span};
-use netsplit_engine::internal::{injected_faults, is_slider};
+use netsplit_engine::internal::{injected_faults};
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
-use netsplit_engine::plan::{Change, Plan, PlannedFault};
+use netsplit_engine::plan::{FaultLabel, Change, Plan, PlannedFault};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 
@@ -118,7 +118,7 @@ impl Rerun {
     ) -> Option<Self> {
         let mut plan = facts.plan.clone();
         let keep = |fault: &PlannedFault| {
-            if is_slider(facts.plan, fault) { Some(fault.clone()) } else { keep(fault) }
+            if fault.is_slider { Some(fault.clone()) } else { keep(fault) }
         };
         let kept: Vec<_> = facts.plan.faults.iter().map(keep).collect();
         plan.changes.retain(|(_, change)| {
@@ -127,7 +127,7 @@ impl Rerun {
         });
         for (fault, kept) in plan.faults.iter_mut().zip(kept) {
             let disabled =
-                || disabled_fault(fault.origin as usize, fault.path.clone(), String::new());
+                || disabled_fault(fault.origin as usize, fault.path.clone(), FaultLabel::default(), false);
             *fault = kept.unwrap_or_else(disabled);
         }
         let level = match facts.recording.sampled {

@@ -2,7 +2,6 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::join_names;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, PlannedFault};
 
@@ -19,7 +18,7 @@ pub(super) fn warnings(facts: &EvaluationContext<'_>, scenario: &Scenario) -> Ve
     let unconnected: SortedSet<u16> =
         (0..).zip(&is_connected).filter_map(|(node, is)| (!is).then_some(node)).collect();
     // The controls of a lab connect its spare nodes.
-    let is_lab = PlanOptions::of(&plan.settings[0]).is_lab;
+    let is_lab = plan.source.is_lab;
     let mut warnings = Vec::from_iter((!unconnected.is_empty() && !is_lab).then(|| {
         format!(
             "No call leads from a client to {}, so this run does not test that part of the design. Add a call, or remove that part.",

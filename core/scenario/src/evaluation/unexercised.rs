@@ -88,12 +88,13 @@ pub(super) fn fault_name(plan: &Plan, fault: &PlannedFault) -> String {
     let scenario = document_of(plan).and_then(|document| document.scenario().ok());
     let written =
         scenario.as_ref().and_then(|scenario| scenario.faults.get(fault.origin as usize)?.name());
-    match scenario.as_ref().and_then(|scenario| PartSlider::at(scenario, fault.origin as usize)) {
-        Some(slider) => {
-            format!("The slider \u{201c}{}\u{201d}", slider.label(&plan.shape.topology))
-        }
-        None => format!("The fault \u{201c}{}\u{201d}", written.unwrap_or(&fault.label)),
+    let slider =
+        scenario.as_ref().and_then(|scenario| PartSlider::at(scenario, fault.origin as usize));
+    if let Some(slider) = slider {
+        return format!("The slider \u{201c}{}\u{201d}", slider.label(&plan.shape.topology));
     }
+    let name = written.map_or_else(|| fault.label.to_string(), str::to_owned);
+    format!("The fault \u{201c}{name}\u{201d}")
 }
 
 fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<String> {

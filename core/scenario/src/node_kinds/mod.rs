@@ -122,11 +122,9 @@ pub(crate) fn resolve_lifecycle(
     if let Kind::Service(service) = &node_params.kind {
         return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
     }
-    let mut settings = LifecycleSettings::default();
-    if of(node_params).has_failover_monitor() {
-        settings.monitor = node_shape.processes().next_back();
-    }
-    settings
+    let monitor = node_shape.processes().next_back();
+    let monitor = monitor.filter(|_| of(node_params).has_failover_monitor());
+    LifecycleSettings { monitor, ..LifecycleSettings::default() }
 }
 
 pub(crate) use broker::observer::topics;

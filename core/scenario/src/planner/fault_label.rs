@@ -2,9 +2,10 @@
 
 use netsplit_base::params::Field;
 use netsplit_base::time::Span;
-use netsplit_engine::plan::Shape;
+use netsplit_engine::plan::{FaultLabel, Shape};
 
 use super::deployments::strategy_name;
+use super::target::{self, Lookup};
 use crate::scenario::extension::FaultKeys;
 use crate::scenario::fault_sentence::MESSAGE_LOSS;
 use crate::scenario::part_slider::PartSlider;
@@ -15,81 +16,79 @@ use crate::sentence::Names;
 pub const NOT_STARTED: &str = "not started";
 
 /// A short label for the fault with this index in the scenario, or for one that it has generated.
-pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Shape) -> String {
+pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Shape) -> FaultLabel {
     let hits_disk = FaultKeys::hits_disk(scenario, index);
     let subject = |target: &str| subject(target, shape);
-    let display_name = |target: &str| display_name(target, shape);
-    let label_list = |targets: &[String]| {
-        let display_name = targets.iter().map(|target| display_name(target));
-        display_name.collect::<Vec<_>>().join(", ")
+    let name = |target: &str| display_name(target, shape);
+    let names = |targets: &[String]| {
+        let names = targets.iter().map(|target| name(target));
+        names.reduce(|list, name| list.then(", ").then(name)).unwrap_or_default()
     };
+    let text = |text: &str| FaultLabel::from(text);
     let place = PartSlider::at(scenario, index)
         .map_or_else(String::new, |slider| slider.part_label(&shape.topology) + " ");
     match &fault.kind {
         FaultKind::Crash(Crash { target, .. }) | FaultKind::Restart(Restart { target, .. })
             if hits_disk =>
         {
-            format!("{} loses its disk", subject(target))
+            subject(target).then(" loses its disk")
         }
-        FaultKind::Slow(fault) if hits_disk => {
-            format!("disk of {} slowed {}x", display_name(&fault.target), fault.factor)
+        FaultKind::Slow(fault) => {
+            let part = text(if hits_disk { "disk of " } else { "" }).then(name(&fault.target));
+            part.then(format!(" slowed {}x", fault.factor))
         }
         FaultKind::Crash(crash) if crash.scope == Scope::Process && fault.at() == Span::ZERO => {
-            let name = fault.name().map_or(String::new(), |name| format!(" ({name})"));
-            format!("{} {NOT_STARTED}{name}", display_name(&crash.target))
+            let fault_name = fault.name().map_or(String::new(), |name| format!(" ({name})"));
+            name(&crash.target).then(format!(" {NOT_STARTED}{fault_name}"))
         }
         FaultKind::Crash(fault) => match fault.scope {
-            Scope::Process => format!("{} crashes", subject(&fault.target)),
-            Scope::Host if fault.target.contains(':') => {
-                format!("{} down", display_name(&fault.target))
-            }
-            Scope::Host => format!("host of {} down", display_name(&fault.target)),
+            Scope::Process => subject(&fault.target).then(" crashes"),
+            Scope::Host if fault.target.contains(':') => name(&fault.target).then(" down"),
+            Scope::Host => text("host of ").then(name(&fault.target)).then(" down"),
         },
-        FaultKind::Restart(fault) => format!("{} restarts", subject(&fault.target)),
+        FaultKind::Restart(fault) => subject(&fault.target).then(" restarts"),
         FaultKind::Rollout(fault) => {
-            let strategy = strategy_name(scenario, fault);
-            format!("{strategy} of {}", display_name(&fault.target))
+            text(strategy_name(scenario, fault)).then(" of ").then(name(&fault.target))
         }
-        FaultKind::Flush(fault) => format!("{} flushed", display_name(&fault.target)),
-        FaultKind::Outages(fault) => format!("{} fails at random", subject(&fault.target)),
-        FaultKind::Chaos(fault) => format!("chaos in {}", label_list(&fault.targets)),
-        FaultKind::Pause(fault) => format!("{} paused", display_name(&fault.target)),
-        FaultKind::Slow(fault) => {
-            format!("{} slowed {}x", display_name(&fault.target), fault.factor)
-        }
+        FaultKind::Flush(fault) => name(&fault.target).then(" flushed"),
+        FaultKind::Outages(fault) => subject(&fault.target).then(" fails at random"),
+        FaultKind::Chaos(fault) => text("chaos in ").then(names(&fault.targets)),
+        FaultKind::Pause(fault) => name(&fault.target).then(" paused"),
         FaultKind::Cut(fault) => match &fault.to {
             Some(to) if fault.one_way && fault.lasts == Some(MESSAGE_LOSS) => {
-                format!("message from {} to {} lost", label_list(&fault.from), label_list(to))
+                let message = text("message from ").then(names(&fault.from));
+                message.then(" to ").then(names(to)).then(" lost")
             }
-            Some(to) => format!("{} partitioned from {}", label_list(&fault.from), label_list(to)),
-            None => format!("{} partitioned", label_list(&fault.from)),
+            Some(to) => names(&fault.from).then(" partitioned from ").then(names(to)),
+            None => names(&fault.from).then(" partitioned"),
         },
-        FaultKind::Latency(fault) => format!("{place}latency +{}", fault.add),
-        FaultKind::Loss(fault) => format!("{place}packet loss {}", fault.share),
+        FaultKind::Latency(fault) => format!("{place}latency +{}", fault.add).into(),
+        FaultKind::Loss(fault) => format!("{place}packet loss {}", fault.share).into(),
         FaultKind::Errors(fault) => {
-            format!("{} error rate {}", display_name(&fault.target), fault.share)
+            name(&fault.target).then(format!(" error rate {}", fault.share))
         }
         FaultKind::Clock(fault) if fault.offset == Span::ZERO && fault.rate == 1.0 => {
-            format!("no clock skew on {}", display_name(&fault.target))
+            text("no clock skew on ").then(name(&fault.target))
         }
-        FaultKind::Clock(fault) => format!("clock skew on {}", display_name(&fault.target)),
+        FaultKind::Clock(fault) => text("clock skew on ").then(name(&fault.target)),
         // A named fault is labelled with its name.
-        FaultKind::Set(set) => {
-            fault.name().map_or_else(|| format!("{} changed", set.path), str::to_owned)
-        }
+        FaultKind::Set(set) => fault.name().map_or_else(|| text(&set.path).then(" changed"), text),
     }
 }
 
 /// The display name of a fault target as the subject of a singular verb.
-fn subject(target: &str, shape: &Shape) -> String {
+fn subject(target: &str, shape: &Shape) -> FaultLabel {
     let node = shape.node(target).map(|node| Names(&shape.topology).node(node.into()));
-    node.map_or_else(|| display_name(target, shape), |node| node.subject())
+    node.map_or_else(|| display_name(target, shape), |node| node.subject().into())
 }
 
 /// The display name of a fault target.
-fn display_name(target: &str, shape: &Shape) -> String {
+fn display_name(target: &str, shape: &Shape) -> FaultLabel {
+    if let Lookup::Leader { .. } = target::find(shape, target) {
+        return FaultLabel::leader(target);
+    }
     if let Some((kind @ ("zone" | "region"), name)) = target.split_once(':') {
-        return format!("{kind} {name}");
+        return format!("{kind} {name}").into();
     }
     let topology = &shape.topology;
     let find = |target_name: &str| {
@@ -100,5 +99,5 @@ fn display_name(target: &str, shape: &Shape) -> String {
     };
     // The only process of a node has the node's name.
     let entry = find(target).or_else(|| find(target.strip_suffix("/1")?));
-    entry.map_or(target, |(_, label)| label).to_owned()
+    entry.map_or(target, |(_, label)| label).into()
 }

@@ -6,11 +6,9 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issues, Path, is_item_name, shorten};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::Effect;
-use netsplit_engine::plan::Plan;
 use netsplit_engine::plan::{
-    Change, DynamicTarget, FaultSchedule, LeaderTarget, Notice, Outages, PlannedFault, Rollout,
+    Change, DynamicTarget, FaultLabel, FaultSchedule, LeaderTarget, Notice, Outages, PlannedFault, Rollout,
     Settings, Shape, Sides, TargetKind, links_between,
 };
 
@@ -20,6 +18,7 @@ use super::target::{self, Lookup};
 use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
 use crate::scenario::extension::FaultKeys;
+use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{self, Fault, FaultKind, Scenario, Scope};
 
 /// The maximum number of processes and links that all faults affect in total. Each is visited when its fault begins and ends.
@@ -31,6 +30,7 @@ pub(super) struct ResolvedFaults {
     pub faults: Vec<PlannedFault>,
     pub changes: Vec<(Instant, Change)>,
     pub notices: Vec<Notice>,
+    pub missing_target: Option<Notice>,
 }
 
 impl ResolvedFaults {
@@ -79,15 +79,14 @@ pub(super) fn resolve(
             leader_targets: Vec::new(),
         };
         let (impact, label) = resolver.resolve_and_label(fault, *index);
-        if let Some(notice) = resolver.missing_target_notice.filter(|_| fault.is_enabled()) {
-            PlanOptions::edit(Arc::make_mut(&mut settings[0]), |options| {
-                options.missing_target.get_or_insert(notice);
-            });
+        if fault.is_enabled() && resolved.missing_target.is_none() {
+            resolved.missing_target = resolver.missing_target_notice;
         }
+        let is_slider = PartSlider::at(scenario, *index).is_some();
         if !fault.is_enabled() {
             resolved.notices.truncate(notice_count);
             check_disabled(scenario, fault, &path, &mut issues);
-            resolved.faults.push(disabled_fault(*index, path, label));
+            resolved.faults.push(disabled_fault(*index, path, label, is_slider));
             continue;
         }
         affected_count += impact.max_affected(shape);
@@ -111,7 +110,9 @@ pub(super) fn resolve(
             processes: impact.processes,
             links: impact.links,
             dynamic_target: impact.dynamic_target,
-            turns: outage_schedule(&fault.kind, &resolved.faults),
+            turns: outage_schedule(scenario, *index, &resolved.faults),
+            hits_disk: FaultKeys::hits_disk(scenario, *index),
+            is_slider,
         });
     }
     set_ranges::end_superseded_sets(scenario, &mut resolved.faults);
@@ -184,7 +185,7 @@ fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut 
 }
 
 /// A fault that never starts. It keeps its index, so that other faults are not renumbered.
-pub(crate) fn disabled_fault(index: usize, path: Path, label: String) -> PlannedFault {
+pub(crate) fn disabled_fault(index: usize, path: Path, label: FaultLabel, is_slider: bool) -> PlannedFault {
     PlannedFault {
         origin: index as u32,
         path,
@@ -197,6 +198,8 @@ pub(crate) fn disabled_fault(index: usize, path: Path, label: String) -> Planned
         links: Vec::new(),
         dynamic_target: None,
         turns: None,
+        hits_disk: false,
+        is_slider,
     }
 }
 
@@ -220,12 +223,6 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
             _ => {}
         }
     }
-}
-
-/// The warning for the first enabled fault that targets an instance, zone or region that the scenario does not use, if any.
-#[doc(hidden)]
-pub fn missing_target(plan: &Plan) -> Option<&Notice> {
-    PlanOptions::of(&plan.settings[0]).missing_target.as_ref()
 }
 
 /// Effect of a crash on a process.
@@ -274,7 +271,7 @@ impl Impact {
 
 impl TargetResolver<'_> {
     /// Resolves the fault with this index in the scenario, or one that it has generated.
-    fn resolve_and_label(&mut self, fault: &Fault, index: usize) -> (Impact, String) {
+    fn resolve_and_label(&mut self, fault: &Fault, index: usize) -> (Impact, FaultLabel) {
         let impact = self.resolve(&fault.kind);
         if FaultKeys::hits_disk(self.scenario, index) {
             self.check_disks(&impact);
@@ -291,7 +288,7 @@ impl TargetResolver<'_> {
         let leaders = leaders.map(|leader| shape.topology.nodes[usize::from(leader.store)].first);
         let processes: Vec<_> = impact.processes.iter().copied().chain(leaders).collect();
         let has_disk = |process: &u32| settings.nodes[node(*process)].fsync.is_some();
-        let is_erasable = |process: &u32| PlanOptions::has_erasable_disk(shape, settings, *process);
+        let is_erasable = |process: &u32| settings.has_erasable_disk(shape, *process);
         let is_other_disk = |process: &&u32| {
             has_disk(process) && !is_erasable(&shape.topology.nodes[node(**process)].first)
         };
@@ -502,8 +499,8 @@ impl TargetResolver<'_> {
 }
 
 /// The schedule of a rollout or of random outages; `None` for other faults.
-fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option<FaultSchedule> {
-    match fault {
+fn outage_schedule(scenario: &Scenario, index: usize, earlier_faults: &[PlannedFault]) -> Option<FaultSchedule> {
+    match &scenario.faults[index].kind {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
             let is_outages =
                 |fault: &&PlannedFault| matches!(fault.turns, Some(FaultSchedule::Outages(_)));
@@ -514,7 +511,8 @@ fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option
             }))
         }
         FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {
-            Some(FaultSchedule::Rollout(Rollout { serve: *serve, boot: *boot }))
+            let is_serial = deployments::is_serial(scenario, index);
+            Some(FaultSchedule::Rollout(Rollout { serve: *serve, boot: *boot, is_serial }))
         }
         _ => None,
     }

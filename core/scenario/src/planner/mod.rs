@@ -30,13 +30,11 @@ mod unused_policies;
 pub(crate) mod unused_traffic;
 mod zone_outages;
 
-pub use faults::missing_target;
-
 use std::sync::Arc;
 
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::plan::{Catalogue, Plan, RunLimits, Shape, Tracing};
+use netsplit_engine::plan::{Assumptions, Catalogue, Plan, RunLimits, Shape, Source, Tracing};
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
@@ -55,12 +53,10 @@ const MAX_BINS: u64 = 150;
 pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> {
     let shape = checked_shape(scenario)?;
     let mut tables = Tables::default();
-    let mut initial_settings = settings::resolve(scenario, &shape, &mut tables)?;
-    let slider_notices = sliders::resolve(scenario, &mut initial_settings);
-    let mut settings = vec![Arc::new(initial_settings)];
+    let mut settings = vec![Arc::new(settings::resolve(scenario, &shape, &mut tables)?)];
     let mut resolved_faults = faults::resolve(scenario, &shape, &mut settings, &mut tables)?;
     zone_outages::add_monitors(scenario, &shape, &mut resolved_faults.faults);
-    let mut notices = [resolved_faults.notices, slider_notices].concat();
+    let mut notices = [resolved_faults.notices, sliders::notices(scenario)].concat();
     for (name, node) in &scenario.nodes {
         let path = Path::root().child("nodes").child(name);
         notices.extend(
@@ -82,6 +78,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
     Ok(Plan {
         tracing: tracing_settings(scenario.duration, expected.events),
         expected,
+        services: node_kinds::service::effects::resolve(scenario, &shape.topics),
         shape: Arc::new(shape),
         settings,
         deployments: deployments::resolve(scenario, &resolved_faults.faults),
@@ -95,6 +92,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
         goals,
         bin: bin_width(scenario.duration),
         notices,
+        missing_target: resolved_faults.missing_target,
         request_types: scenario.requests.keys().cloned().collect(),
         stale_costs: scenario
             .requests
@@ -103,6 +101,8 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
             .collect(),
         price: scenario.nodes.keys().map(|name| node_kinds::monthly_cost(scenario, name)).sum(),
         limits: RunLimits::default(),
+        assumptions: Assumptions::default(),
+        source: Source::default(),
     })
 }
 

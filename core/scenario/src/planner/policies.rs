@@ -8,11 +8,11 @@ use netsplit_machines::resilience::{
     RetryLimitSettings, RetryRules, TokenSettings,
 };
 
-use super::{balancing, hosts, unused_policies};
+use super::{balancing, hosts, message_times, unused_policies};
 use crate::node_kinds;
 use crate::node_kinds::health;
 use crate::policies;
-use crate::scenario::extension::WholeCall;
+use crate::scenario::extension::{NodeKeys, WholeCall};
 use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
 use crate::stores;
 
@@ -29,6 +29,8 @@ pub(super) fn resolve(
     // Callers of a store whose followers forward need no leader, unless DNS names it.
     let ignores_leader =
         call.dns.is_none() && callee.is_some_and(|name| stores::forwards_requests(scenario, name));
+    let reads_from_followers =
+        callee.is_some_and(|name| !NodeKeys::of(scenario, name).followers.leader_reads);
     let callee = callee.and_then(|callee| scenario.nodes.get(callee));
     let traits =
         callee.map_or_else(Capabilities::default, |callee| node_kinds::of(callee).traits());
@@ -48,8 +50,10 @@ pub(super) fn resolve(
         propagate: call.propagate,
         retry: retry_settings(&call.retry),
         retried: call.retry.on.iter().copied().map(failure_outcome).collect(),
+        waits_for_deadline: call.keys.retry.wait_for_deadline,
         knows_repetitions: traits.remembers_requests,
         spreads_reads: traits.spreads_reads,
+        reads_from_followers,
         has_primary: instances > 1
             && !ignores_leader
             && callee.is_some_and(unused_policies::elects_primary),
@@ -63,22 +67,26 @@ pub(super) fn resolve(
         cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
         has_pool: call.connections.is_some(),
         pools_per_instance: call.connections.as_ref().is_some_and(|pool| pool.per_instance),
+        holds_connection: call.keys.connections.hold,
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
-        binds: call.connections.is_some() || has_consumer_groups || limits_instances,
+        binds: call.connections.is_some() || has_consumer_groups || limits_instances || reads_from_followers,
         health_check: call
             .health_check
             .as_ref()
             .map(|check| health::health_check_settings(check, shape)),
+        shuts_down_sessions: call.keys.health_check.shutdown_sessions,
         discovery: discovery_settings(scenario, shape, name, &call),
         gates: policies::all_gates(&call),
         breaker_counts_calls: policies::breaker::wraps_retries(&call),
+        bulkhead_counts_calls: call.keys.permits.counts_calls(),
         connect_round_trips: policies::connections::handshake_round_trips(&call),
         fallback: call.fallback == Fallback::Static,
         policy: balancing::policy(&call),
         selection: balancing::selection_override(&call, instances),
         request_size: call.request_size.0,
         response_size: call.response_size.0,
+        message_times: message_times::resolve(scenario, name),
     };
     if has_shared_pool {
         policies::connections::use_shared_dns_pool(&mut route);

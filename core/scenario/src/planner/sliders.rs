@@ -1,16 +1,14 @@
-//! Finds the entries of `faults` that are the sliders of single parts.
+//! Checks the entries of `faults` that are the sliders of single parts.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_engine::internal::PlanOptions;
-use netsplit_engine::plan::{Notice, Settings};
+use netsplit_engine::plan::Notice;
 
 use crate::scenario::Scenario;
 use crate::scenario::extension::FaultKeys;
 use crate::scenario::part_slider::PartSlider;
 
-/// Lists the sliders in `settings`. Returns a notice for each marked entry that is no slider, and for each slider with two entries.
-pub(super) fn resolve(scenario: &Scenario, settings: &mut Settings) -> Vec<Notice> {
-    let mut indexes = Vec::new();
+/// A notice for each marked entry that is no slider, and for each slider with two entries.
+pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut first_paths = SortedMap::new();
     let mut notices = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
@@ -23,7 +21,6 @@ pub(super) fn resolve(scenario: &Scenario, settings: &mut Settings) -> Vec<Notic
             notices.push(Notice::new(&path.child("slider"), problem.to_owned(), "remove the key"));
             continue;
         };
-        indexes.push(index as u32);
         if let Some(first) = first_paths.insert(slider.name(), path.clone()) {
             let problem = format!(
                 "{} is the same slider, {}, so both values apply",
@@ -32,9 +29,6 @@ pub(super) fn resolve(scenario: &Scenario, settings: &mut Settings) -> Vec<Notic
             );
             notices.push(Notice::new(&path, problem, "keep one entry"));
         }
-    }
-    if !indexes.is_empty() {
-        PlanOptions::edit(settings, |options| options.sliders = indexes);
     }
     notices
 }

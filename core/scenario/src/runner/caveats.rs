@@ -1,7 +1,6 @@
 //! Collects the caveats that do not depend on the results of SLOs, and gives each source its code.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
-use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Notice, Plan};
 use netsplit_engine::recording::{Budget, Recording};
 
@@ -29,7 +28,7 @@ pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
 
 pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
-    let assumptions = Assumptions::of(plan);
+    let assumptions = &plan.assumptions;
     let targets = recording.resolved_targets.iter();
     let sources = [
         (CaveatCode::Truncated, Vec::from_iter(truncation_warning(plan, recording))),

@@ -5,7 +5,6 @@ use netsplit_base::summary::{CheckOutcome, FaultSpan, Metric, ObjectiveResult, S
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::ENGINE;
-use netsplit_engine::internal::{Assumptions, is_slider};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Comparison, Plan, Slo};
 use netsplit_engine::recording::Recording;
@@ -104,7 +103,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
         FaultSpan {
             origin: fault.origin,
             label: resolved_targets.map_or_else(
-                || fault.label.clone(),
+                || fault.label.to_string(),
                 |resolved_targets| resolved_targets.label(plan),
             ),
             from,
@@ -116,10 +115,10 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             },
         }
     };
-    plan.faults.iter().enumerate().filter(|(_, fault)| !is_slider(plan, fault)).map(span).collect()
+    plan.faults.iter().enumerate().filter(|(_, fault)| !fault.is_slider).map(span).collect()
 }
 
-/// Evaluates one SLO on a run. A pass that depends on guessed capacity is reported as inconclusive; see [`Assumptions`].
+/// Evaluates one SLO on a run. A pass that depends on guessed capacity is reported as inconclusive; see [`Plan::assumptions`].
 pub fn objective_of(
     facts: &EvaluationContext<'_>,
     want: &str,
@@ -139,7 +138,7 @@ fn qualify_result(
 ) -> (ObjectiveResult, Option<Caveat>) {
     let mut result = require_evidence(facts, goal, metrics, result);
     let caveat =
-        assumptions::downgrade_assumed_pass(Assumptions::of(facts.plan), goal, &mut result);
+        assumptions::downgrade_assumed_pass(&facts.plan.assumptions, goal, &mut result);
     (result, caveat)
 }
 
@@ -246,12 +245,12 @@ pub fn objective(
     ObjectiveResult { want: want.to_owned(), holds, says }
 }
 
-/// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].
+/// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of assumed capacity.
 pub fn is_unconfirmed_pass(plan: &Plan, run: &Summary, index: usize) -> bool {
     let has_successes = || run.metric("availability").and_then(|metric| metric.value) > Some(0.0);
     plan.goals.get(index).is_some_and(|(want, goal)| {
         let mut result = objective(want, goal, &run.metrics, &run.verdicts);
-        assumptions::downgrade_assumed_pass(Assumptions::of(plan), goal, &mut result).is_some()
+        assumptions::downgrade_assumed_pass(&plan.assumptions, goal, &mut result).is_some()
             && run.objectives.get(index) == Some(&result)
             && has_successes()
     })

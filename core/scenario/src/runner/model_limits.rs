@@ -7,7 +7,6 @@ mod hosts;
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Span;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::kernel::{Effect, LinkProfile};
 use netsplit_engine::plan::{
     DeploymentPlan, FaultSchedule, LifecycleSettings, NodeSettings, Plan, PlannedFault, Release,
@@ -370,7 +369,7 @@ impl<'a> UsedCall<'a> {
         let outcome_counts = &self.recording.routes[self.route].outcomes;
         outcomes.iter().any(|outcome| outcome_counts[*outcome as usize] > 0)
             && self.plan.has_breaker(self.route)
-            && !PlanOptions::of(&self.plan.settings[0]).is_lab
+            && !self.plan.source.is_lab
     }
 
     fn largest_message(&self) -> u64 {
@@ -378,7 +377,7 @@ impl<'a> UsedCall<'a> {
     }
 
     fn holds_connection(&self) -> bool {
-        PlanOptions::route(&self.plan.settings[0], self.route).holds_connection
+        self.plan.settings[0].routes[self.route].holds_connection
     }
 
     /// True if attempts timed out, and the timeout allows one round trip but not the three of a new TLS 1.3 connection.
@@ -433,7 +432,7 @@ fn replaces_all_at_once(plan: &Plan, recording: &Recording, node: usize) -> bool
                         == deployment.replicas;
             stops_all && plan.faults[*fault as usize].from < recording.end
         };
-        plan.settings[0].lifecycle(deployment.node).endpoint_delay.0 > 0
+        plan.settings[0].nodes[usize::from(deployment.node)].lifecycle.endpoint_delay.0 > 0
             && deployment.releases.iter().any(has_downtime)
     })
 }
@@ -478,7 +477,7 @@ fn relies_on_endpoint_delay(plan: &Plan, recording: &Recording, node: usize) -> 
         matches!(observed, Observed::Deployment(DeploymentChange::Terminating))
     };
     let shutdown = deployment_of(plan, node).and_then(|deployment| deployment.shutdown);
-    let endpoint_delay = plan.settings[0].lifecycle(node as u16).endpoint_delay;
+    let endpoint_delay = plan.settings[0].nodes[node].lifecycle.endpoint_delay;
     endpoint_delay == LifecycleSettings::ENDPOINT_DELAY
         && shutdown
             .is_some_and(|(delay, _)| (endpoint_delay..CLOUD_ENDPOINT_DELAY).contains(&delay))

@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::{PlanOptions, settings_at};
+use netsplit_engine::internal::{settings_at};
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss, LossDefinition, Observer};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
@@ -26,11 +26,15 @@ pub(super) const WIPES: Observer = Observer {
 fn can_lose_logged_writes(plan: &Plan) -> bool {
     let is_paxos =
         |process: &u32| is_paxos_store(plan, plan.shape.processes[*process as usize].node.into());
-    let mut wipes = plan.faults.iter().filter(|fault| PlanOptions::wipes_disk(plan, fault));
-    let mut deferring_nodes = PlanOptions::of(&plan.settings[0]).deferred_fsync_nodes.iter();
+    let mut wipes = plan.faults.iter().filter(|fault| fault.wipes_disk());
     wipes.any(|fault| !fault.processes.iter().all(is_paxos))
-        || deferring_nodes
-            .any(|node| !is_paxos(&plan.shape.topology.nodes[usize::from(*node)].first))
+        || deferring_nodes(plan).any(|node| !is_paxos_store(plan, node))
+}
+
+/// The nodes whose replicas acknowledge a record before its fsync.
+fn deferring_nodes(plan: &Plan) -> impl Iterator<Item = usize> {
+    let nodes = plan.settings[0].nodes.iter().enumerate();
+    nodes.filter_map(|(node, settings)| settings.defers_fsync.then_some(node))
 }
 
 fn is_paxos_store(plan: &Plan, node: usize) -> bool {
@@ -45,7 +49,7 @@ impl Derived for Wipes {
         let plan = facts.plan;
         let recording = facts.recording;
         let is_wipe = |fault: &PlannedFault| {
-            fault.from <= recording.end && PlanOptions::wipes_disk(plan, fault)
+            fault.from <= recording.end && fault.wipes_disk()
         };
         let fixed = plan.faults.iter().map(|fault| (fault, &fault.processes));
         let resolved = (recording.resolved_targets.iter())
@@ -53,15 +57,14 @@ impl Derived for Wipes {
         let mut wipes = Vec::new();
         for (fault, processes) in fixed.chain(resolved).filter(|(fault, _)| is_wipe(fault)) {
             for &process in processes {
-                if PlanOptions::has_erasable_disk(&plan.shape, &plan.settings[0], process) {
+                if plan.settings[0].has_erasable_disk(&plan.shape, process) {
                     let node = usize::from(plan.shape.processes[process as usize].node);
                     wipes.push((node, fault.from, process));
                 }
             }
         }
         let emptied_nodes = wipes.iter().map(|wipe| wipe.0).collect();
-        for &node in &PlanOptions::of(&plan.settings[0]).deferred_fsync_nodes {
-            let node = usize::from(node);
+        for node in deferring_nodes(plan) {
             let observations = facts.observations_of(&plan.shape.topology.nodes[node]);
             let crashes = observations.filter(|seen| matches!(seen.what, Observed::Crashed { .. }));
             wipes.extend(crashes.map(|seen| (node, seen.at, seen.process)));

@@ -4,7 +4,6 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Assumptions;
 use netsplit_scenario::assumptions::is_cost;
 use netsplit_scenario::runner::catalogue;
 use serde::{Deserialize, Serialize};
@@ -241,7 +240,7 @@ impl Optimizer {
         else {
             return Vec::new();
         };
-        let assumptions = Assumptions::of(design.plan());
+        let assumptions = &design.plan().assumptions;
         let mut caveats = assumptions.caveats();
         if is_cost(&self.options.minimize)
             || is_cost(&self.latency)

@@ -2,7 +2,6 @@
 
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_scenario::internal::backlog::Backlog;
 use netsplit_scenario::internal::{has_lower_bound, value_text};
@@ -70,7 +69,7 @@ impl DesignTrial {
             .map(|((want, goal), holds)| UnmetRequirement::for_slo(want, goal, holds, &answers))
             .collect();
         if unmet_requirements.iter().all(|miss| miss.outcome != CheckOutcome::No) {
-            if !unmet_requirements.is_empty() && Assumptions::of(plan).capacity.is_some() {
+            if !unmet_requirements.is_empty() && plan.assumptions.capacity.is_some() {
                 unmet_requirements = vec![UnmetRequirement::assumed_capacity()];
             }
             unmet_requirements.extend(backlog.as_ref().map(UnmetRequirement::growing_backlog));

@@ -92,7 +92,7 @@ pub(super) fn check_space(
 
 /// Refuses a design that lacks the target of a fault, because it would pass without facing that fault.
 pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
-    match netsplit_scenario::planner::missing_target(design.plan()) {
+    match &design.plan().missing_target {
         Some(notice) => {
             let path = notice.path.clone();
             let problem = notice.problem.clone();

@@ -1,7 +1,6 @@
 //! Keeps lint from reporting the assumptions of an imported model as mistakes of the real system.
 
 use netsplit_base::params::{Issues, join_names};
-use netsplit_engine::internal::Assumptions;
 use netsplit_scenario::scenario::{Document, Provenance};
 
 use super::resources::Resource;
@@ -42,7 +41,7 @@ pub(super) fn has_evidence_for(system: &System<'_>, advice: &Advice) -> bool {
 /// Every validation error in the scenario.
 pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
-    let mut sentences = Assumptions::of(&system.plan).caveats();
+    let mut sentences = system.plan.assumptions.caveats();
     let advice = apply_rules(&system);
     let skipped_advice = advice.iter().filter(|advice| !has_evidence_for(&system, advice));
     let mut rules: Vec<_> = skipped_advice.map(|advice| advice.rule).collect();

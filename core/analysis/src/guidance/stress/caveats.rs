@@ -1,6 +1,5 @@
 //! The limitations of stress test experiments, such as nodes without traffic and values assumed during import.
 
-use netsplit_engine::internal::Assumptions;
 use netsplit_scenario::scenario::Provenance;
 
 use super::Weakness;
@@ -59,7 +58,7 @@ pub(super) fn inconclusive_reason(
             "The model assumes that callers ignore a failed cache, and sends no extra misses to the database. Use a `cached` step to test this.",
         ),
     };
-    let capacity_caveat = || Assumptions::of(&sample.plan).capacity.clone();
+    let capacity_caveat = || sample.plan.assumptions.capacity.clone();
     let reason = reason.map(str::to_owned);
     reason.or_else(|| slow_probe_caveat(experiment, baseline)).or_else(capacity_caveat)
 }
@@ -162,7 +161,7 @@ pub(super) fn describe_side_effect(
 
 /// The assumptions and gaps of the whole stress test, as sentences.
 pub(super) fn for_baseline(baseline: &Sample) -> Vec<String> {
-    let mut notes = Assumptions::of(&baseline.plan).caveats();
+    let mut notes = baseline.plan.assumptions.caveats();
     let document = &baseline.document;
     let topology = &baseline.plan.shape.topology;
     let mut routes = topology.routes.iter();

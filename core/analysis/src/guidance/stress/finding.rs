@@ -5,7 +5,6 @@ use std::cmp::{Ordering, Reverse};
 use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Assumptions;
 use netsplit_engine::plan::{self, Slo};
 use netsplit_scenario::internal;
 use netsplit_scenario::scenario::Document;
@@ -174,7 +173,7 @@ impl Finding {
             ));
         }
         let finding_caveats = caveats::for_finding(&experiment, baseline);
-        let is_assumed = |slo: &&String| Assumptions::of(&baseline.plan).is_assumed_slo(slo);
+        let is_assumed = |slo: &&String| baseline.plan.assumptions.is_assumed_slo(slo);
         let mut finding = Self {
             weakness,
             target: experiment.target,

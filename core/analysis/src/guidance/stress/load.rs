@@ -1,7 +1,6 @@
 //! Raises the load until the system degrades, and identifies the saturated resource.
 
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::Assumptions;
 
 use super::harm::Degradation;
 use super::{
@@ -122,7 +121,7 @@ impl LoadSearch<'_> {
         factor: f64,
     ) -> ExperimentOutcome {
         finding.load = Some(factor);
-        let capacity_caveat = &Assumptions::of(&sample.plan).capacity;
+        let capacity_caveat = &sample.plan.assumptions.capacity;
         let not_tested = |reason| {
             ExperimentOutcome::NotTested(NotTested {
                 weakness: Weakness::Bottleneck,

@@ -3,7 +3,6 @@
 //! The caller resolves the name again on its first use after the TTL. The lookup takes no time and never fails.
 
 use crate::packet::CallId;
-use crate::plan::options::PlanOptions;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::policies::DnsRecord;
 use crate::vocabulary::{EndpointChange, Observed};
@@ -60,8 +59,7 @@ impl Simulation {
         if self.settings.routes[route as usize].needs_leader(call.context.verb) {
             return None;
         }
-        let options = PlanOptions::route(&self.settings, route.into());
-        options.reads_from_followers.then_some(())?;
+        self.settings.routes[usize::from(route)].reads_from_followers.then_some(())?;
         self.resolve_name(process, route);
         self.resolved_primary(process, route).or_else(|| self.current_primary(route))
     }

@@ -11,7 +11,6 @@ use super::held::POOL_GATE;
 use crate::gate::{Admission, Assignment, BREAKER_GATE, BULKHEAD, Caller, Connection, GATES, Gate};
 use crate::packet::CallId;
 use crate::plan::Load;
-use crate::plan::options::PlanOptions;
 use crate::recording::BreakerAdmission;
 use crate::recording::failures::FailureSource;
 use crate::simulation::event::Event;
@@ -286,9 +285,10 @@ impl Simulation {
 
     /// Moves an attempt's permit to its call, if the policy counts whole calls.
     fn keep_for_call(&mut self, (id, route): (CallId, u16), gate: usize, tickets: &mut Permits) {
+        let settings = &self.settings.routes[usize::from(route)];
         let counts_calls = match gate {
-            BULKHEAD => PlanOptions::route(&self.settings, route.into()).bulkhead_counts_calls,
-            BREAKER_GATE => self.settings.routes[usize::from(route)].breaker_counts_calls,
+            BULKHEAD => settings.bulkhead_counts_calls,
+            BREAKER_GATE => settings.breaker_counts_calls,
             _ => false,
         };
         if counts_calls && let Some(call) = self.calls.get_mut(id) {

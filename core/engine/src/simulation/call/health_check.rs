@@ -14,7 +14,6 @@ use netsplit_base::random::{DrawKey, Purpose, RandomKey};
 
 use crate::packet::{Body, CONNECTION_RESET, CallId, Packet, Request};
 use crate::plan::CheckSettings;
-use crate::plan::options::PlanOptions;
 use crate::simulation::event::{Event, HealthCheck};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, CallContext, Caller, Permits};
@@ -125,7 +124,7 @@ impl Simulation {
                 process,
                 Observed::Health { of: checked_process, change },
             );
-            if !passed && PlanOptions::route(&self.settings, usize::from(route)).shuts_down_sessions
+            if !passed && self.settings.routes[usize::from(route)].shuts_down_sessions
             {
                 for (id, attempt) in self.calls.attempts_to(process, route, callee) {
                     self.finish_attempt(id, attempt, Outcome::Refused, CONNECTION_RESET);

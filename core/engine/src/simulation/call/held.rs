@@ -3,7 +3,6 @@
 use crate::driver::TaskId;
 use crate::gate::{GATES, GatePermit};
 use crate::packet::CallId;
-use crate::plan::options::PlanOptions;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, Permits};
 use crate::vocabulary::{NO_REQUEST, Outcome};
@@ -14,8 +13,7 @@ pub(super) const POOL_GATE: usize = GATES - 1;
 impl Simulation {
     /// The task that holds a call's connection. Subtasks share the connection of their request.
     fn connection_holder(&self, call: &Call) -> Option<TaskId> {
-        let options = PlanOptions::route(&self.settings, call.route.into());
-        options.holds_connection.then_some(())?;
+        self.settings.routes[usize::from(call.route)].holds_connection.then_some(())?;
         let task = self.tasks.forks.root(call.caller.task()?);
         self.tasks.get(task).map(|_| task)
     }

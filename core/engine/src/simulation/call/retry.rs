@@ -3,7 +3,6 @@
 use netsplit_base::time::Span;
 
 use crate::packet::CallId;
-use crate::plan::options::PlanOptions;
 use crate::recording::Annotation;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
@@ -39,8 +38,8 @@ impl Simulation {
         }
         let time_left = call.deadline.left(self.local_now(call.process));
         if let Some(remaining) = time_left.filter(|left| *left <= backoff) {
-            let options = PlanOptions::route(&self.settings, usize::from(call.route));
-            if remaining == Span::ZERO || !options.waits_for_deadline {
+            let route = &self.settings.routes[usize::from(call.route)];
+            if remaining == Span::ZERO || !route.waits_for_deadline {
                 return false;
             }
             backoff = remaining;

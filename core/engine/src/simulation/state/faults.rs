@@ -286,7 +286,7 @@ impl Plan {
             Conditions::usual(self.shape.processes.len(), self.shape.link_profiles.len());
         let mut has_slider_loss = false;
         for (index, fault) in self.faults.iter().enumerate() {
-            if independent_loss(self, fault).is_some() {
+            if independent_loss(fault).is_some() {
                 has_slider_loss |= is_active(index);
                 continue;
             }

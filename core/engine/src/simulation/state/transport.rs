@@ -78,7 +78,7 @@ impl<'a> LinkContext<'a> {
             answer: packet.kind.is_response(),
         };
         let mut condition = self.condition;
-        if let Some(extra_delay) = self.settings.message_times[route].of(packet.kind) {
+        if let Some(extra_delay) = self.settings.routes[route].message_times.of(packet.kind) {
             condition.extra =
                 condition.extra + extra_delay.sample(message_rng.draw(Purpose::Kind, 0));
         }

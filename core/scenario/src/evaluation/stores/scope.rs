@@ -4,7 +4,6 @@ use netsplit_base::internal::{Caveat, CaveatCode, SortedSet};
 use netsplit_base::params::join_names;
 use netsplit_base::summary::CheckOutcome;
 use netsplit_base::unit::Unit;
-use netsplit_engine::internal::PlanOptions;
 use netsplit_engine::observer::{CheckResult, EvaluationContext, IN_TRANSIT};
 use netsplit_engine::recording::StoreCall;
 
@@ -56,7 +55,7 @@ pub(super) fn read_stores(facts: &EvaluationContext<'_>, operations: &[StoreCall
 pub(in crate::evaluation) fn warnings(facts: &EvaluationContext<'_>, id: &str) -> Vec<Caveat> {
     let mut texts = Vec::from_iter(harm_outside_stores(facts, id));
     if Declaration::of(id).is_some_and(Declaration::checks_correctness)
-        && !PlanOptions::of(&facts.plan.settings[0]).is_lab
+        && !facts.plan.source.is_lab
     {
         texts.extend_from_slice(&facts.get::<Races>().0);
     }

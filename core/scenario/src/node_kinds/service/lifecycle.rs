@@ -51,12 +51,13 @@ pub(crate) fn resolve(
     if let Some(rollout) = &service.rollout {
         rollout.check_extension_keys(keys, &path.child("rollout"), issues);
     }
-    let mut settings = LifecycleSettings::default();
-    settings.has_endpoints = true;
-    settings.endpoint_delay = if only_consumes { Span::ZERO } else { delay };
-    (settings.remove_exited, settings.startup_probe) =
-        (keys.endpoints.remove_exited, keys.startup.probe);
-    settings
+    LifecycleSettings {
+        has_endpoints: true,
+        endpoint_delay: if only_consumes { Span::ZERO } else { delay },
+        remove_exited: keys.endpoints.remove_exited,
+        startup_probe: keys.startup.probe,
+        monitor: None,
+    }
 }
 
 /// Warns if booting takes longer than the probe allows. A run would reveal the crash loop only if a replica starts during the run.

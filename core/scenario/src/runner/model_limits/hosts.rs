@@ -1,6 +1,6 @@
 //! The limits of the model of a host: its clocks, its disk and its steady speed.
 
-use netsplit_engine::internal::{PlanOptions, has_idempotency_keys, injected_faults};
+use netsplit_engine::internal::{has_idempotency_keys, injected_faults};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::{Plan, PlannedFault, Slo};
@@ -46,10 +46,10 @@ pub(super) fn has_fast_disk_in_slowdown(plan: &Plan, recording: &Recording, node
         |fault: &PlannedFault| matches!(fault.effect, Some(Effect::Slow(factor)) if factor > 1.0);
     plan.shape.peer_routes[node].is_some()
         && plan.settings[0].nodes[node].fsync.is_some()
-        && !PlanOptions::of(&plan.settings[0]).is_lab
+        && !plan.source.is_lab
         && is_hit_by_fault(plan, recording, node, &is_slowdown)
         && !is_hit_by_fault(plan, recording, node, &|fault| {
-            is_slowdown(fault) && PlanOptions::hits_disk(plan, fault)
+            is_slowdown(fault) && fault.hits_disk
         })
 }
 
@@ -79,6 +79,6 @@ fn meets_freshness_slo(plan: &Plan, recording: &Recording) -> bool {
     };
     let is_strict = |goal: &Slo| matches!(goal, Slo::Metric { id, bound, .. } if id == "stale_reads" && *bound <= MAX_STRICT_STALE_RATIO);
     (plan.wants("linearizable") || plan.goals.iter().any(|(_, goal)| is_strict(goal)))
-        && !PlanOptions::of(&plan.settings[0]).is_lab
+        && !plan.source.is_lab
         && stale_reads() == Some(0.0)
 }

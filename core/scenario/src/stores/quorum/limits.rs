@@ -1,7 +1,7 @@
 //! Detects runs whose results depend on a quorum variant that the scenario does not enable.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::{PlanOptions, QuorumStore};
+use netsplit_engine::internal::{QuorumStore};
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{Capacity, Plan, PlannedFault};
 use netsplit_engine::recording::{Recording, StoreCall};
@@ -12,7 +12,7 @@ const BUSY_UTILISATION: f64 = 0.8;
 
 /// The settings of a quorum store. Returns `None` in a lab, because labs deliberately use the protocol as published.
 fn quorum_store(plan: &Plan, node: usize) -> Option<QuorumStore> {
-    QuorumStore::of(plan, node).filter(|_| !PlanOptions::of(&plan.settings[0]).is_lab)
+    QuorumStore::of(plan, node).filter(|_| !plan.source.is_lab)
 }
 
 fn calls_to_store(recording: &Recording, node: usize) -> impl Iterator<Item = &StoreCall> {

@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_engine::driver::MachineSettings;
-use netsplit_engine::internal::{PlanOptions, RaftOptions, first_value, longest_disk_stall};
+use netsplit_engine::internal::{RaftOptions, first_value, longest_disk_stall};
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
@@ -62,7 +62,7 @@ pub(crate) fn check_first_leader(keys: &NodeKeys, replicas: u32, path: &Path, is
 fn raft_settings(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {
     let settings: &NodeSettings = &plan.settings[0].nodes[node];
     let options = RaftOptions::of(settings.machine.as_deref()?)?;
-    (!PlanOptions::of(&plan.settings[0]).is_lab).then_some((settings.machine_as()?, options))
+    (!plan.source.is_lab).then_some((settings.machine_as()?, options))
 }
 
 /// True if a store with a long election timeout has failed over without sticky followers or commit announcements.

@@ -187,7 +187,7 @@ impl Replica {
         };
         Self {
             process,
-            settings: plan.settings[0].lifecycle(process_plan.node),
+            settings: plan.settings[0].nodes[usize::from(process_plan.node)].lifecycle,
             shutdown_timing: deployment.and_then(|deployment| deployment.shutdown),
             phase,
             container,

@@ -3,7 +3,7 @@
 //! A service declares such pairs under `effects`. Otherwise a handler that only a step calls pairs with one that only its compensation calls. A
 //! correct saga with a shared lookup has the same structure as one with a lost refund, so nothing else is inferred.
 
-use netsplit_engine::internal::{Footprint, PlanOptions, ServiceHandlers};
+use netsplit_engine::internal::{Footprint, ServiceHandlers};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::{CallStep, CallTarget};
 use netsplit_engine::vocabulary::RequestKind;
@@ -38,12 +38,8 @@ impl<'a> Handler<'a> {
     }
 }
 
-fn services(plan: &Plan) -> &[ServiceHandlers] {
-    &PlanOptions::of(&plan.settings[0]).services
-}
-
 fn service(plan: &Plan, node: u16) -> Option<&ServiceHandlers> {
-    services(plan).iter().find(|service| service.node == node)
+    plan.services.iter().find(|service| service.node == node)
 }
 
 pub(super) fn declared_effects(plan: &Plan, node: u16) -> Option<&Vec<(String, String)>> {
@@ -83,7 +79,7 @@ pub(super) struct HandlerPairs<'a> {
 impl<'a> HandlerPairs<'a> {
     pub(super) fn of(plan: &'a Plan, calls: &[Option<CallStep>], kind: RequestKind) -> Self {
         let mut all = Self { pairs: Vec::new(), steps: Vec::new() };
-        for service in services(plan) {
+        for service in &plan.services {
             for (effect, undo) in service.effects.iter().flatten() {
                 all.add(Pair { node: service.node, effects: vec![effect], undos: vec![undo] });
             }
@@ -130,7 +126,7 @@ impl<'a> HandlerPairs<'a> {
             handlers.any(|handler| handler.is_declared_effect(plan))
                 || leads_to_data(plan, footprint)
         };
-        for node in services(plan).iter().filter(|it| it.effects.is_none()).map(|it| it.node) {
+        for node in &plan.services.iter().filter(|it| it.effects.is_none()).map(|it| it.node) {
             let only = |these: &[Handler<'a>], others: &[Handler<'a>]| -> Vec<&'a str> {
                 let at_node = these.iter().filter(|it| it.node == node && !others.contains(it));
                 at_node.filter(|it| !step.entries.contains(it)).map(|it| it.name).collect()

@@ -153,7 +153,7 @@ impl<'a> FreshnessModel<'a> {
         }
         let latency =
             draws.sample(&self.link_profile(self.peer_route, coordinator, replica).latency);
-        let extra_delay = self.plan.settings[0].message_times[self.peer_route].of(kind);
+        let extra_delay = self.plan.settings[0].routes[self.peer_route].message_times.of(kind);
         latency + extra_delay.map_or(Span::ZERO, |sampler| draws.sample(sampler))
     }
 

@@ -1,0 +1,14 @@
+//! The handlers of a service by name, for the saga check.
+
+/// The names of a service's handlers, and the effects that it declares for the saga check.
+#[derive(Clone, Debug)]
+pub struct ServiceHandlers {
+    /// Index of the service's node.
+    pub node: u16,
+    /// A handler that no call of the scenario can run, which may be a forgotten undo.
+    pub uncalled: Option<String>,
+    /// By request type: the handler of a write that names no endpoint.
+    pub defaults: Vec<String>,
+    /// Each handler that has an effect, with the handler that undoes it; `None` if the service does not say.
+    pub effects: Option<Vec<(String, String)>>,
+}
