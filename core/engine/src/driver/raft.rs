@@ -8,7 +8,8 @@ use crate::vocabulary::{MessageKind, ReplicaRole};
 /// Raft's timers, indexed by timer number.
 pub const TIMERS: [Timer; 3] = [Timer::Election, Timer::Heartbeat, Timer::Quorum];
 
-/// The kind under which a leadership transfer is recorded, because [`MessageKind`] cannot grow. No other message between replicas has it.
+/// The kind under which a leadership transfer is recorded. No other message between replicas has it. A kind of its own would
+/// change digests, and links store the id `act`.
 pub(crate) const TRANSFER: MessageKind = MessageKind::Act;
 
 /// The [`MessageKind`] of a Raft message.
@@ -23,7 +24,7 @@ pub fn kind<C, S: StateMachine<C>>(message: &RaftMessage<C, S>) -> MessageKind {
         Kind::Rejected => MessageKind::Mismatch,
         Kind::Snapshot => MessageKind::Snapshot,
         Kind::LeadershipTransfer => TRANSFER,
-        _ => MessageKind::Heartbeat,
+        Kind::Heartbeat => MessageKind::Heartbeat,
     }
 }
 

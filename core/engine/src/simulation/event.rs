@@ -134,11 +134,6 @@ pub enum Event {
         /// The process's count of starts and stops at scheduling time, to detect a stale event.
         starts: u32,
     },
-    /// Unused: rollouts schedule [`Event::Deployment`] instead.
-    RollOn {
-        /// Index of the rollout fault.
-        fault: u32,
-    },
     /// A fault begins or ends, or an intervention changes settings.
     Change(Change),
     /// A random outage of a process starts or ends.

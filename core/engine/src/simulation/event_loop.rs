@@ -254,7 +254,6 @@ impl Simulation {
             }
             Event::Deployment(event) => controllers::on_timer(self, event),
             Event::FirstTimer(list) => self.handle_first_timer(list),
-            Event::RollOn { .. } => {}
             Event::Change(change) => self.apply_change(change),
             Event::Outage(outage) => self.toggle_outage(outage),
         }
@@ -338,7 +337,6 @@ impl Simulation {
             | Event::Crash { .. }
             | Event::Probe { .. }
             | Event::Restart { .. }
-            | Event::RollOn { .. }
             | Event::Deployment(_)
             | Event::FirstTimer(_)
             | Event::Change(_)

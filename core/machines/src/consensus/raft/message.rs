@@ -7,7 +7,6 @@ use super::durable::Record;
 use super::log::{Entry, Index, Position, Term};
 use super::members::Members;
 use super::snapshots::Snapshot;
-use super::transfer::TRANSFER_TERM;
 use std::sync::Arc;
 
 /// Role of a replica in its term (Raft paper, section 5.1).
@@ -91,9 +90,6 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         last_log: Position,
     },
     /// The response to `PreVote`. It does not commit the sender to voting for the candidate.
-    ///
-    /// If `asked` is `Term::MAX`, it announces a [leadership transfer](super::Raft::transfer_leadership), and `granted` marks the successor.
-    /// [`Self::kind`] tells the two apart.
     PreVoteReply {
         /// The sender's term.
         term: Term,
@@ -138,11 +134,17 @@ pub enum RaftMessage<C, S: StateMachine<C>> {
         /// it.
         round: u64,
     },
+    /// The leader has stepped down in a [leadership transfer](super::Raft::transfer_leadership) (Ongaro's dissertation, section 3.10).
+    LeadershipTransfer {
+        /// The term that the sender has led.
+        term: Term,
+        /// True if the receiver must start an election at once (`TimeoutNow`).
+        is_successor: bool,
+    },
 }
 
 /// The purpose of a [`RaftMessage`], for logs and traces.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[non_exhaustive]
 pub enum MessageKind {
     /// A request for a pre-vote.
     PreVote,
@@ -172,7 +174,6 @@ impl<C, S: StateMachine<C>> RaftMessage<C, S> {
         match self {
             Self::PreVote { .. } => MessageKind::PreVote,
             Self::RequestVote { .. } => MessageKind::RequestVote,
-            Self::PreVoteReply { asked: TRANSFER_TERM, .. } => MessageKind::LeadershipTransfer,
             Self::PreVoteReply { granted: true, .. }
             | Self::RequestVoteReply { granted: true, .. } => MessageKind::VoteGranted,
             Self::PreVoteReply { .. } | Self::RequestVoteReply { .. } => MessageKind::VoteDenied,
@@ -183,6 +184,7 @@ impl<C, S: StateMachine<C>> RaftMessage<C, S> {
                 Appended::Conflict { .. } | Appended::Stale => MessageKind::Rejected,
             },
             Self::InstallSnapshot { .. } => MessageKind::Snapshot,
+            Self::LeadershipTransfer { .. } => MessageKind::LeadershipTransfer,
         }
     }
 
@@ -195,7 +197,8 @@ impl<C, S: StateMachine<C>> RaftMessage<C, S> {
             | Self::RequestVote { term, .. }
             | Self::RequestVoteReply { term, .. }
             | Self::AppendEntriesReply { term, .. }
-            | Self::InstallSnapshot { term, .. } => Some(*term),
+            | Self::InstallSnapshot { term, .. }
+            | Self::LeadershipTransfer { term, .. } => Some(*term),
         }
     }
 }

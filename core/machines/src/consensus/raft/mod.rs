@@ -228,8 +228,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 RaftMessage::InstallSnapshot { term, snapshot, round } => {
                     self.receive_snapshot(now, from, (term, round), &snapshot, out);
                 }
-                RaftMessage::PreVoteReply { term, asked: transfer::TRANSFER_TERM, granted } => {
-                    self.receive_transfer(term, granted, out);
+                RaftMessage::LeadershipTransfer { term, is_successor } => {
+                    self.receive_transfer(term, is_successor, out);
                 }
                 // Ignore replies to requests that this replica sent as a candidate or leader.
                 RaftMessage::PreVoteReply { .. }
@@ -276,7 +276,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     self.yield_to_leader(term, out);
                     self.receive_snapshot(now, from, (term, round), &snapshot, out);
                 }
-                RaftMessage::AppendEntriesReply { .. } => {}
+                RaftMessage::AppendEntriesReply { .. } | RaftMessage::LeadershipTransfer { .. } => {}
             },
             Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
@@ -306,7 +306,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 | RaftMessage::InstallSnapshot { round, .. } => {
                     self.reject_stale_leader(from, round, out);
                 }
-                RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } => {}
+                RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } | RaftMessage::LeadershipTransfer { .. } => {}
             },
             Input::Timer(Timer::Heartbeat) => self.on_heartbeat_timeout(out),
             Input::Timer(Timer::Quorum) => self.check_quorum(out),

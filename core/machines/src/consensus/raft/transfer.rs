@@ -7,10 +7,6 @@ use netsplit_base::machine::Output;
 use super::super::StateMachine;
 use super::{Effects, Raft, RaftMessage, Role, Term};
 
-/// A sentinel term that marks a `PreVoteReply` as a transfer announcement, in which `granted` is true only for the successor. No real pre-vote uses
-/// this term. A sentinel is needed because a new [`RaftMessage`] variant would break the released API.
-pub(super) const TRANSFER_TERM: Term = Term::MAX;
-
 impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// True if this replica leads a group that has another voter.
     pub fn can_transfer_leadership(&self) -> bool {
@@ -23,8 +19,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// The leader keeps serving until a voter has stored its present log and has been sent every later entry. It then steps down,
     /// which ends its lease. It tells that voter to start an election at once (`TimeoutNow`), and the others not to wait for the lease.
     /// If a message is lost or reordered, the election timers take over.
-    ///
-    /// These messages are a [`RaftMessage::PreVoteReply`] whose `asked` is `Term::MAX`, so a transport must carry all 64 bits.
     pub fn transfer_leadership(&mut self, out: &mut Effects<C, S, R>) {
         if self.can_transfer_leadership() {
             self.leader_state.transfer_after.get_or_insert(self.durable.log.last().index);
@@ -42,11 +36,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let term = self.term();
         let announcement = |to| Output::Send {
             to,
-            message: RaftMessage::PreVoteReply {
-                term,
-                asked: TRANSFER_TERM,
-                granted: to == successor,
-            },
+            message: RaftMessage::LeadershipTransfer { term, is_successor: to == successor },
         };
         out.extend(self.peers().map(announcement));
         (self.volatile.leader, self.volatile.heard_at) = (Some(successor), None);

@@ -47,6 +47,9 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
         RaftMessage::PreVoteReply { term, granted, .. } => {
             format!("PreVoteReply term {term}, granted {granted}")
         }
+        RaftMessage::LeadershipTransfer { term, is_successor } => {
+            format!("LeadershipTransfer term {term}, successor {is_successor}")
+        }
         RaftMessage::RequestVote { term, last_log } => {
             format!("RequestVote term {term}, log ends at {}", format_position(*last_log))
         }
