@@ -204,11 +204,12 @@ pub trait Caller {
     /// Records the result of an attempt that a circuit breaker admitted. `number` is the record index that [`Self::asked`] returned.
     fn told(&mut self, number: u32, shows: Feedback);
 
-    /// Starts opening a connection to the callee. [`Gate::connected`] receives the result, unless the calling process crashes first.
-    fn connect(&mut self);
+    /// Starts opening a connection to the callee, or to its `instance` if one is given, and returns the connection's id.
+    /// [`Gate::connected`] receives the result, unless the calling process crashes first.
+    fn connect(&mut self, instance: Option<u32>) -> CallId;
 
     /// Creates a pre-warmed connection, treated as opened before the run began; `None` if the callee cannot accept it.
-    fn connected_before(&mut self) -> Option<Connection>;
+    fn connected_before(&mut self, instance: Option<u32>) -> Option<Connection>;
 
     /// Closes a connection.
     fn disconnect(&mut self, connection: Connection);
@@ -220,66 +221,35 @@ pub trait Caller {
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause);
 
     /// The index range of the callee instances that accept calls.
-    fn instances(&self) -> Range<u32> {
-        0..1
-    }
+    fn instances(&self) -> Range<u32>;
 
     /// The callee instances that are out of load balancing, such as those ejected by outlier detection, in ascending order.
-    fn excluded(&mut self) -> Vec<u32> {
-        Vec::new()
-    }
+    fn excluded(&mut self) -> Vec<u32>;
 
     /// Picks a callee instance for the current attempt by load balancing. An instance in `broken` is picked only as a last resort.
-    fn choose(&mut self, _broken: &[u32]) -> Option<u32> {
-        Some(0)
-    }
+    fn choose(&mut self, broken: &[u32]) -> Option<u32>;
 
-    /// Picks a callee instance, skipping those in `_saturated`, which are at their concurrency limit. The call overflows to backup
-    /// instances only if `_may_wait` is false.
-    #[doc(hidden)]
-    fn assign(&mut self, _: CallId, _saturated: &[u32], _may_wait: bool) -> Assignment {
-        Assignment::Instance(0)
-    }
+    /// Picks a callee instance, skipping those in `saturated`, which are at their concurrency limit. The call overflows to backup
+    /// instances only if `may_wait` is false.
+    fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment;
 
     /// The `(client node, user)` indices of the user who caused the current attempt; `None` if that user sends only one request.
-    #[doc(hidden)]
-    fn returning_user(&self) -> Option<(u16, u32)> {
-        None
-    }
+    fn returning_user(&self) -> Option<(u16, u32)>;
 
     /// True if the current attempt is a retry or a hedge.
-    fn is_repeat(&self) -> bool {
-        false
-    }
-
-    /// Like [`Self::connect`], but connects to the callee instance with the given index. Returns the connection's id.
-    fn connect_to(&mut self, _instance: u32) -> CallId {
-        self.connect();
-        CallId::default()
-    }
-
-    /// Like [`Self::connected_before`], but the pre-warmed connection leads to the callee instance with the given index.
-    fn connected_before_to(&mut self, _instance: u32) -> Option<Connection> {
-        self.connected_before()
-    }
+    fn is_repeat(&self) -> bool;
 
     /// Resolves the callee's DNS name and returns the index of the instance that DNS names as primary; `None` if DNS names no primary.
-    fn primary(&mut self) -> Option<u32> {
-        None
-    }
+    fn primary(&mut self) -> Option<u32>;
 
     /// True if the current attempt must go to the callee's primary; false if a follower may serve it.
-    fn needs_primary(&self) -> bool {
-        true
-    }
+    fn needs_primary(&self) -> bool;
 
     /// A fresh random number for jitter, independent of any attempt.
-    fn jitter(&mut self) -> Draw {
-        self.draw()
-    }
+    fn jitter(&mut self) -> Draw;
 
     /// Records a change in the caller's view of an instance.
-    fn endpoint_changed(&mut self, _instance: u32, _: EndpointChange) {}
+    fn endpoint_changed(&mut self, instance: u32, change: EndpointChange);
 }
 
 /// The configuration and factory of a [`Gate`] (admission control policy). The settings may be replaced during a run.

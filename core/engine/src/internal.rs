@@ -11,7 +11,6 @@ pub use crate::plan::sliders::injected_faults;
 pub use crate::protocols::quorum::QuorumStore;
 pub use crate::protocols::raft::RaftOptions;
 pub use crate::protocols::saga::footprint::{Footprint, repeats};
-pub use crate::protocols::saga::log::keyed_log;
 pub use crate::protocols::saga::settings::SagaWithUndoPolicy;
 pub use crate::recording::accesses::{Access, AccessOrigin, BranchAccess, StepWrite, accesses};
 pub use crate::recording::accesses::{AppliedWrite, applied_writes};

@@ -239,8 +239,10 @@ impl Request {
         Self { value, tag, ..self }
     }
 
-    /// The payload of a request in which a driver may have replaced `verb` or `value` without updating the tag.
-    pub(crate) fn edited_payload(&self) -> Payload {
+    /// Returns the request with the payload that its `verb` and `value` imply, after a driver may have replaced either. The value of a
+    /// write is decoded by its callee.
+    #[must_use]
+    pub fn retagged(self) -> Self {
         let can_trust_tag = match self.tag.0 {
             Tag::Value
             | Tag::Invalidate
@@ -254,13 +256,13 @@ impl Request {
                 self.verb == Verb::Write
             }
         };
-        if can_trust_tag {
+        self.with_payload(if can_trust_tag {
             self.payload()
         } else if self.verb == Verb::Write && self.value != DROP {
             Payload::Encoded(self.value)
         } else {
             Payload::decode_untagged(self.verb, self.value, None)
-        }
+        })
     }
 
     /// The id of the event that the request publishes or delivers; `EventId(0)` if there is none. The id's event number is 0 until a

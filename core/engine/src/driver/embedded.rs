@@ -137,8 +137,6 @@ macro_rules! forward {
     };
 }
 
-// Every method must be implemented, because a default implementation would silently skip the outer runtime.
-#[warn(clippy::missing_trait_methods)]
 impl Runtime for InnerRuntime<'_> {
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32) {
         self.replies.push_back(StoreReply { task, outcome, value });
@@ -194,8 +192,7 @@ impl Runtime for InnerRuntime<'_> {
         reply_with_instances(task: TaskId, instances: InstanceSet);
         note_version(task: TaskId, version: u64);
         sequences() -> &mut Sequences;
-        call(errand: &OutboundCall);
-        call_with(errand: &OutboundCall, payload: Payload, endpoint: u16);
+        call(call: &OutboundCall, payload: Option<Payload>);
         call_step(number: u32, call: &StepCall);
         check_saga_transaction(task: TaskId, request: &Request, timeline: u32) -> Option<Outcome>;
         note_commit(request: &Request, commit: u32, is_lost: bool);
@@ -203,7 +200,6 @@ impl Runtime for InnerRuntime<'_> {
         note_branch(branch: two_phase::BranchId, change: BranchAccess);
         note_timeline(timeline: u32);
         start(program: u16, request: &Request);
-        start_with(program: u16, request: &Request, payload: Payload);
         start_job(number: u32, job: Job) -> bool;
         sync();
         attempt(route: u16, original: bool);

@@ -259,9 +259,7 @@ pub trait Runtime {
     fn local_now(&self) -> Instant;
 
     /// The current time on the host's monotonic clock, which drifts but never steps. Use it to measure durations.
-    fn monotonic_now(&self) -> Instant {
-        self.local_now()
-    }
+    fn monotonic_now(&self) -> Instant;
 
     /// The storage for the payloads of in-flight protocol messages.
     fn letters(&mut self) -> &mut PayloadStore;
@@ -288,22 +286,16 @@ pub trait Runtime {
     fn begin_own_conversation(&mut self, conversation: u64);
 
     /// Makes messages to replicas, syncs, jobs and background calls draw by this key, instead of by their sequence numbers.
-    #[doc(hidden)]
-    fn set_random_key(&mut self, _: Option<RandomKey>) {}
+    fn set_random_key(&mut self, key: Option<RandomKey>);
 
     /// The random key for this node's next attempt at one stage of a transaction's step, such as logging its vote.
-    #[doc(hidden)]
-    fn transaction_key(&mut self, _transaction: u64, _step: u32, _stage: u8) -> Option<RandomKey> {
-        None
-    }
+    fn transaction_key(&mut self, transaction: u64, step: u32, stage: u8) -> Option<RandomKey>;
 
     /// Sends the response to a request.
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32);
 
     /// Responds to a service discovery lookup with a set of instances. The response's value is a handle to that set.
-    fn reply_with_instances(&mut self, task: TaskId, _: InstanceSet) {
-        self.reply(task, Outcome::Error, 0);
-    }
+    fn reply_with_instances(&mut self, task: TaskId, instances: InstanceSet);
 
     /// Attaches a log position to the response to `task`, as a session token. Later reads of the session must reflect the log up to that position.
     fn note_seen(&mut self, task: TaskId, position: u32);
@@ -323,82 +315,53 @@ pub trait Runtime {
     /// Calls another node, applying the configured call policies such as timeouts and retries. [`Driver::called`] receives the result,
     /// unless the process crashes first.
     ///
-    /// If `errand` has the same verb and value as its task's request, the call forwards that request's payload and API endpoint.
-    /// Otherwise the verb and the callee determine how the value is decoded. For example, a write to a database with transactions is
-    /// decoded as an [`Order`](crate::packet::Order).
-    fn call(&mut self, errand: &OutboundCall);
-
-    /// Like [`Runtime::call`], but sends `payload` instead of `errand.value`. `_endpoint` is the id of the callee's named API endpoint; 0 for none.
-    fn call_with(&mut self, errand: &OutboundCall, payload: Payload, _endpoint: u16) {
-        let (_, value) = payload.pack();
-        self.call(&OutboundCall { value, ..*errand });
-    }
+    /// The call sends `payload`, if there is one. Otherwise, if it has the same verb and value as its task's request, it forwards that
+    /// request's payload and API endpoint. In all other cases, the verb and the callee determine how the value is decoded.
+    fn call(&mut self, call: &OutboundCall, payload: Option<Payload>);
 
     /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
-    #[doc(hidden)]
-    fn call_step(&mut self, number: u32, call: &StepCall) {
-        self.call_with(&call.outbound_call(number), call.payload(), call.target.endpoint);
-    }
+    fn call_step(&mut self, number: u32, call: &StepCall);
 
     /// The saga step or compensation that a request executes, if any. It can be looked up even after the orchestrator has stopped waiting.
-    #[doc(hidden)]
-    fn saga_step(&self, _: &Request) -> Option<StepCall> {
-        None
-    }
+    fn saga_step(&self, request: &Request) -> Option<StepCall>;
 
     /// Checks idempotency before a database primary runs a saga step's transaction. Returns `None` to run the transaction, or
     /// `Some(outcome)` to skip it and respond with that outcome.
     ///
     /// `timeline` is the primary's leadership epoch.
-    #[doc(hidden)]
     fn check_saga_transaction(
         &mut self,
-        _: TaskId,
-        _: &Request,
-        _timeline: u32,
-    ) -> Option<Outcome> {
-        None
-    }
+        task: TaskId,
+        request: &Request,
+        timeline: u32,
+    ) -> Option<Outcome>;
 
     /// Reports that a request's database commit has become visible or, if `is_lost`, has been lost.
-    #[doc(hidden)]
-    fn note_commit(&mut self, _: &Request, _commit: u32, _is_lost: bool) {}
+    fn note_commit(&mut self, request: &Request, commit: u32, is_lost: bool);
 
     /// Reports the value that a read-only transaction has seen, if its response carries none.
-    #[doc(hidden)]
-    fn note_read(&mut self, _: &Request, _value: u32) {}
+    fn note_read(&mut self, request: &Request, value: u32);
 
     /// Reports a change of a database branch of a two-phase commit.
-    #[doc(hidden)]
-    fn note_branch(&mut self, _: two_phase::BranchId, _: BranchAccess) {}
+    fn note_branch(&mut self, branch: two_phase::BranchId, change: BranchAccess);
 
     /// Reports that a new primary has started a timeline (leadership epoch). Transactions on other timelines can no longer commit.
-    #[doc(hidden)]
-    fn note_timeline(&mut self, _timeline: u32) {}
+    fn note_timeline(&mut self, timeline: u32);
 
     /// Runs the node's background handler with index `program` for an internal request. [`Driver::finished`] receives the result.
     ///
-    /// The value of a write is decoded by its callee, as for [`Runtime::call`]. The program is not part of the user's session.
+    /// The program is not part of the user's session.
     fn start(&mut self, program: u16, request: &Request);
-
-    /// Like [`Runtime::start`], with a payload in place of the request's value.
-    fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
-        self.start(program, &request.with_payload(payload));
-    }
 
     /// The number of jobs of the given kind that the process can run concurrently.
     ///
     /// The sentinel 0 means that such jobs take no time, so the driver need not call [`Runtime::start_job`].
-    fn job_threads(&self, _: Job) -> u32 {
-        0
-    }
+    fn job_threads(&self, job: Job) -> u32;
 
     /// Queues a job on the process's thread pool. Returns false if the queue is full.
     ///
     /// [`Driver::job_ended`] follows, unless the process crashes first. `number` must be unique, because the job's random numbers derive from it.
-    fn start_job(&mut self, _number: u32, _: Job) -> bool {
-        false
-    }
+    fn start_job(&mut self, number: u32, job: Job) -> bool;
 
     /// Starts a timer whose duration is drawn between `min` and `max`, on the local clock.
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span);
@@ -410,10 +373,7 @@ pub trait Runtime {
     fn sync(&mut self);
 
     /// True if the node's replicas acknowledge a record before its fsync.
-    #[doc(hidden)]
-    fn defers_fsync(&self) -> bool {
-        false
-    }
+    fn defers_fsync(&self) -> bool;
 
     /// Records a protocol event for correctness checks and views. Trace sampling does not apply to these events.
     fn observe(&mut self, observation: Observed);
@@ -445,30 +405,22 @@ pub trait Runtime {
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span;
 
     /// Records that the driver works on a request for `duration`, so that a latency breakdown does not count it as waiting.
-    fn note_work(&mut self, _task: TaskId, _request: u32, _duration: Span) {}
+    fn note_work(&mut self, task: TaskId, request: u32, duration: Span);
 
     /// Adds completed work to the node's processing time. The work counts as wasted if the task's caller has given up.
-    #[doc(hidden)]
-    fn note_worked(&mut self, _task: TaskId, _duration: Span) {}
+    fn note_worked(&mut self, task: TaskId, duration: Span);
 
     /// Records that a write was skipped as a duplicate of an earlier idempotency key, so that the request's diagram can show it.
-    #[doc(hidden)]
-    fn note_deduplicated(&mut self, _task: TaskId) {}
+    fn note_deduplicated(&mut self, task: TaskId);
 
     /// Decides at random whether an operation fails, given the node's error rate and any injected errors. `key` selects the random number.
     fn errs(&self, key: DrawKey) -> bool;
 
     /// Decides at random whether this replica fails the request of another replica, which `packet` carries.
-    #[doc(hidden)]
-    fn fails_peer_request(&self, _: &Packet) -> bool {
-        false
-    }
+    fn fails_peer_request(&self, packet: &Packet) -> bool;
 
     /// Decides at random whether this replica fails to start the election for which `timeout` has expired.
-    #[doc(hidden)]
-    fn fails_candidacy(&self, _timeout: TimerKey) -> bool {
-        false
-    }
+    fn fails_candidacy(&self, timeout: TimerKey) -> bool;
 
     /// A deterministic random number, derived from the seed, this process, `purpose` and `key`.
     fn draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
@@ -477,16 +429,11 @@ pub trait Runtime {
     fn lasting_draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
     /// A [`Runtime::lasting_draw`] that is the same for all processes of the node.
-    fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw {
-        self.lasting_draw(purpose, key)
-    }
+    fn shared_draw(&self, purpose: Purpose, key: DrawKey) -> Draw;
 
     /// Returns the random number that another node gets from [`Runtime::shared_draw`]. That node is the target of the outgoing edge with
-    /// index `_route`.
-    #[doc(hidden)]
-    fn callee_draw(&self, _route: u16, purpose: Purpose, key: DrawKey) -> Draw {
-        self.shared_draw(purpose, key)
-    }
+    /// index `route`.
+    fn callee_draw(&self, route: u16, purpose: Purpose, key: DrawKey) -> Draw;
 
     /// Index of the route (caller-to-callee edge) on which a packet arrived.
     fn route_of(&self, packet: &Packet) -> u16;

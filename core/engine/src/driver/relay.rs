@@ -11,7 +11,7 @@ use super::{Runtime, TimerKey};
 use crate::packet::{CallId, Request};
 use crate::vocabulary::Outcome;
 
-/// The maximum number of events that a batching relay has in flight (`max.batch.size` in Debezium).
+/// The maximum number of events that a relay has in flight (`max.batch.size` in Debezium).
 const MAX_BATCH_SIZE: u32 = 2048;
 
 /// An event that is to be published.
@@ -23,15 +23,13 @@ pub struct Outgoing {
     pub request: Request,
 }
 
-/// An outbox relay: it publishes committed events in order, using its driver's timers.
+/// An outbox relay: it publishes committed events in order within each key, using its driver's timers.
 ///
 /// The relay polls at a fixed interval, with a random offset. After a failure it sends only one event per poll, until the broker acknowledges an
 /// event.
 #[derive(Debug, Default)]
 pub struct Relay {
-    /// True if events with different keys are published concurrently. Order is then preserved only within a key.
-    is_batching: bool,
-    /// The non-empty lanes (ordered event queues). Without batching, all events share one lane.
+    /// The non-empty lanes (ordered event queues).
     lanes: SortedMap<u32, PublishLane>,
     /// The events by id, starting at the oldest unacknowledged event.
     events: SortedMap<u32, PendingEvent>,
@@ -90,12 +88,6 @@ struct PublishLane {
 }
 
 impl Relay {
-    /// Creates a relay that publishes events with different keys concurrently. Its driver must pass results to [`Self::attempt_ended`].
-    #[doc(hidden)]
-    pub fn batching() -> Self {
-        Self { is_batching: true, ..Self::default() }
-    }
-
     /// Number of unpublished events.
     pub fn waiting(&self) -> u64 {
         self.unacknowledged_count
@@ -106,7 +98,7 @@ impl Relay {
         let pending = PendingEvent { event, attempts: 0, is_acknowledged: false, is_marked: false };
         self.events.insert(number, pending);
         self.unacknowledged_count += 1;
-        self.step_lane(self.lane_of(event.request.key), OutboxInput::Committed(number));
+        self.step_lane(lane_of(event.request.key), OutboxInput::Committed(number));
         self.schedule_poll(poll, run);
     }
 
@@ -116,7 +108,7 @@ impl Relay {
     }
 
     fn in_flight_event_id(&self, request: &Request) -> Option<u32> {
-        let event_id = self.lanes.get(&self.lane_of(request.key))?.in_flight_event?;
+        let event_id = self.lanes.get(&lane_of(request.key))?.in_flight_event?;
         let pending = self.events.get(&event_id)?;
         let attempt = self.seat.attempt(pending.attempts);
         ((pending.event.request.fortune, attempt) == (request.fortune, request.attempt))
@@ -135,15 +127,8 @@ impl Relay {
         self.publish_ready(run);
     }
 
-    /// Handles the result of a publish attempt. Returns the id of the event to mark as published, if any. `poll` is the polling interval.
-    pub fn finished(&mut self, outcome: Outcome, poll: Span, run: &mut dyn Runtime) -> Option<u32> {
-        let oldest = self.events.values().next()?;
-        let request =
-            Request { attempt: self.seat.attempt(oldest.attempts), ..oldest.event.request };
-        self.attempt_ended(&request, outcome, poll, run)
-    }
-
-    /// Like [`Self::finished`], but `request` identifies which of several in-flight attempts has ended. Attempts from before a crash are ignored.
+    /// Handles the result of the publish attempt `request`, unless it is from before a crash. Returns the id of the event to mark as
+    /// published, if any. `poll` is the polling interval.
     #[doc(hidden)]
     pub fn attempt_ended(
         &mut self,
@@ -155,7 +140,7 @@ impl Relay {
         let event_id = self.in_flight_event_id(request)?;
         let confirmed = outcome.is_success();
         self.is_failing = !confirmed;
-        self.step_lane(self.lane_of(request.key), OutboxInput::Published { confirmed });
+        self.step_lane(lane_of(request.key), OutboxInput::Published { confirmed });
         self.schedule_poll(poll, run);
         if confirmed {
             self.publish_ready(run);
@@ -172,22 +157,17 @@ impl Relay {
     /// See [`Driver::batch_neighbours`](super::Driver::batch_neighbours).
     #[doc(hidden)]
     pub fn batch_neighbours(&self, key: u32) -> (bool, bool) {
-        let lane = self.lanes.get(&self.lane_of(key));
+        let lane = self.lanes.get(&lane_of(key));
         lane.map_or((false, false), |lane| (lane.has_previous, lane.remaining_in_batch > 0))
     }
 
     /// Discards the relay's volatile state and invalidates its timer.
     pub fn crash(&mut self) {
         *self = Self {
-            is_batching: self.is_batching,
             poll_generation: self.poll_generation + 1,
             seat: self.seat,
             ..Self::default()
         };
-    }
-
-    fn lane_of(&self, key: u32) -> u32 {
-        if self.is_batching { key % MAX_BATCH_SIZE } else { 0 }
     }
 
     fn step_lane(&mut self, lane_index: u32, input: OutboxInput) {
@@ -264,7 +244,7 @@ impl Relay {
     /// The lane of an event whose row another relay has marked before this relay reads its next batch.
     fn lane_that_skips(&self, event_id: u32) -> Option<u32> {
         let pending = self.events.get(&event_id).filter(|pending| pending.is_marked)?;
-        let lane = self.lane_of(pending.event.request.key);
+        let lane = lane_of(pending.event.request.key);
         (self.lanes.get(&lane)?.remaining_in_batch == 0).then_some(lane)
     }
 
@@ -275,13 +255,18 @@ impl Relay {
         pending.attempts = pending.attempts.saturating_add(1);
         let event = pending.event;
         let attempt = self.seat.attempt(pending.attempts);
-        let lane = self.lanes.entry(self.lane_of(event.request.key)).or_default();
+        let lane = self.lanes.entry(lane_of(event.request.key)).or_default();
         (lane.in_flight_event, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
         lane.remaining_in_batch = match lane.remaining_in_batch {
             0 => lane.outbox.waiting().min(MAX_BATCH_SIZE as usize) - 1,
             remaining_in_batch => remaining_in_batch - 1,
         };
         let request = Request { call: CallId::default(), attempt, ..event.request };
-        run.start(event.program, &request);
+        run.start(event.program, &request.retagged());
     }
+}
+
+/// The lane of an event. Events in different lanes are published concurrently.
+fn lane_of(key: u32) -> u32 {
+    key % MAX_BATCH_SIZE
 }

@@ -116,13 +116,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     }
 
     /// Polls for a leadership change since the last call. A new leader is reported only once it has committed an entry of its own term.
-    pub fn turn(&mut self) -> Option<LeadershipChange<C>> {
-        self.turn_from(&mut Cursor::default())
-    }
-
-    /// Like [`Self::turn`], but reports to a new leader only the committed commands after `cursor`, and moves `cursor` past them.
-    #[doc(hidden)]
-    pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<LeadershipChange<C>> {
+    /// It gets the committed commands after `cursor`, which moves past them.
+    pub fn turn(&mut self, cursor: &mut Cursor) -> Option<LeadershipChange<C>> {
         let raft = self.raft();
         let term = raft.term();
         let commit_index = raft.commit_index();

@@ -32,8 +32,7 @@ pub use assumptions::Assumptions;
 #[doc(hidden)]
 pub use capacity::Capacity;
 pub use cpu::CpuSettings;
-#[doc(hidden)]
-pub use data_path::DataPath;
+pub(crate) use data_path::reaches_values;
 pub use deployment::{DeploymentPlan, Release};
 pub use dynamic_target::{DynamicTarget, LeaderTarget, ResolvedTarget};
 #[doc(hidden)]

@@ -251,17 +251,8 @@ impl Runtime for DriverRuntime<'_> {
         self.simulation.park(task);
     }
 
-    fn call(&mut self, errand: &OutboundCall) {
-        self.simulation.start_outbound_call(self.process, errand, None, self.random_key);
-    }
-
-    fn call_with(&mut self, errand: &OutboundCall, payload: Payload, endpoint: u16) {
-        self.simulation.start_outbound_call(
-            self.process,
-            errand,
-            Some((payload, endpoint)),
-            self.random_key,
-        );
+    fn call(&mut self, call: &OutboundCall, payload: Option<Payload>) {
+        self.simulation.start_outbound_call(self.process, call, payload, self.random_key);
     }
 
     fn call_step(&mut self, number: u32, call: &StepCall) {
@@ -309,11 +300,7 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn start(&mut self, program: u16, request: &Request) {
-        self.start_with(program, request, request.edited_payload());
-    }
-
-    fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
-        let request = Request { versions: SessionVersions::NONE, ..request.with_payload(payload) };
+        let request = Request { versions: SessionVersions::NONE, ..request.with_payload(request.payload()) };
         self.simulation.start_background(self.process, program, request);
     }
 

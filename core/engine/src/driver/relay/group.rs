@@ -17,7 +17,7 @@ pub struct RelayGroup {
 impl RelayGroup {
     /// Creates `count` relays.
     pub fn new(count: u16) -> Self {
-        let relay = |index| Relay { seat: Seat { index, rivals: count - 1 }, ..Relay::batching() };
+        let relay = |index| Relay { seat: Seat { index, rivals: count - 1 }, ..Relay::default() };
         Self { relays: (0..count).map(relay).collect(), unmarked_count: 0 }
     }
 

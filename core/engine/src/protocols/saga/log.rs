@@ -22,19 +22,6 @@ pub struct TransactionLog<P: Clone + 'static, O>(Storage<P, O>);
 /// Returns the random key of a sync whose first record is the given one.
 type SyncKey<P> = fn(&P, &mut dyn Runtime) -> Option<RandomKey>;
 
-/// Like [`TransactionLog::new`], but each sync of an unreplicated log draws by the key of its first record.
-pub fn keyed_log<P: Clone + 'static, O>(
-    number: u32,
-    replicas: u32,
-    sync_key: SyncKey<P>,
-) -> TransactionLog<P, O> {
-    TransactionLog(if replicas > 1 {
-        Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
-    } else {
-        Storage::Disk { disk: Disk::default(), started: None, sync_key }
-    })
-}
-
 enum Storage<P: Clone + 'static, O> {
     Disk {
         disk: Disk<P, DeferredEffect<O>>,
@@ -59,8 +46,13 @@ pub enum LogEvent<P, O> {
 
 impl<P: Clone + 'static, O> TransactionLog<P, O> {
     /// Creates the log of the process with index `number`, in a node of `replicas` processes.
-    pub fn new(number: u32, replicas: u32) -> Self {
-        keyed_log(number, replicas, |_, _| None)
+    /// Each sync of an unreplicated log draws by the `sync_key` of its first record.
+    pub fn new(number: u32, replicas: u32, sync_key: SyncKey<P>) -> Self {
+        Self(if replicas > 1 {
+            Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
+        } else {
+            Storage::Disk { disk: Disk::default(), started: None, sync_key }
+        })
     }
 
     /// True if several processes share the log.
@@ -82,13 +74,8 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
     }
 
     /// Polls for the next log event. After every input, call this method until it returns `None`.
-    pub fn next_event(&mut self, run: &mut dyn Runtime) -> Option<LogEvent<P, O>> {
-        self.next_event_from(&mut Cursor::default(), run)
-    }
-
-    /// Like [`Self::next_event`], but reports to a new leader only the records after `cursor`, and moves `cursor` past them.
-    #[doc(hidden)]
-    pub fn next_event_from(
+    /// A new leader gets the records after `cursor`, which moves past them.
+    pub fn next_event(
         &mut self,
         cursor: &mut Cursor,
         run: &mut dyn Runtime,
@@ -103,7 +90,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
                 disk.next_ready()
             }
             // Leadership is checked first: a deposed leader's commit index may cover entries that replaced its records.
-            Storage::Group(log) => match log.turn_from(cursor) {
+            Storage::Group(log) => match log.turn(cursor) {
                 Some(LeadershipChange::Serves(term, records)) => {
                     return Some(LogEvent::Leading(term as u32, records));
                 }

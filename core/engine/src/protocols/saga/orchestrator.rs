@@ -16,7 +16,7 @@ use netsplit_machines::transactions::saga::{
 use super::calls::{CallStep, PendingCalls, StepCall, is_rejection};
 use super::commands::PendingCommands;
 use super::keyed_timers::KeyedTimers;
-use super::log::{Archive, LogEvent, TransactionLog, keyed_log};
+use super::log::{Archive, LogEvent, TransactionLog};
 use super::settings::{OrchestratorSettings, SagaStepPlan};
 use crate::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
 use crate::packet::{Packet, Request};
@@ -68,7 +68,7 @@ fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]>
 
 impl OrchestratorDriver {
     pub(super) fn new(settings: OrchestratorSettings, undo: UndoPolicy, number: u32) -> Self {
-        let log = keyed_log(number, settings.replicas, |record, run| match *record {
+        let log = TransactionLog::new(number, settings.replicas, |record, run| match *record {
             Record::Begun { saga, .. } => run.transaction_key(saga, 0, 0),
             Record::Done { saga, step } => run.transaction_key(saga, step, 1),
             Record::Aborted { saga, .. } => run.transaction_key(saga, 0, 2),
@@ -309,7 +309,7 @@ impl OrchestratorDriver {
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn handle_log_events(&mut self, run: &mut dyn Runtime) {
         loop {
-            match self.log.next_event_from(&mut self.archive.cursor, run) {
+            match self.log.next_event(&mut self.archive.cursor, run) {
                 Some(LogEvent::Leading(_, records)) => self.resume_sagas(records, run),
                 Some(LogEvent::Deposed) => {
                     // The next leader may still complete these sagas, so their outcome is unknown, not failed.

@@ -101,7 +101,7 @@ impl StoredLog {
             value,
         };
         self.calls.insert(store_call.number, store_call);
-        run.call_with(&store_call, Payload::Value(value), 0);
+        run.call(&store_call, Some(Payload::Value(value)));
     }
 
     /// Handles the result of the store call with the id `number`. Returns the log write or recovery read that the result completes, if any.

@@ -72,12 +72,12 @@ impl Caller for GateContext<'_> {
         self.simulation.recorder.told(record_index, self.simulation.now, local_time, feedback);
     }
 
-    fn connect(&mut self) {
-        self.simulation.connect((self.process, self.route), self.gate, None);
+    fn connect(&mut self, instance: Option<u32>) -> CallId {
+        self.simulation.connect((self.process, self.route), self.gate, instance)
     }
 
-    fn connected_before(&mut self) -> Option<Connection> {
-        self.simulation.prewarm_connection((self.process, self.route), self.gate, None)
+    fn connected_before(&mut self, instance: Option<u32>) -> Option<Connection> {
+        self.simulation.prewarm_connection((self.process, self.route), self.gate, instance)
     }
 
     fn disconnect(&mut self, connection: Connection) {
@@ -136,14 +136,6 @@ impl Caller for GateContext<'_> {
     fn is_repeat(&self) -> bool {
         let call = self.simulation.calls.get(self.call);
         call.is_some_and(|call| call.attempt > 0)
-    }
-
-    fn connect_to(&mut self, instance: u32) -> CallId {
-        self.simulation.connect((self.process, self.route), self.gate, Some(instance))
-    }
-
-    fn connected_before_to(&mut self, instance: u32) -> Option<Connection> {
-        self.simulation.prewarm_connection((self.process, self.route), self.gate, Some(instance))
     }
 
     fn primary(&mut self) -> Option<u32> {

@@ -12,12 +12,12 @@ use crate::vocabulary::NO_REQUEST;
 use crate::write_values::writer_of;
 
 impl Simulation {
-    /// Starts a driver's call to another node, with an optional payload and endpoint.
+    /// Starts a driver's call to another node, with an optional payload.
     pub(in crate::simulation) fn start_outbound_call(
         &mut self,
         process: u32,
         outbound_call: &OutboundCall,
-        content: Option<(Payload, u16)>,
+        payload: Option<Payload>,
         random_key: Option<RandomKey>,
     ) {
         let task_context = outbound_call.task.and_then(|task| self.tasks.call_context(task));
@@ -26,8 +26,8 @@ impl Simulation {
         let caller = Caller::Machine { number: outbound_call.number, task: outbound_call.task };
         let is_forwarded = task_context.is_some()
             && (outbound_call.verb, outbound_call.value) == (context.verb, context.value);
-        let ((tag, value), endpoint) = match content {
-            Some((payload, endpoint)) => (payload.pack(), endpoint),
+        let ((tag, value), endpoint) = match payload {
+            Some(payload) => (payload.pack(), 0),
             None if is_forwarded => ((context.tag, context.value), context.endpoint),
             None => {
                 let callee = self.shape.routes[outbound_call.route as usize].to;

@@ -5,7 +5,7 @@
 
 use crate::driver::TaskId;
 use crate::payload::Payload;
-use crate::plan::{DataPath, Op};
+use crate::plan::{Op, reaches_values};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::task::Task;
 use crate::vocabulary::{NO_REQUEST, Verb, written_by};
@@ -31,7 +31,6 @@ impl Simulation {
         let earlier_ops = &self.program_of(task).ops()[..usize::from(task.op_index)];
         let is_lookup = |op: &Op| matches!(op, Op::Read(route) if *route == cache);
         let load_ops = earlier_ops.iter().rev().take_while(|op| !is_lookup(op));
-        let routes = DataPath::called_routes(load_ops, Verb::Read);
-        DataPath::new(&self.shape, &self.settings, routes, Verb::Read, task.kind).has_values()
+        reaches_values(&self.shape, &self.settings, load_ops, Verb::Read, task.kind)
     }
 }

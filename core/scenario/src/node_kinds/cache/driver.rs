@@ -251,7 +251,7 @@ impl Driver for CacheDriver {
             Some(TimerPurpose::Save(key)) => {
                 if let Some(write) = self.buffered_writes.get_mut(&key) {
                     write.is_flushing = true;
-                    run.start_with(0, &write.request, write.request.payload());
+                    run.start(0, &write.request);
                 }
             }
             Some(TimerPurpose::Lease { .. }) | None => {}

@@ -53,7 +53,7 @@ impl LedgerDriver {
         Self {
             settings: Arc::new(settings),
             ledger: Ledger::default(),
-            relay: Relay::batching(),
+            relay: Relay::default(),
             disk: Disk::default(),
             outgoing_count: 0,
         }

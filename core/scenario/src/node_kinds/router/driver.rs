@@ -184,11 +184,8 @@ impl RouterDriver {
             route: self.settings.routes[shard as usize],
             ..template
         };
-        if outbound_call.task.is_some() {
-            run.call(&outbound_call);
-        } else {
-            run.call_with(&outbound_call, Payload::Value(outbound_call.value), 0);
-        }
+        let payload = outbound_call.task.is_none().then_some(Payload::Value(outbound_call.value));
+        run.call(&outbound_call, payload);
     }
 
     /// Ends a request for a key, and starts any migration that waited for it.

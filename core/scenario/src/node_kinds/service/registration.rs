@@ -107,7 +107,7 @@ impl HeartbeatDriver {
             key: self.process,
             value: 0,
         };
-        run.call_with(&call, payload, 0);
+        run.call(&call, Some(payload));
     }
 
     /// Records the process's actual state, so that observers can compare it with the registry's view.

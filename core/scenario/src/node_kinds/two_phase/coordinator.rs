@@ -6,7 +6,7 @@ use std::sync::Arc;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::{BranchAccess, keyed_log};
+use netsplit_engine::internal::{BranchAccess};
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::payload_store::PayloadHandle;
@@ -72,7 +72,7 @@ fn database_command(
 impl CoordinatorDriver {
     /// Creates the driver of process `number`.
     pub(super) fn new(settings: CoordinatorSettings, number: u32) -> Self {
-        let log = keyed_log(number, settings.replicas, |record, run| match *record {
+        let log = TransactionLog::new(number, settings.replicas, |record, run| match *record {
             CoordinatorRecord::Begun { transaction, .. } => run.transaction_key(transaction, 0, 0),
             CoordinatorRecord::Committed { transaction, .. } => {
                 run.transaction_key(transaction, 0, 1)
@@ -270,7 +270,7 @@ impl CoordinatorDriver {
 
     /// Acts on leadership changes, and on outputs whose records are durable.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(event) = self.log.next_event_from(&mut self.archive.cursor, run) {
+        while let Some(event) = self.log.next_event(&mut self.archive.cursor, run) {
             match event {
                 LogEvent::Leading(incarnation, records) => {
                     self.resume_from_log(incarnation, records, run);

@@ -124,7 +124,7 @@ impl ParticipantDriver {
                 };
                 let random_key = run.transaction_key(key.transaction, key.part, SERVICE_CALL_STAGE);
                 with_random_key(run, random_key, |run| {
-                    run.call_with(&call, Payload::Value(call.value), 0);
+                    run.call(&call, Some(Payload::Value(call.value)));
                 });
             }
             _ => self.vote(number, true, run),

@@ -277,7 +277,7 @@ impl PoolGate {
             self.close(idle_connection, run);
             has_room.then_some(())?;
         }
-        self.reserved_connections.insert(run.connect_to(callee), call);
+        self.reserved_connections.insert(run.connect(Some(callee)), call);
         Some(Admission::Waits(self.settings.pool.wait))
     }
 

@@ -86,22 +86,19 @@ impl Pool {
         let now = run.local_now();
         for _ in 0..self.connections.open_more(now) {
             self.connected_at = now;
-            if let Some(instance) = self.target_instance(run) {
-                let connection = run.connect_to(instance);
-                self.connecting.extend(self.follows_dns.then_some(connection));
-            } else {
-                run.connect();
-            }
+            let instance = self.target_instance(run);
+            let connection = run.connect(instance);
+            self.connecting.extend((self.follows_dns && instance.is_some()).then_some(connection));
         }
     }
 
     /// Creates the connections that are already open when the run begins.
     pub(super) fn open_initial(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
         let connections =
-            (0..self.connections.least()).map_while(|_| match self.target_instance(run) {
-                Some(instance) => run.connected_before_to(instance),
-                None => run.connected_before(),
-            });
+            (0..self.connections.least()).map_while(|_| {
+let instance = self.target_instance(run);
+run.connected_before(instance)
+});
         let mut connections: Vec<_> = connections.collect();
         sort::by_key(&mut connections, |connection| connection.call);
         self.connections

@@ -100,7 +100,7 @@ impl BrokerDriver {
             original: event.original && delivery == 1,
             ..event
         };
-        run.start(index as u16, &request);
+        run.start(index as u16, &request.retagged());
         let delivery_id = (event.event_id().number(), request.attempt);
         if let Some(group) = self.groups.get_mut(&index)
             && let Some(interval) =
