@@ -39,7 +39,7 @@ impl TracedRerun {
     /// Like [`Self::finish`], and also explains failed requests and event delays.
     pub fn explain(self, viewer: &Viewer) -> Explanation {
         let rerun = self.simulation.finish();
-        viewer.explain_with(&self.request_groups, &rerun.steps, self.lineage, rerun.annotations())
+        viewer.explain_with(&self.request_groups, &rerun.steps, self.lineage, &rerun.annotations)
     }
 }
 

@@ -163,11 +163,8 @@ impl Relay {
 
     /// Discards the relay's volatile state and invalidates its timer.
     pub fn crash(&mut self) {
-        *self = Self {
-            poll_generation: self.poll_generation + 1,
-            seat: self.seat,
-            ..Self::default()
-        };
+        *self =
+            Self { poll_generation: self.poll_generation + 1, seat: self.seat, ..Self::default() };
     }
 
     fn step_lane(&mut self, lane_index: u32, input: OutboxInput) {

@@ -51,14 +51,19 @@ impl Notice {
     #[doc(hidden)]
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
-        let problem = format!("the fault targets {target}, but the node has no such instance, so this target has no effect");
+        let problem = format!(
+            "the fault targets {target}, but the node has no such instance, so this target has no effect"
+        );
         Self::new(path, problem, "add replicas, or target an existing instance or the whole node")
     }
 
     /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
-        let problem = format!("the fault targets {}, but no instance is there, so this target has no effect", shorten(target));
+        let problem = format!(
+            "the fault targets {}, but no instance is there, so this target has no effect",
+            shorten(target)
+        );
         Self::new(path, problem, "add replicas, or target a zone that is in use")
     }
 

@@ -105,8 +105,9 @@ pub(crate) struct Details {
     pub(crate) step: Option<StepWrite>,
 }
 
+/// The accesses of a run, apart from its [`Recording::store_calls`].
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub(crate) struct AccessLog {
+pub struct AccessLog {
     /// The accesses to nodes that are not key-value stores, in the order in which they began.
     others: Vec<StoreCall>,
     /// Few accesses have details.
@@ -124,7 +125,7 @@ impl Recorder {
             return self.call_store(call).map(AccessId);
         }
         self.keeps_all().then(|| {
-            let others = &mut self.recording.unfinished.accesses.others;
+            let others = &mut self.recording.accesses.others;
             others.push(call);
             AccessId(AccessId::OTHER | (others.len() as u32 - 1))
         })
@@ -159,51 +160,39 @@ impl Recorder {
     fn access_mut(&mut self, id: AccessId) -> &mut StoreCall {
         let calls = match id.0 & AccessId::OTHER {
             0 => &mut self.recording.store_calls,
-            _ => &mut self.recording.unfinished.accesses.others,
+            _ => &mut self.recording.accesses.others,
         };
         &mut calls[(id.0 & !AccessId::OTHER) as usize]
-    }
-
-    /// Records the result of a store call.
-    pub fn store_answered(
-        &mut self,
-        now: Instant,
-        call_index: u32,
-        outcome: Outcome,
-        value: u32,
-        attempts: u16,
-    ) {
-        self.close_access(now, AccessId(call_index), (outcome, value), attempts);
     }
 
     /// Records an applied write, unless the run is sampled.
     pub(crate) fn record_applied(&mut self, write: AppliedWrite) {
         if self.keeps_all() {
-            self.recording.unfinished.accesses.applied.push(write);
+            self.recording.accesses.applied.push(write);
         }
     }
 
     /// Records the source of the latest access to a store.
     #[inline]
     pub(crate) fn record_source(&mut self, id: AccessId, source: AccessSource) {
-        let sources = &mut self.recording.unfinished.accesses.sources;
+        let sources = &mut self.recording.accesses.sources;
         sources.resize(id.0 as usize, AccessSource::default());
         sources.push(source);
     }
 
     pub(crate) fn access_details(&mut self, id: AccessId) -> &mut Details {
-        self.recording.unfinished.accesses.details.entry(id).or_default()
+        self.recording.accesses.details.entry(id).or_default()
     }
 }
 
 /// The applied writes of a run, in order. Only a scenario with topics records them, to compare them with its events.
 pub fn applied_writes(recording: &Recording) -> &[AppliedWrite] {
-    &recording.unfinished.accesses.applied
+    &recording.accesses.applied
 }
 
 /// Every access of a run: first those to key-value stores, then the others, each in the order in which they began.
 pub fn accesses(recording: &Recording) -> impl Iterator<Item = Access> {
-    let log = &recording.unfinished.accesses;
+    let log = &recording.accesses;
     let calls = (0..).zip(&recording.store_calls).chain((AccessId::OTHER..).zip(&log.others));
     let mut details = log.details.iter().peekable();
     calls.map(move |(index, call)| {

@@ -1,10 +1,9 @@
 //! Extra details, beyond their [steps](super::Step), of the requests selected for detailed tracing. They are excluded from the recording's digest
 //! (hash).
 
-use netsplit_base::random::Seed;
 use netsplit_base::time::Instant;
 
-use super::{Recorder, Recording};
+use super::Recorder;
 use crate::driver::TaskId;
 use crate::payload::Payload;
 use crate::vocabulary::{Outcome, Verb};
@@ -28,7 +27,7 @@ pub enum Annotation {
 impl Recorder {
     #[cold]
     pub(crate) fn annotate(&mut self, at: Instant, annotation: Annotation) {
-        self.recording.unfinished.annotations.push((at, annotation));
+        self.recording.annotations.push((at, annotation));
     }
 
     #[inline]
@@ -38,19 +37,5 @@ impl Recorder {
 
     pub(crate) fn has_detailed_traces(&self) -> bool {
         !self.detailed_requests.is_empty()
-    }
-}
-
-impl Recording {
-    /// The extra events of the requests selected for detailed tracing, in time order. Empty if no request was selected.
-    #[doc(hidden)]
-    pub fn annotations(&self) -> &[(Instant, Annotation)] {
-        &self.unfinished.annotations
-    }
-
-    /// The seed that reproduces the run. `None` for a snapshot and for a run that was reseeded.
-    #[doc(hidden)]
-    pub fn seed(&self) -> Option<Seed> {
-        self.unfinished.seed
     }
 }

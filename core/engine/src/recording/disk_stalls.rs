@@ -11,7 +11,7 @@ impl Recorder {
     #[inline]
     pub(crate) fn record_if_stalled(&mut self, node: u16, duration: Span) {
         if duration >= STALL_THRESHOLD {
-            let stalls = &mut self.recording.unfinished.disk_stalls;
+            let stalls = &mut self.recording.disk_stalls;
             let node = usize::from(node);
             stalls.resize(stalls.len().max(node + 1), Span::ZERO);
             stalls[node] = stalls[node].max(duration);
@@ -21,5 +21,5 @@ impl Recorder {
 
 /// The longest fsync of a node; zero if its disks never stalled.
 pub fn longest_disk_stall(recording: &Recording, node: usize) -> Span {
-    *recording.unfinished.disk_stalls.get(node).unwrap_or(&Span::ZERO)
+    *recording.disk_stalls.get(node).unwrap_or(&Span::ZERO)
 }

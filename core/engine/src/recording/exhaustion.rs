@@ -68,5 +68,5 @@ impl ExhaustionTracker {
 
 /// The periods in which all threads of a process were busy, in order; `None` if the run did not track them.
 pub fn exhausted_periods(recording: &Recording, process: u32) -> Option<&[Range<Instant>]> {
-    recording.unfinished.exhausted_periods.get(process as usize).map(Vec::as_slice)
+    recording.exhausted_periods.get(process as usize).map(Vec::as_slice)
 }

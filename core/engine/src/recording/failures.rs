@@ -37,14 +37,14 @@ impl Recorder {
     ) {
         if self.level == Level::Full {
             let failure = TracedFailure { at, request, source, outcome };
-            self.recording.unfinished.failures.push(failure);
+            self.recording.failures.push(failure);
         }
     }
 }
 
 /// The traced failures from `from` up to and including `to`, in time order.
 pub fn traced_failures(recording: &Recording, from: Instant, to: Instant) -> &[TracedFailure] {
-    let failures = &recording.unfinished.failures;
+    let failures = &recording.failures;
     let failures_since = &failures[failures.partition_point(|failure| failure.at < from)..];
     &failures_since[..failures_since.partition_point(|failure| failure.at <= to)]
 }

@@ -17,11 +17,12 @@ mod messages;
 mod observation;
 mod pairs;
 mod recorder;
+mod retried_writes;
 pub(crate) mod saga_writes;
 mod series;
 mod steps;
 pub(crate) mod totals;
-pub(crate) mod unfinished;
+mod unfinished;
 mod unsampled;
 
 #[doc(hidden)]
@@ -34,25 +35,36 @@ pub use messages::MessageNote;
 pub use observation::Observation;
 pub use pairs::with_second_keys;
 pub use recorder::Recorder;
-#[doc(hidden)]
-pub use saga_writes::SagaWrite;
+pub use retried_writes::RetriedWrite;
+pub use saga_writes::{SagaEffects, SagaWrite};
 pub use series::{NodeTotals, NodeWindow, ProcessBin, ProcessSeries, RouteSeries, RouteWindow};
 pub use steps::{Step, StepEvent};
-pub use unfinished::{RetriedWrite, Unfinished};
+pub use unfinished::Unfinished;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
+use netsplit_base::internal::SortedMap;
+use netsplit_base::random::Seed;
 use netsplit_base::time::{Instant, Span};
 
 use crate::plan::{Plan, ResolvedTarget};
 use crate::vocabulary::{RequestKind, Verb};
+use accesses::AccessLog;
+use failures::TracedFailure;
+use totals::RequestTotals;
 
 #[doc(hidden)]
 pub use crate::vocabulary::Outcome;
 
 /// The output of a run, from which every metric, verdict (correctness check) and view is computed.
+///
+/// The [digest](Self::digest) covers the trace, the requests and their types, store and breaker calls, observations, and the series of
+/// processes and routes.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Recording {
+    /// The seed that reproduces the run. `None` for a snapshot and for a run that was reseeded.
+    pub seed: Option<Seed>,
     /// When the run ended.
     pub end: Instant,
     /// The limit that truncated the run, if any.
@@ -63,12 +75,22 @@ pub struct Recording {
     pub bin: Span,
     /// Every client request, in arrival order. Unless the run is sampled, a request's id is its index in this list.
     pub operations: Vec<ClientRequest>,
-    /// The sampling factor: one request in this many was kept; 0 if all were. Excluded from the recording's digest (hash).
+    /// The sampling factor: one request in this many was kept; 0 if all were.
     pub sampled: u32,
+    /// The counts and latencies of all requests of a sampled run. [`RequestTotals::of`] serves any run.
+    pub sampled_totals: Option<RequestTotals>,
     /// The type of each request in `operations`, if the scenario declares request types.
     pub kinds: Vec<RequestKind>,
     /// Every call to a store, in the order in which they began. A branch of a two-phase commit counts as a write.
     pub store_calls: Vec<StoreCall>,
+    /// The accesses to other nodes that hold data, and the details of `store_calls`; see [`accesses::accesses`].
+    pub accesses: AccessLog,
+    /// The writes to replicated stores that were retried, and so may have been applied more than once.
+    pub retried_writes: Vec<RetriedWrite>,
+    /// The final [`Driver::stored_commits`](crate::driver::Driver::stored_commits) of each node that has them, by node index.
+    pub stored_commits: SortedMap<u16, Vec<(u32, u32, u32)>>,
+    /// The effects of saga steps.
+    pub sagas: SagaEffects,
     /// The protocol events, such as elections and commits, that all processes recorded, in time order.
     pub observations: Vec<Observation>,
     /// The fault targets that were resolved during the run, such as `leader:db`, in the order of resolution.
@@ -79,19 +101,27 @@ pub struct Recording {
     pub in_flight: u64,
     /// The load series of each process, by index.
     pub processes: Vec<ProcessSeries>,
+    /// The periods in which all threads of a process were busy, by process index. Empty if the run did not track them.
+    pub exhausted_periods: Vec<Vec<Range<Instant>>>,
+    /// The longest disk stall of each node, by index, up to the last node that has had one.
+    pub disk_stalls: Vec<Span>,
     /// The request counts and time totals of each node over the whole run, by node index.
     pub nodes: Vec<NodeTotals>,
-    /// The totals of each node in the measurement window, by index. Excluded from the recording's digest (hash).
+    /// The totals of each node in the measurement window, by index.
     pub windows: Vec<NodeWindow>,
     /// The time series of attempt counts for each route (caller-to-callee edge), by route index.
     pub routes: Vec<RouteSeries>,
-    /// CPU usage by index of the node, for nodes with `cpu` settings. Excluded from the recording's digest (hash).
+    /// CPU usage by index of the node, for nodes with `cpu` settings.
     pub cpus: BTreeMap<u16, CpuSeries>,
     /// The trace: the messages, load changes and state changes from which the run is replayed.
     pub entries: Vec<Entry>,
-    /// The events of the requests that were selected for detailed tracing. Excluded from the recording's digest (hash).
+    /// The failed attempts of traced requests, in time order.
+    pub failures: Vec<TracedFailure>,
+    /// The events of the requests that were selected for detailed tracing.
     pub steps: Vec<Step>,
-    /// Work that was unfinished at the end. Excluded from the recording's digest (hash).
+    /// Further details of the requests that were selected for detailed tracing, in time order.
+    pub annotations: Vec<(Instant, Annotation)>,
+    /// Work that was unfinished at the end.
     pub unfinished: Unfinished,
 }
 

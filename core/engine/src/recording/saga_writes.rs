@@ -3,12 +3,23 @@
 use netsplit_base::time::Instant;
 use netsplit_machines::transactions::saga::IdempotencyKey;
 
-use super::Recording;
 use crate::protocols::saga::pairing::Procedure;
+
+/// The effects of the saga steps that call services and databases.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct SagaEffects {
+    /// The transactions of all steps, ordered by step.
+    pub writes: Vec<SagaWrite>,
+    /// The runs of handlers for all steps, ordered by step and then by time.
+    pub handler_runs: Vec<HandlerRun>,
+    /// The steps whose last attempt to compensate has failed, in order.
+    pub failed_compensations: Vec<IdempotencyKey>,
+    /// The steps that are undone only because their rejected compensation was retried until the action had arrived.
+    pub overtaken_steps: Vec<IdempotencyKey>,
+}
 
 /// A transaction that a saga step has called, with all its retries.
 #[derive(Clone, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub struct SagaWrite {
     /// Identifies the saga and the step that ran the transaction.
     pub step: IdempotencyKey,
@@ -37,30 +48,7 @@ pub struct HandlerRun {
     pub at: Instant,
 }
 
-/// The runs of handlers for all saga steps, ordered by step and then by time.
-pub fn handler_runs(recording: &Recording) -> &[HandlerRun] {
-    &recording.unfinished.handler_runs
-}
-
-/// The steps whose last attempt to compensate has failed, in order.
-pub fn failed_compensations(recording: &Recording) -> &[IdempotencyKey] {
-    &recording.unfinished.failed_compensations
-}
-
-/// The index of a step's transaction among those that its database declares.
-pub fn transaction_index(write: &SagaWrite) -> u32 {
-    write.procedure.index
-}
-
-/// The steps that are undone only because their rejected compensation was retried until the action had arrived.
-pub fn overtaken_steps(recording: &Recording) -> &[IdempotencyKey] {
-    &recording.unfinished.overtaken_steps
-}
-
-impl Recording {
-    /// The transactions of all saga steps, ordered by step.
-    #[doc(hidden)]
-    pub fn saga_writes(&self) -> &[SagaWrite] {
-        &self.unfinished.saga_writes
-    }
+/// See [`SagaEffects::overtaken_steps`].
+pub fn overtaken_steps(recording: &super::Recording) -> &[IdempotencyKey] {
+    &recording.sagas.overtaken_steps
 }

@@ -78,7 +78,7 @@ impl RequestTotals {
     /// Computes the totals from the recorded requests, or returns the totals that a sampled run has accumulated.
     pub fn of(facts: &EvaluationContext<'_>) -> Self {
         let recording = facts.recording;
-        if let Some(totals) = &recording.unfinished.totals {
+        if let Some(totals) = &recording.sampled_totals {
             return totals.clone();
         }
         let bins = TimeAxis::of(recording).bins();

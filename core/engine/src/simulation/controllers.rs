@@ -38,11 +38,7 @@ pub(super) fn input_for_fault(plan: &Plan, fault: u32) -> Option<(u32, Input<'st
 }
 
 /// Starts a controller for the rollout of a target that is not a whole service.
-pub(super) fn start_target_rollout(
-    run: &mut Simulation,
-    rollout: Rollout,
-    target: &[u32],
-) {
+pub(super) fn start_target_rollout(run: &mut Simulation, rollout: Rollout, target: &[u32]) {
     let mut processes = run.plan.settings[0].without_monitors(&run.shape, target);
     processes.retain(|process| run.processes.replica(*process).is_live());
     let mut controller = Controller::new(&processes, None);

@@ -300,7 +300,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn start(&mut self, program: u16, request: &Request) {
-        let request = Request { versions: SessionVersions::NONE, ..request.with_payload(request.payload()) };
+        let request =
+            Request { versions: SessionVersions::NONE, ..request.with_payload(request.payload()) };
         self.simulation.start_background(self.process, program, request);
     }
 
@@ -421,7 +422,8 @@ impl Runtime for DriverRuntime<'_> {
         let rate = run.faults.replica_error_rate(self.process);
         let is_probe = || {
             let sender = run.shape.topology.links[packet.link as usize].from;
-            run.settings.nodes[usize::from(run.processes[self.process].node)].lifecycle.monitor == Some(sender)
+            run.settings.nodes[usize::from(run.processes[self.process].node)].lifecycle.monitor
+                == Some(sender)
         };
         rate > 0.0
             && !is_probe()

@@ -24,7 +24,7 @@ use super::state::transport::Transport;
 use super::{controllers, replicas};
 use crate::kernel::{Class, Queue};
 use crate::plan::Plan;
-use crate::recording::{Budget, Level, Recorder, Recording};
+use crate::recording::{Budget, Level, Recorder, Recording, SagaEffects};
 
 /// Whether a run has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -185,20 +185,19 @@ impl Simulation {
         for call in self.calls.values().filter(|call| call.is_in_transit(end)) {
             unfinished.add_work(call.request(), self.processes[call.process].node);
         }
-        unfinished.overtaken_steps = self.saga_steps.overtaken();
-        unfinished.failed_compensations = self.saga_steps.failed_compensations();
-        unfinished.handler_runs = self.saga_steps.handler_runs();
-        unfinished.saga_writes = self.saga_steps.into_writes();
-        unfinished.retried_writes = self.tasks.executions.into_retried();
-        unfinished.seed = self.seed;
-        let recording = self.recorder.close(end, self.event_count, in_flight, self.truncated_by);
-        unfinished.accesses = recording.unfinished.accesses;
-        unfinished.annotations = recording.unfinished.annotations;
-        unfinished.failures = recording.unfinished.failures;
-        unfinished.disk_stalls = recording.unfinished.disk_stalls;
-        unfinished.exhausted_periods = recording.unfinished.exhausted_periods;
-        unfinished.totals = recording.unfinished.totals;
-        Recording { unfinished, ..recording }
+        Recording {
+            seed: self.seed,
+            unfinished,
+            stored_commits: self.processes.stored_commits(),
+            retried_writes: self.tasks.executions.into_retried(),
+            sagas: SagaEffects {
+                overtaken_steps: self.saga_steps.overtaken(),
+                failed_compensations: self.saga_steps.failed_compensations(),
+                handler_runs: self.saga_steps.handler_runs(),
+                writes: self.saga_steps.into_writes(),
+            },
+            ..self.recorder.close(end, self.event_count, in_flight, self.truncated_by)
+        }
     }
 
     #[inline]

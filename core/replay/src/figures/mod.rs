@@ -227,7 +227,7 @@ impl Figures {
         let figure = self.0.iter().find(|offered| offered.name.matches(id))?;
         // Tracing needs a finished run that can be simulated again.
         if figure.family.id_prefix == request::FAMILY.id_prefix {
-            recording.seed()?;
+            recording.seed?;
         }
         let prepare = || (figure.family.build_source)(plan, recording, &figure.subject);
         Some((figure, &**figure.source.get_or_init(prepare)))

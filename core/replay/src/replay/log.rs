@@ -4,7 +4,7 @@ use std::iter;
 
 use netsplit_base::panel::{EventKind, LogFilter, LogLine};
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{message_name};
+use netsplit_engine::internal::message_name;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::recording::{Entry, Observation, Recording, TraceEvent};
 use netsplit_engine::vocabulary::{NO_REQUEST, Status};

@@ -6,7 +6,7 @@
 use netsplit_base::sort;
 use netsplit_base::summary::Evidence;
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::internal::{exhausted_periods};
+use netsplit_engine::internal::exhausted_periods;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_engine::plan::PlannedFault;
 

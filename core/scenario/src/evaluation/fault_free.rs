@@ -4,9 +4,9 @@ use std::cell::Cell;
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND, Span};
-use netsplit_engine::internal::{injected_faults};
+use netsplit_engine::internal::injected_faults;
 use netsplit_engine::observer::{Derived, EvaluationContext, checked_ratio};
-use netsplit_engine::plan::{FaultLabel, Change, Plan, PlannedFault};
+use netsplit_engine::plan::{Change, FaultLabel, Plan, PlannedFault};
 use netsplit_engine::recording::{Level, Recording};
 use netsplit_engine::simulation::Simulation;
 
@@ -126,8 +126,14 @@ impl Rerun {
             kept[*fault as usize].is_some()
         });
         for (fault, kept) in plan.faults.iter_mut().zip(kept) {
-            let disabled =
-                || disabled_fault(fault.origin as usize, fault.path.clone(), FaultLabel::default(), false);
+            let disabled = || {
+                disabled_fault(
+                    fault.origin as usize,
+                    fault.path.clone(),
+                    FaultLabel::default(),
+                    false,
+                )
+            };
             *fault = kept.unwrap_or_else(disabled);
         }
         let level = match facts.recording.sampled {
@@ -135,8 +141,7 @@ impl Rerun {
             factor => Level::Sample(factor),
         };
         let plan = Arc::new(plan);
-        let recording =
-            Simulation::at_level(Arc::clone(&plan), facts.recording.seed()?, level).run();
+        let recording = Simulation::at_level(Arc::clone(&plan), facts.recording.seed?, level).run();
         recording.truncated.is_none().then_some(Self { plan, recording })
     }
 

@@ -105,7 +105,7 @@ fn rare_outages_warning(facts: &EvaluationContext<'_>, index: usize) -> Option<S
     };
     let exposed_process_seconds =
         fault.to.min(to).since(fault.from.max(from)).as_secs() * fault.processes.len() as f64;
-    let downtime = measured_downtime(facts.plan, facts.recording.seed()?, index as u32, outages);
+    let downtime = measured_downtime(facts.plan, facts.recording.seed?, index as u32, outages);
     let expected_downtime_ratio = outages.mttr.as_secs() / (outages.mttf + outages.mttr).as_secs();
     (downtime < MIN_DOWNTIME_RATIO * expected_downtime_ratio * exposed_process_seconds).then(|| {
         let outage_phrase = if downtime > 0.0 {

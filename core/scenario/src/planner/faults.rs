@@ -8,8 +8,8 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::{
-    Change, DynamicTarget, FaultLabel, FaultSchedule, LeaderTarget, Notice, Outages, PlannedFault, Rollout,
-    Settings, Shape, Sides, TargetKind, links_between,
+    Change, DynamicTarget, FaultLabel, FaultSchedule, LeaderTarget, Notice, Outages, PlannedFault,
+    Rollout, Settings, Shape, Sides, TargetKind, links_between,
 };
 
 use super::fault_label::label;
@@ -185,7 +185,12 @@ fn check_disabled(scenario: &Scenario, fault: &Fault, path: &Path, issues: &mut 
 }
 
 /// A fault that never starts. It keeps its index, so that other faults are not renumbered.
-pub(crate) fn disabled_fault(index: usize, path: Path, label: FaultLabel, is_slider: bool) -> PlannedFault {
+pub(crate) fn disabled_fault(
+    index: usize,
+    path: Path,
+    label: FaultLabel,
+    is_slider: bool,
+) -> PlannedFault {
     PlannedFault {
         origin: index as u32,
         path,
@@ -499,7 +504,11 @@ impl TargetResolver<'_> {
 }
 
 /// The schedule of a rollout or of random outages; `None` for other faults.
-fn outage_schedule(scenario: &Scenario, index: usize, earlier_faults: &[PlannedFault]) -> Option<FaultSchedule> {
+fn outage_schedule(
+    scenario: &Scenario,
+    index: usize,
+    earlier_faults: &[PlannedFault],
+) -> Option<FaultSchedule> {
     match &scenario.faults[index].kind {
         FaultKind::Outages(scenario::Outages { mttf, mttr, .. }) => {
             let is_outages =

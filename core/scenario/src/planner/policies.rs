@@ -70,7 +70,10 @@ pub(super) fn resolve(
         holds_connection: call.keys.connections.hold,
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
-        binds: call.connections.is_some() || has_consumer_groups || limits_instances || reads_from_followers,
+        binds: call.connections.is_some()
+            || has_consumer_groups
+            || limits_instances
+            || reads_from_followers,
         health_check: call
             .health_check
             .as_ref()

@@ -4,8 +4,8 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_engine::plan::{Settings, Shape};
 
 use super::{balancing, global, links, nodes, policies};
-use crate::node_kinds::contract::Tables;
 use crate::node_kinds;
+use crate::node_kinds::contract::Tables;
 use crate::scenario::Scenario;
 use crate::scenario::extension::NodeKeys;
 use crate::stores;

@@ -35,10 +35,8 @@ pub(super) fn notice(facts: &EvaluationContext<'_>, results: &[ObjectiveResult])
         Slo::Metric { .. } | Slo::Verdict(_) => None,
     });
     let ids: Vec<_> = passed.clone().map(|(.., id)| id).collect();
-    let seed = facts
-        .recording
-        .seed()
-        .filter(|_| !ids.is_empty() && facts.recording.events <= MAX_EVENTS)?;
+    let seed =
+        facts.recording.seed.filter(|_| !ids.is_empty() && facts.recording.events <= MAX_EVENTS)?;
     let nodes = &facts.plan.shape.topology.nodes;
     let caches = forgiven_caches(facts);
     let names: Vec<_> =

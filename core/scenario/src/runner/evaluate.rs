@@ -137,8 +137,7 @@ fn qualify_result(
     result: ObjectiveResult,
 ) -> (ObjectiveResult, Option<Caveat>) {
     let mut result = require_evidence(facts, goal, metrics, result);
-    let caveat =
-        assumptions::downgrade_assumed_pass(&facts.plan.assumptions, goal, &mut result);
+    let caveat = assumptions::downgrade_assumed_pass(&facts.plan.assumptions, goal, &mut result);
     (result, caveat)
 }
 

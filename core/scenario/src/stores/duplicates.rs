@@ -24,7 +24,7 @@ pub(crate) fn counts_by_request(facts: &EvaluationContext<'_>) -> SortedMap<(u16
             *duplicates.entry((node, request)).or_default() += 1;
         }
     }
-    for write in facts.recording.unfinished.retried_writes() {
+    for write in &facts.recording.retried_writes {
         let all_versions = facts.get::<VersionsByNode>();
         let versions = &all_versions.0[usize::from(write.store)];
         let applied = versions.count(written_by(write.request)).min(write.submitted);

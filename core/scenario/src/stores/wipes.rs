@@ -6,7 +6,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::{settings_at};
+use netsplit_engine::internal::settings_at;
 use netsplit_engine::observer::{Derived, EvaluationContext, Loss, LossDefinition, Observer};
 use netsplit_engine::plan::{Plan, PlannedFault};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
@@ -48,9 +48,7 @@ impl Derived for Wipes {
     fn of(facts: &EvaluationContext<'_>) -> Self {
         let plan = facts.plan;
         let recording = facts.recording;
-        let is_wipe = |fault: &PlannedFault| {
-            fault.from <= recording.end && fault.wipes_disk()
-        };
+        let is_wipe = |fault: &PlannedFault| fault.from <= recording.end && fault.wipes_disk();
         let fixed = plan.faults.iter().map(|fault| (fault, &fault.processes));
         let resolved = (recording.resolved_targets.iter())
             .map(|target| (&plan.faults[target.fault as usize], &target.processes));

@@ -243,7 +243,7 @@ impl FindingInputs {
 }
 
 fn seed_of(run: &Run) -> u32 {
-    run.recording.seed().unwrap_or_default().0 as u32
+    run.recording.seed.unwrap_or_default().0 as u32
 }
 
 impl Finder {

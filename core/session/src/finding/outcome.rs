@@ -191,7 +191,7 @@ impl Action<'_> {
 
     /// The store usually has the design before the fault. Otherwise the fault is only switched off, because a control may refer to it.
     fn run_without_fault(&self, store: &RunStore) -> Option<ReferenceRun> {
-        let seed = self.replay.recording().seed()?.0 as u32;
+        let seed = self.replay.recording().seed?.0 as u32;
         let mut faults = faults_of(self.document).to_vec();
         faults.remove(self.index as usize);
         let mut document = self.document.clone();

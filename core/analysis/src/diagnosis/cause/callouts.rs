@@ -58,7 +58,7 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
             harm.metric().is_none_or(|id| run.summary.metric(id).is_some())
                 && !harm.parts(&facts).is_empty()
         });
-        recording.seed().filter(|_| is_needed).map_or_else(Vec::new, |seed| {
+        recording.seed.filter(|_| is_needed).map_or_else(Vec::new, |seed| {
             Profiler::new(&run.plan, recording, run.summary.clone(), seed.0 as u32)
                 .finish()
                 .request_causes()

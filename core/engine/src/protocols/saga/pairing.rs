@@ -19,7 +19,8 @@ use crate::vocabulary::RequestKind;
 pub struct Procedure {
     /// Node index of the database, or of the router in front of its shards.
     pub node: u16,
-    pub(crate) index: u32,
+    /// Index of the transaction among those that its database declares.
+    pub index: u32,
 }
 
 /// How many times a compensating transaction must run.

@@ -435,10 +435,9 @@ impl Recorder {
             }
         }
         let mut recording = Recording { end, truncated, events, in_flight, ..self.recording };
-        recording.unfinished.exhausted_periods =
+        recording.exhausted_periods =
             self.exhaustion_trackers.into_iter().map(|tracker| tracker.periods).collect();
-        recording.unfinished.totals =
-            self.sampled_requests.map(|sampled| sampled.finish(&recording));
+        recording.sampled_totals = self.sampled_requests.map(|sampled| sampled.finish(&recording));
         recording
     }
 }

@@ -124,8 +124,7 @@ impl Simulation {
                 process,
                 Observed::Health { of: checked_process, change },
             );
-            if !passed && self.settings.routes[usize::from(route)].shuts_down_sessions
-            {
+            if !passed && self.settings.routes[usize::from(route)].shuts_down_sessions {
                 for (id, attempt) in self.calls.attempts_to(process, route, callee) {
                     self.finish_attempt(id, attempt, Outcome::Refused, CONNECTION_RESET);
                 }

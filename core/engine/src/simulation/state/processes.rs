@@ -2,6 +2,7 @@
 
 use std::ops::{Index, IndexMut, Range};
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
 
 use super::faults::Faults;
@@ -158,11 +159,6 @@ impl Processes {
                 unfinished.add_work(request, self[process].node);
             }
             unfinished.add_events(process, driver.map_or_else(Vec::new, Driver::stored_events));
-            let node = self[process].node;
-            if !unfinished.commits.contains_key(&node) {
-                let commits = driver.and_then(Driver::stored_commits);
-                unfinished.commits.extend(commits.map(|commits| (node, commits)));
-            }
             if !faults.process_condition(process).is_running()
                 || driver.is_some_and(Driver::is_recovering)
             {
@@ -170,6 +166,19 @@ impl Processes {
             }
         }
         unfinished
+    }
+
+    /// The commits that each node stores when the run ends, from the first of its drivers that reports them.
+    pub(crate) fn stored_commits(&self) -> SortedMap<u16, Vec<(u32, u32, u32)>> {
+        let mut by_node = SortedMap::new();
+        for process in self.ids() {
+            let node = self[process].node;
+            if !by_node.contains_key(&node) {
+                let commits = self.driver(process).and_then(Driver::stored_commits);
+                by_node.extend(commits.map(|commits| (node, commits)));
+            }
+        }
+        by_node
     }
 }
 

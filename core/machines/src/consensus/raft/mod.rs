@@ -276,7 +276,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     self.yield_to_leader(term, out);
                     self.receive_snapshot(now, from, (term, round), &snapshot, out);
                 }
-                RaftMessage::AppendEntriesReply { .. } | RaftMessage::LeadershipTransfer { .. } => {}
+                RaftMessage::AppendEntriesReply { .. } | RaftMessage::LeadershipTransfer { .. } => {
+                }
             },
             Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
@@ -306,7 +307,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 | RaftMessage::InstallSnapshot { round, .. } => {
                     self.reject_stale_leader(from, round, out);
                 }
-                RaftMessage::PreVoteReply { .. } | RaftMessage::RequestVoteReply { .. } | RaftMessage::LeadershipTransfer { .. } => {}
+                RaftMessage::PreVoteReply { .. }
+                | RaftMessage::RequestVoteReply { .. }
+                | RaftMessage::LeadershipTransfer { .. } => {}
             },
             Input::Timer(Timer::Heartbeat) => self.on_heartbeat_timeout(out),
             Input::Timer(Timer::Quorum) => self.check_quorum(out),

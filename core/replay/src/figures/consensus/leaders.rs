@@ -82,7 +82,7 @@ impl LeadershipHistory {
             _ => None,
         });
         let vacancies_by_store =
-            recording.seed().map(|_| vacancies(&EvaluationContext::new(plan, recording)));
+            recording.seed.map(|_| vacancies(&EvaluationContext::new(plan, recording)));
         let store_vacancies =
             vacancies_by_store.into_iter().flatten().find(|(first, _)| *first == processes.start);
         Self {

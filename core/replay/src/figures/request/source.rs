@@ -262,7 +262,7 @@ fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
 impl Rerun {
     fn of(facts: &EvaluationContext<'_>, requests: &[u32], until: Instant) -> Self {
         let plan = facts.plan;
-        let seed = facts.recording.seed().unwrap_or_default();
+        let seed = facts.recording.seed.unwrap_or_default();
         let mut simulation = Simulation::at_level(Arc::new(plan.clone()), seed, Level::Totals)
             .with_budget(facts.recording.events)
             .following(requests);
@@ -271,7 +271,7 @@ impl Rerun {
             && simulation.progress() <= target_progress
         {}
         let recording = simulation.finish();
-        Self { annotations: recording.annotations().to_vec(), steps: recording.steps }
+        Self { annotations: recording.annotations, steps: recording.steps }
     }
 
     fn annotations(&self, horizon: Instant) -> &[(Instant, Annotation)] {

@@ -19,7 +19,7 @@ pub(super) fn mark(
 ) {
     let (plan, recording) = run;
     // Only a finished run shows which writes remain.
-    if recording.seed().is_none() || recording.sampled > 0 {
+    if recording.seed.is_none() || recording.sampled > 0 {
         return;
     }
     let mut torn = vec![None; records.len()];

@@ -29,7 +29,7 @@ pub(super) fn improvement(
     symptoms: &[Symptom<'_>],
 ) -> Option<String> {
     let original = context.facts.recording;
-    let seed = original.seed().filter(|_| original.events <= MAX_EVENTS)?;
+    let seed = original.seed.filter(|_| original.events <= MAX_EVENTS)?;
     let setting = (finding.path.clone(), finding.suggested_value.clone()?);
     let plan = Arc::new((context.replan)(context.document, setting)?);
     let recording = Simulation::at_level(Arc::clone(&plan), seed, Level::Totals)

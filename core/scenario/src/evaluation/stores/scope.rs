@@ -54,8 +54,7 @@ pub(super) fn read_stores(facts: &EvaluationContext<'_>, operations: &[StoreCall
 /// The warnings on an SLO on data, about the harm that lies outside its scope. A lab explains its own races.
 pub(in crate::evaluation) fn warnings(facts: &EvaluationContext<'_>, id: &str) -> Vec<Caveat> {
     let mut texts = Vec::from_iter(harm_outside_stores(facts, id));
-    if Declaration::of(id).is_some_and(Declaration::checks_correctness)
-        && !facts.plan.source.is_lab
+    if Declaration::of(id).is_some_and(Declaration::checks_correctness) && !facts.plan.source.is_lab
     {
         texts.extend_from_slice(&facts.get::<Races>().0);
     }

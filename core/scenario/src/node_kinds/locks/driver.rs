@@ -168,9 +168,7 @@ impl LocksDriver {
 
     /// Follows changes of leadership, and starts the leases whose grants are committed.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(role_change) =
-            self.log.as_mut().and_then(|log| log.turn(&mut self.cursor))
-        {
+        while let Some(role_change) = self.log.as_mut().and_then(|log| log.turn(&mut self.cursor)) {
             match role_change {
                 LeadershipChange::Serves(_, entries) => self.take_over(&entries, run),
                 LeadershipChange::Deposed => self.step_down(run),

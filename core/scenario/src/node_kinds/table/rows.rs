@@ -3,7 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
-use netsplit_engine::internal::{applied_writes, stored_commits, writer_of};
+use netsplit_engine::internal::{applied_writes, writer_of};
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{Observed, TransactionChange, Verb};
@@ -98,7 +98,8 @@ pub(super) fn lost_commit_counts(
         }
     }
     let node = facts.plan.shape.processes[table.first as usize].node;
-    let final_log = stored_commits(facts.recording, node).unwrap_or_default();
+    let final_log =
+        facts.recording.stored_commits.get(&node).map(Vec::as_slice).unwrap_or_default();
     for request in final_log.iter().filter_map(|(_, value, _)| writer_of(*value)) {
         if let Some((lost, unmatched)) = lost.get_mut(&request).zip(unmatched.get_mut(&request)) {
             *unmatched = unmatched.saturating_sub(1);

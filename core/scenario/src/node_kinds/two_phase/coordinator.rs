@@ -6,7 +6,7 @@ use std::sync::Arc;
 use netsplit_base::internal::SortedMap;
 use netsplit_base::machine::Output;
 use netsplit_engine::driver::{Address, Driver, MachineSettings, Runtime, TaskId, TimerKey};
-use netsplit_engine::internal::{BranchAccess};
+use netsplit_engine::internal::BranchAccess;
 use netsplit_engine::packet::{Packet, Request};
 use netsplit_engine::payload::PreparedTransaction;
 use netsplit_engine::payload_store::PayloadHandle;

@@ -94,11 +94,10 @@ impl Pool {
 
     /// Creates the connections that are already open when the run begins.
     pub(super) fn open_initial(&mut self, run: &mut dyn Caller) -> Vec<Connection> {
-        let connections =
-            (0..self.connections.least()).map_while(|_| {
-let instance = self.target_instance(run);
-run.connected_before(instance)
-});
+        let connections = (0..self.connections.least()).map_while(|_| {
+            let instance = self.target_instance(run);
+            run.connected_before(instance)
+        });
         let mut connections: Vec<_> = connections.collect();
         sort::by_key(&mut connections, |connection| connection.call);
         self.connections

@@ -48,9 +48,7 @@ pub(super) fn has_fast_disk_in_slowdown(plan: &Plan, recording: &Recording, node
         && plan.settings[0].nodes[node].fsync.is_some()
         && !plan.source.is_lab
         && is_hit_by_fault(plan, recording, node, &is_slowdown)
-        && !is_hit_by_fault(plan, recording, node, &|fault| {
-            is_slowdown(fault) && fault.hits_disk
-        })
+        && !is_hit_by_fault(plan, recording, node, &|fault| is_slowdown(fault) && fault.hits_disk)
 }
 
 /// An SLO that allows a higher ratio of stale reads already tolerates replicas that fall behind at times.

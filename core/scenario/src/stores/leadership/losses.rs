@@ -9,7 +9,6 @@ use netsplit_base::summary::CheckOutcome;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::Leadership;
-use netsplit_engine::internal::stored_commits;
 use netsplit_engine::observer::{CheckResult, Derived, EvaluationContext, Loss};
 use netsplit_engine::protocols::LogEntry;
 use netsplit_engine::recording::{Observation, StoreCall};
@@ -140,7 +139,9 @@ fn eligible_leaders(
 /// Clears the entries whose commit is not in the primary's WAL. A database's log entry only points to a WAL record, so it represents no write without
 /// that record.
 fn erase_superseded(facts: &EvaluationContext<'_>, store: &NodeShape, entries: &mut [LogEntry]) {
-    let Some(commits) = stored_commits(facts.recording, node_of(facts, store)) else {
+    let Some(commits) =
+        facts.recording.stored_commits.get(&node_of(facts, store)).map(Vec::as_slice)
+    else {
         return;
     };
     let mut unmatched_commits: SortedMap<_, i64> = SortedMap::new();

@@ -229,7 +229,7 @@ impl Profiler {
         let summary = self.summary;
         let rerun = self.simulation.finish();
         let traced_run = TracedRun::new(plan, recording, &rerun.steps)
-            .with_lineage(self.lineage, rerun.annotations());
+            .with_lineage(self.lineage, &rerun.annotations);
         let seconds = EvaluationContext::new(plan, recording).seconds().max(1e-9);
         let attempt_rates = recording.routes.iter().map(|route| {
             (route.window.attempts as f64 / seconds, route.window.originals as f64 / seconds)

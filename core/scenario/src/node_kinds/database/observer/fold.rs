@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{AppliedWrite, stored_commits};
+use netsplit_engine::internal::AppliedWrite;
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::{Observed, TransactionChange};
 use netsplit_machines::transactions::database::Abort;
@@ -98,7 +98,7 @@ impl Derived for Transactions {
             }
             // After a failover, only the final log shows which commits were lost, because a later failover can restore a commit.
             let index = facts.plan.shape.processes[node.first as usize].node;
-            let final_log = stored_commits(facts.recording, index);
+            let final_log = facts.recording.stored_commits.get(&index).map(Vec::as_slice);
             let final_commits: Option<SortedSet<u32>> =
                 final_log.map(|commits| commits.iter().map(|(.., commit)| *commit).collect());
             let is_lost = |commit: u32| match &final_commits {

@@ -116,7 +116,7 @@ impl Commits {
 
 /// The transactions that a step has called.
 pub(super) fn transactions_of(recording: &Recording, key: IdempotencyKey) -> &[SagaWrite] {
-    let writes = recording.saga_writes();
+    let writes = &recording.sagas.writes;
     let rest = &writes[writes.partition_point(|write| write.step < key)..];
     &rest[..rest.partition_point(|write| write.step == key)]
 }

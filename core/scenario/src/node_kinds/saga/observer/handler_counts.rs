@@ -2,7 +2,7 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{Footprint, HandlerRun, handler_runs};
+use netsplit_engine::internal::{Footprint, HandlerRun};
 use netsplit_engine::observer::{Derived, EvaluationContext};
 use netsplit_engine::vocabulary::RequestKind;
 
@@ -17,7 +17,7 @@ struct RepeatedCalls(SortedSet<(u32, u32, u16, u16)>);
 
 impl Derived for RepeatedCalls {
     fn of(facts: &EvaluationContext<'_>) -> Self {
-        let runs = handler_runs(facts.recording).iter();
+        let runs = facts.recording.sagas.handler_runs.iter();
         let later_calls = runs.filter(|run| !run.compensates && run.occurrence > 0);
         Self(later_calls.map(call_site).collect())
     }
@@ -54,7 +54,7 @@ impl<'a> HandlerCounts<'a> {
         pairs: &'a HandlerPairs<'a>,
         (saga, kind): (&'a Saga, RequestKind),
     ) -> Self {
-        let all = handler_runs(facts.recording);
+        let all = &facts.recording.sagas.handler_runs;
         let rest = &all[all.partition_point(|run| run.step.saga < saga.number)..];
         let runs = &rest[..rest.partition_point(|run| run.step.saga == saga.number)];
         Self { facts, commits, pairs, saga, kind, runs }

@@ -126,7 +126,7 @@ impl<'a> HandlerPairs<'a> {
             handlers.any(|handler| handler.is_declared_effect(plan))
                 || leads_to_data(plan, footprint)
         };
-        for node in &plan.services.iter().filter(|it| it.effects.is_none()).map(|it| it.node) {
+        for node in plan.services.iter().filter(|it| it.effects.is_none()).map(|it| it.node) {
             let only = |these: &[Handler<'a>], others: &[Handler<'a>]| -> Vec<&'a str> {
                 let at_node = these.iter().filter(|it| it.node == node && !others.contains(it));
                 at_node.filter(|it| !step.entries.contains(it)).map(|it| it.name).collect()

@@ -3,7 +3,6 @@
 //! A coordinator runs once for each client request, however often it is called. Its own verdict covers a run that did not commit.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_engine::internal::transaction_index;
 use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::protocols::saga::BalanceChange;
 use netsplit_machines::transactions::saga::{IdempotencyKey, SagaOutcome};
@@ -140,7 +139,7 @@ impl NetChange<'_> {
         let surviving = &self.commits.surviving;
         for write in transactions_of(self.facts.recording, key) {
             for (node, _) in write.commits.iter().filter(|commit| surviving.contains(commit)) {
-                self.add_commit(*node, transaction_index(write));
+                self.add_commit(*node, write.procedure.index);
             }
         }
     }

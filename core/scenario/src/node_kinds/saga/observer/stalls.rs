@@ -1,7 +1,6 @@
 //! Withholds a pass from a run that ends with sagas that may never finish.
 
 use netsplit_base::summary::CheckOutcome;
-use netsplit_engine::internal::failed_compensations;
 use netsplit_engine::observer::{CheckResult, EvaluationContext};
 use netsplit_machines::transactions::saga::{IdempotencyKey, Phase};
 
@@ -70,7 +69,7 @@ fn failed_compensation(facts: &EvaluationContext<'_>, saga: &Saga) -> Option<u32
         return None;
     }
     let orchestrator = facts.plan.orchestrator(saga.process)?;
-    let failed_calls = failed_compensations(facts.recording);
+    let failed_calls = &facts.recording.sagas.failed_compensations;
     (0..saga.steps.len() as u32).find(|&step| match orchestrator.call(step) {
         Some(_) => failed_calls.binary_search(&IdempotencyKey { saga: saga.number, step }).is_ok(),
         // A participant reports no failure, so its command times out.

@@ -1,7 +1,7 @@
 //! Enters the database transactions of a saga step into its balance. Only the commits that survive the run count.
 
 use netsplit_base::internal::SortedSet;
-use netsplit_engine::internal::{repeats, transaction_index};
+use netsplit_engine::internal::repeats;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::pairing::{Pairing, Procedure, Scope, Undo};
 use netsplit_engine::recording::SagaWrite;
@@ -45,7 +45,7 @@ impl StepTransactions<'_> {
                 let mut commits = write.commits.iter();
                 let last_commit =
                     commits.rfind(|commit| self.surviving_commits.contains(commit))?;
-                Some((*last_commit, transaction_index(write)))
+                Some((*last_commit, write.procedure.index))
             })
         };
         last_commits(false).any(|((node, commit), action)| {
@@ -84,7 +84,7 @@ impl StepTransactions<'_> {
     pub(super) fn lacks(&self, node: u16, index: u32) -> bool {
         let mut actions = self.writes.iter().filter(|write| !write.compensates);
         !actions.any(|write| {
-            (write.procedure.node, transaction_index(write)) == (node, index)
+            (write.procedure.node, write.procedure.index) == (node, index)
                 && self.surviving_count(write) > 0
         })
     }
