@@ -183,29 +183,6 @@ export interface ScenarioError extends Error {
   issues: Issue[];
 }
 
-/** @deprecated Use {@link Summary}. */
-export type Outcome = Summary;
-
-/** @deprecated Use {@link StateTimeline}. */
-export type Bands = StateTimeline;
-
-/** @deprecated Use {@link StateTimelineRow}. */
-export type BandRow = StateTimelineRow;
-
-/** @deprecated Use {@link StateTimelineSpan}. */
-export type BandSpan = StateTimelineSpan;
-
-// Deprecated fields, which `netsplit.js` adds. TypeScript merges these declarations with the generated ones below.
-export interface Summary {
-  /** @deprecated Use `state_timelines`. */
-  bands: StateTimeline[];
-}
-
-export interface NodeShape {
-  /** @deprecated Use `auxiliaries.count` where `auxiliaries.role` is `"coordinator"`. */
-  coordinators: number;
-}
-
 // Made from the core from here on.
 
 /** The results of a simulation run: metrics, charts, correctness checks and SLO outcomes. */

@@ -30,18 +30,6 @@ function promiseWithFields(compute) {
   }
 }
 
-/**
- * Adds the deprecated fields that netsplit.d.ts declares.
- * @param {import("./netsplit").Summary} summary
- */
-function withDeprecatedFields(summary) {
-  summary.bands = summary.state_timelines;
-  for (const node of summary.topology.nodes) {
-    node.coordinators = node.auxiliaries.role === "coordinator" ? node.auxiliaries.count : 0;
-  }
-  return summary;
-}
-
 let loadingTools;
 
 /** The tools binary, which loads on first use. */
@@ -67,7 +55,7 @@ async function readText(text) {
 }
 
 export const run = (scenario, options) => {
-  const summary = (source) => withDeprecatedFields(start(source, options, labs, revisions));
+  const summary = (source) => start(source, options, labs, revisions);
   if (typeof scenario !== "string" || !needsReader(scenario)) return promiseWithFields(() => summary(scenario));
   return readText(scenario).then(([source, leftOut]) => {
     const result = summary(source);

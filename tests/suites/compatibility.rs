@@ -6,8 +6,7 @@
 //! RELEASE=<tag or commit> cargo test --package netsplit-tests --test suites freeze -- --ignored
 //! ```
 //!
-//! `cli/tests/terminal/released_flags.rs` guards the command line; `tests/e2e/released/` has the elements, saved designs and
-//! TypeScript declarations and programs.
+//! `tests/e2e/released/` has the elements, pictures and saved designs.
 
 mod blocks;
 mod delta;

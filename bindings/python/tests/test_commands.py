@@ -96,7 +96,7 @@ def test_lint_has_the_advice_of_the_cli(service: Path) -> None:
 
 
 def test_check_takes_a_file_or_events() -> None:
-    file = ROOT / "cli/tests/terminal/run/released/stale-read.jsonl"
+    file = ROOT / "cli/tests/terminal/run/snapshot/stale-read.jsonl"
     events = [json.loads(line) for line in file.read_text().splitlines()]
     assert netsplit.check(file) == json.loads(cli("check", file, "--json").stdout)
     assert netsplit.check(events)["holds"] == netsplit.check(file)["holds"]
@@ -204,7 +204,7 @@ def test_every_keyword_is_accepted(tmp_path: Path) -> None:
         "report": ([SERVICE], {"fixes": 0, "fail_on_harm": ["zone"], "base": "https://example.org/"}),
         "lint": ([SERVICE], {"all": True}),
         "check": (
-            [ROOT / "cli/tests/terminal/run/released/stale-read.jsonl"],
+            [ROOT / "cli/tests/terminal/run/snapshot/stale-read.jsonl"],
             history | {"failed_cas": "no-effect", "read_value": "value", "max_steps": 1000},
         ),
         "model": ([ROOT / "tests/fuzz/seeds/traces/jaeger.json"], {"sampling": "50%"}),

@@ -1,4 +1,4 @@
-"""Sweep output of each release, in `released/`. Never change those files."""
+"""Sweep output of earlier releases, in `released/`. Never change those files."""
 
 import json
 import shutil

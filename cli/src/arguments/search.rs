@@ -35,7 +35,7 @@ pub(crate) struct Search {
     #[arg(long = "for", value_name = "OBJECTIVE|VERDICT")]
     pub(crate) want: Option<String>,
     /// Maximum number of runs, each with its own seed.
-    #[arg(long, alias = "seeds", value_name = "N", value_parser = parse_seed_count, default_value = "1000", allow_negative_numbers = true)]
+    #[arg(long, value_name = "N", value_parser = parse_seed_count, default_value = "1000", allow_negative_numbers = true)]
     pub(crate) runs: u32,
     /// Number of faults to inject into each run, or a range such as 0..3.
     #[arg(long, value_name = "N|FROM..TO", value_parser = parse_fault_range, default_value = "0..3", allow_negative_numbers = true)]

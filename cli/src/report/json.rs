@@ -122,14 +122,14 @@ fn impact_json(impact: &Impact) -> Value {
 
 /// Converts a route to JSON, with its outcome counts keyed by name.
 ///
-/// A route between peers also has a `messages` field. Each of its messages counts as a first attempt.
+/// A route between peers also has a `messages` field. Its messages are no attempts.
 fn route_json(route: &RouteSummary) -> Value {
     let outcome_names = Outcome::ALL.map(Outcome::word);
     let outcomes: BTreeMap<_, _> = outcome_names.into_iter().zip(&route.outcomes).collect();
     let mut fields = json!({
         "route": route.route,
-        "attempts": route.messages.unwrap_or(route.attempts),
-        "originals": route.messages.unwrap_or(route.originals),
+        "attempts": route.attempts,
+        "originals": route.originals,
         "outcomes": outcomes,
     });
     if let Some(messages) = route.messages {

@@ -118,11 +118,11 @@ export const tests = {
     assert.ok(values.some((value) => value > 0) && values.every((value) => value === null || Number.isFinite(value)));
   },
 
-  "a summary has its deprecated fields": async (world) => {
+  "a summary has state timelines and auxiliary processes": async (world) => {
     const page = await elsewhere(world);
     const store = (replication) => ({ kind: "store", replication });
     const load = (to) => ({ loop: "open", to, rate: "10/s" });
-    const { bands, state_timelines, topology } = await page.evaluate((scenario) => netsplit.run(scenario), {
+    const { state_timelines, topology } = await page.evaluate((scenario) => netsplit.run(scenario), {
       v: 1,
       duration: "2s",
       nodes: {
@@ -133,9 +133,8 @@ export const tests = {
       },
       workload: { c: load("a"), d: load("b") },
     });
-    assert.ok(bands.length > 0, "the leader has a timeline");
-    assert.deepEqual(bands, state_timelines);
-    assert.deepEqual(topology.nodes.map(({ coordinators }) => coordinators), [2, 0, 0, 0]);
+    assert.ok(state_timelines.length > 0, "the leader has a timeline");
+    assert.deepEqual(topology.nodes.map(({ auxiliaries }) => (auxiliaries.role === "coordinator" ? auxiliaries.count : 0)), [2, 0, 0, 0]);
   },
 
   "what is wrong is thrown with path, expected and found": async (world) => {

@@ -1,4 +1,4 @@
-//! Freezes a release: its engine, digests and labs, read from its commit. Only the differences from the release before are stored.
+//! Freezes a release: its engine, digests and labs, read from its commit. Of its labs, only the differences from the release before are stored.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -35,17 +35,13 @@ fn freeze() {
             labs.extend([json!([id, delta::between(old, &row)]).to_string(), "\n".to_owned()]);
         }
     }
-    let previous_digests = previous.digests();
-    let digests = git_show("tests/suites/digests.txt");
-    let is_new = |line: &&str| previous_digests.lines().all(|old| old != line.trim_end());
-    let digests = digests.split_inclusive('\n').filter(is_new).collect();
 
     let folder = release::releases_folder().join(&name);
     let index = release::releases_folder().join("index.txt");
     fs::create_dir_all(&folder).expect("the folder can be created");
     for (file, text) in [
         (folder.join(release::LAB_CHANGES), labs),
-        (folder.join(release::DIGEST_CHANGES), digests),
+        (release::releases_folder().join(release::DIGESTS), git_show("tests/suites/digests.txt")),
         (index.clone(), format!("{}{name} {engine}\n", release::read_file(&index))),
     ] {
         fs::write(file, text).expect("the file can be written");

@@ -1,6 +1,5 @@
 //! The frozen data of the releases.
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -9,10 +8,11 @@ use serde_json::Value;
 
 use super::delta;
 
-/// The files that later releases have in place of `labs.jsonl` and `digests.txt`: the id and the [`delta`] of each lab, and the line of each digest,
-/// that differs from the release before.
+/// The file that later releases have in place of `labs.jsonl`: the id and the [`delta`] of each lab that differs from the release before.
 pub(super) const LAB_CHANGES: &str = "lab-changes.jsonl";
-pub(super) const DIGEST_CHANGES: &str = "digest-changes.txt";
+
+/// The digests of the newest release. No earlier release can have the current engine version.
+pub(super) const DIGESTS: &str = "digests.txt";
 
 /// A release, as `releases/index.txt` lists it.
 pub(super) struct Release {
@@ -82,16 +82,6 @@ impl Release {
         all().into_iter().take_while(|release| has_changes && release.name != self.name).last()
     }
 
-    pub(super) fn digests(&self) -> String {
-        let Some(base) = self.base() else {
-            return self.read("digests.txt");
-        };
-        let lines = base.digests() + &self.read(DIGEST_CHANGES);
-        let latest: BTreeMap<_, _> =
-            lines.lines().filter_map(|line| line.rsplit_once(' ')).collect();
-        latest.into_iter().flat_map(|(run, digest)| [run, " ", digest, "\n"]).collect()
-    }
-
     pub(super) fn lab_rows(&self) -> Vec<Value> {
         let parse = |line: &str| serde_json::from_str::<Value>(line).expect("a line is JSON");
         let Some(base) = self.base() else {
@@ -134,10 +124,9 @@ impl FrozenLab {
 
 #[test]
 fn the_first_two_releases_are_frozen_whole() {
-    let counts = |release: &Release| (release.labs().len(), release.digests().lines().count());
     let releases = all();
     let names: Vec<_> = releases.iter().map(|release| release.name.as_str()).collect();
     assert_eq!(names[..2], ["4c37c88", "9019ed6"]);
-    assert_eq!(counts(&releases[0]), (8, 160));
-    assert_eq!(counts(&releases[1]), (67, 435));
+    assert_eq!(releases[0].labs().len(), 8);
+    assert_eq!(releases[1].labs().len(), 67);
 }
