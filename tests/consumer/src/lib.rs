@@ -1,4 +1,4 @@
-//! Runs the Rust examples of the README and the manual as doctests. The programs of released versions are in `tests/consumer`.
+//! Runs the Rust examples of the README and the manual as doctests. `tests/consumer/paths.rs` checks the names in their prose.
 
 #[cfg(doctest)]
 #[doc = include_str!("../../../README.md")]

@@ -2,4 +2,5 @@
 
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;
+mod paths;
 mod readme;
