@@ -31,17 +31,17 @@ export async function acquire(key, signal) {
 export const publish = (key, binary) => binaries.get(key)?.resolve(binary);
 
 /**
- * Reads the encodings that the CLI reads: UTF-8, UTF-16 with or without a byte order mark, and Windows-1252.
+ * Decodes UTF-8, or the UTF-16 that a byte order mark declares, as the CLI does.
  * @param {Uint8Array} bytes
+ * @returns {string | undefined} Undefined for any other bytes.
  */
 function decode(bytes) {
-  const zero = bytes.subarray(0, 512).indexOf(0);
-  const marked = bytes[0] + bytes[1] === 0xff + 0xfe;
-  if (marked || zero >= 0) return new TextDecoder((marked ? bytes[0] === 0xff : zero % 2) ? "utf-16le" : "utf-16be").decode(bytes);
+  const encoding = { "255,254": "utf-16le", "254,255": "utf-16be" }[bytes.subarray(0, 2).join()] ?? "utf-8";
   try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
+    return text.includes("\0") ? undefined : text;
   } catch {
-    return new TextDecoder("windows-1252").decode(bytes);
+    return undefined;
   }
 }
 
@@ -65,7 +65,9 @@ export async function readFile(src, base = document.baseURI) {
     const above = new URL(src, new URL("..", base));
     if (response.status === 404 && /\/(index\.html)?$/.test(new URL(base).pathname) && above.href !== response.url) response = await get(above);
     if (!response.ok) return { failure: `expected status 200, found ${response.status}. Tried ${tried.join(" and ")}` };
-    return { text: decode(new Uint8Array(await response.arrayBuffer())), url: response.url };
+    const text = decode(new Uint8Array(await response.arrayBuffer()));
+    if (text === undefined) return { failure: "expected UTF-8, or UTF-16 with a byte order mark, found another encoding; save it as UTF-8" };
+    return { text, url: response.url };
   } catch {
     return { failure: `the request for ${tried.at(-1) ?? src} failed. A file on another origin needs CORS headers, and a Content Security Policy must allow it in connect-src` };
   }

@@ -25,8 +25,11 @@ fn every_entrance_gives_one_result() {
             "{name}: {said}"
         );
         assert_eq!(opened.is_ok(), problem.is_empty(), "{name}");
-        let utf16: Vec<_> =
-            text.replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let utf16: Vec<_> = format!("\u{feff}{text}")
+            .replace('\n', "\r\n")
+            .encode_utf16()
+            .flat_map(u16::to_le_bytes)
+            .collect();
         let file = write_temp_file("entrance.txt", &utf16);
         for (source, output) in [
             (file.as_str(), netsplit(&["link", &file])),

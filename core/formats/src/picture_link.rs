@@ -39,9 +39,7 @@ enum Format {
 }
 
 fn format_of(file: &[u8]) -> Option<Format> {
-    let head = String::from_utf8_lossy(&file[..file.len().min(PICTURE_HEAD_BYTES)]);
-    // PowerShell's `>` writes UTF-16.
-    let head = head.replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "");
+    let head = crate::input::lossy_text(&file[..file.len().min(PICTURE_HEAD_BYTES)]);
     let is_markup = head.trim_start().starts_with('<');
     match file {
         _ if file.starts_with(PNG_SIGNATURE) => Some(Format::Png),

@@ -18,7 +18,7 @@ const FILES = {
   "ten megabytes": [() => scenario((it) => (it.title = "a".repeat(10_000_000))), /expected a file of at most 2000000 bytes, found 100\d{5} bytes/],
   "nothing at all": [() => "", /invalid JSON: EOF/],
   "half a file": [() => scenario(() => {}).slice(0, 120), /invalid JSON: EOF .* line 1 column 120/],
-  "bytes that are no text": [() => Buffer.from([0x7b, 0xff, 0xfe, 0x00]), /expected UTF-8 or UTF-16 text at line 1, column 4, found a NUL byte/],
+  "bytes that are no text": [() => Buffer.from([0x7b, 0xff, 0xfe, 0x00]), /expected UTF-8 or UTF-16 text at line 1, column 2, found the byte 0xFF/],
   "a list": [() => "[1, 2]", /expected a scenario .*, found JSON that is not an object/],
   "another version": [() => scenario((it) => (it.v = 2)), /v: expected version 1, found version 2; .* newer Netsplit/],
   "deep nesting": [() => nesting(100_000), /invalid JSON: recursion limit exceeded/],

@@ -2,22 +2,12 @@
 
 use std::io::{self, ErrorKind, Read};
 
+use encoding_rs::{DecoderResult, UTF_8};
+
 use super::InputError;
 
 /// Bytes read from the source at a time.
 const CHUNK_BYTES: u64 = 64 * 1024;
-
-/// The number of leading bytes inspected to detect UTF-16 without a byte order mark.
-const DETECTION_BYTES: usize = 512;
-
-/// The maximum number of consecutive non-ASCII bytes accepted as Windows-1252. A longer run suggests another script and code page.
-const MAX_NON_ASCII_RUN: usize = 3;
-
-/// Windows-1252 from 0x80 to 0x9F, with NUL for unassigned bytes. All other bytes are their own code points.
-const WINDOWS_1252: [char; 32] = [
-    '€', '\0', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\0', 'Ž', '\0', '\0', '‘',
-    '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\0', 'ž', 'Ÿ',
-];
 
 /// Magic numbers of formats that users may mistake for text, each with its error message.
 const SIGNATURES: [(&[u8], &str); 9] = [
@@ -28,32 +18,18 @@ const SIGNATURES: [(&[u8], &str); 9] = [
     (b"BZh9", "a bzip2 archive; decompress it first"),
     (b"JEPSEN\0", "a binary Jepsen test file; use its history.edn"),
     (b"\xd0\xcf\x11\xe0", "an Office document; save it as CSV"),
-    (b"\xff\xfe\0\0", "UTF-32; save the file as UTF-8"),
-    (b"\0\0\xfe\xff", "UTF-32; save the file as UTF-8"),
+    (b"\xff\xfe\0\0", "UTF-32; save it as UTF-8"),
+    (b"\0\0\xfe\xff", "UTF-32; save it as UTF-8"),
 ];
-
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-enum Encoding {
-    /// The input has been ASCII so far. The first non-ASCII byte decides between UTF-8 and Windows-1252.
-    Ascii,
-    Utf8,
-    Windows1252,
-    Utf16 {
-        big_endian: bool,
-    },
-}
 
 /// Decodes a stream to UTF-8 with `\n` line ends and no byte order mark, in constant memory.
 ///
-/// It reads UTF-8, and UTF-16 with or without a byte order mark. Text whose non-ASCII bytes are all isolated and not UTF-8 is read
-/// as Windows-1252. Anything else fails with [`ErrorKind::InvalidData`] and a [`InputError`] that gives the position and the cause.
-#[derive(Debug)]
+/// It reads UTF-8, or the UTF-16 that a byte order mark declares. Other bytes are ambiguous, and fail with [`ErrorKind::InvalidData`] and an
+/// [`InputError`] that gives the position and the cause.
 pub struct Decoder<R> {
     source: R,
-    /// The detected encoding, or `None` before the first read.
-    encoding: Option<Encoding>,
-    /// Bytes that were read and not yet decoded.
-    pending: Vec<u8>,
+    state: encoding_rs::Decoder,
+    is_at_start: bool,
     output: DecodedText,
     /// Bytes of the output that the caller has already read.
     read_offset: usize,
@@ -66,8 +42,8 @@ impl<R: Read> Decoder<R> {
     pub fn new(reader: R) -> Self {
         Self {
             source: reader,
-            encoding: None,
-            pending: Vec::new(),
+            state: UTF_8.new_decoder(),
+            is_at_start: true,
             output: DecodedText::default(),
             read_offset: 0,
             final_result: None,
@@ -76,11 +52,12 @@ impl<R: Read> Decoder<R> {
 
     /// Replaces the output with the next chunk of the source.
     fn refill(&mut self) -> io::Result<()> {
-        let mut chunk = self.source.by_ref().take(CHUNK_BYTES);
-        let is_last = (chunk.read_to_end(&mut self.pending)? as u64) < CHUNK_BYTES;
+        let mut chunk = Vec::new();
+        let is_last =
+            (self.source.by_ref().take(CHUNK_BYTES).read_to_end(&mut chunk)? as u64) < CHUNK_BYTES;
         self.output.text.clear();
         self.read_offset = 0;
-        if let Err(found) = self.decode_pending(is_last) {
+        if let Err(found) = self.decode_chunk(&chunk, is_last) {
             let line = self.output.line + 1;
             let column = self.output.column + 1;
             let problem = format!(
@@ -93,25 +70,28 @@ impl<R: Read> Decoder<R> {
         Ok(())
     }
 
-    /// Decodes the pending bytes, except for a trailing character that the next chunk may complete. An error describes the invalid input.
-    fn decode_pending(&mut self, is_last: bool) -> Result<(), String> {
-        let mut encoding = match self.encoding {
-            Some(encoding) => encoding,
-            None => detect_encoding(&self.pending)?,
-        };
-        let mut rest = self.pending.as_slice();
-        let held_back_bytes = if is_last { 0 } else { 3 };
-        while rest.len() > held_back_bytes {
-            let length = match encoding {
-                Encoding::Utf16 { big_endian } => self.output.push_utf16(rest, big_endian)?,
-                _ if rest[0].is_ascii() => self.output.push_ascii(rest)?,
-                _ => self.output.push_non_ascii(rest, &mut encoding)?,
-            };
-            rest = &rest[length..];
+    /// An error describes the invalid input.
+    fn decode_chunk(&mut self, chunk: &[u8], is_last: bool) -> Result<(), String> {
+        if std::mem::take(&mut self.is_at_start)
+            && let Some((_, kind)) = SIGNATURES.iter().find(|(magic, _)| chunk.starts_with(magic))
+        {
+            return Err((*kind).to_owned());
         }
-        self.pending = rest.to_vec();
-        self.encoding = Some(encoding);
-        Ok(())
+        let capacity = self.state.max_utf8_buffer_length_without_replacement(chunk.len());
+        let mut text = String::with_capacity(capacity.expect("a chunk is small"));
+        let (result, read) =
+            self.state.decode_to_string_without_replacement(chunk, &mut text, is_last);
+        self.output.push(&text)?;
+        let DecoderResult::Malformed(length, read_after) = result else {
+            return Ok(());
+        };
+        // The sequence may have begun in the chunk before.
+        let start = read.checked_sub(usize::from(length + read_after));
+        let found = match start.filter(|_| self.state.encoding() == UTF_8) {
+            Some(start) => format!("the byte 0x{:02X} of another encoding", chunk[start]),
+            None => format!("a damaged or truncated {} character", self.state.encoding().name()),
+        };
+        Err(format!("{found}; save it as UTF-8"))
     }
 }
 
@@ -126,7 +106,7 @@ impl<R: Read> Read for Decoder<R> {
                 }
             }
         }
-        let length = (&self.output.text[self.read_offset..]).read(buffer)?;
+        let length = (&self.output.text.as_bytes()[self.read_offset..]).read(buffer)?;
         self.read_offset += length;
         Ok(length)
     }
@@ -144,114 +124,51 @@ pub fn decode(bytes: &[u8]) -> Result<String, InputError> {
     }
 }
 
-/// Detects the encoding from the first bytes of a file.
-fn detect_encoding(start: &[u8]) -> Result<Encoding, String> {
-    if let Some((_, kind)) = SIGNATURES.iter().find(|(magic, _)| start.starts_with(magic)) {
-        return Err((*kind).to_owned());
-    }
-    // In UTF-16, every ASCII character has a zero byte on the same side.
-    let units = || start[..start.len().min(DETECTION_BYTES)].chunks_exact(2);
-    let count_ascii =
-        |high: usize| units().filter(|unit| unit[high] == 0 && unit[1 - high] != 0).count();
-    // Text in a non-Latin script has fewer ASCII characters. It is accepted if nearly all zero bytes are on one side.
-    let is_utf16 = |high: usize| {
-        let this_side = count_ascii(high);
-        let other_side = count_ascii(1 - high);
-        let total = units().len();
-        2 * this_side > total || (4 * this_side >= total && this_side >= 8 * (other_side + 1))
-    };
-    Ok(match start {
-        [0xff, 0xfe, ..] => Encoding::Utf16 { big_endian: false },
-        [0xfe, 0xff, ..] => Encoding::Utf16 { big_endian: true },
-        _ if is_utf16(1) => Encoding::Utf16 { big_endian: false },
-        _ if is_utf16(0) => Encoding::Utf16 { big_endian: true },
-        _ => Encoding::Ascii,
-    })
+/// Decodes the first bytes of any file, for recognising its format. Invalid bytes become replacement characters.
+pub(crate) fn lossy_text(head: &[u8]) -> String {
+    UTF_8.decode(head).0.into_owned()
 }
 
-/// Decoded text, and the position of its end in the file. Each `push_*` method returns the number of bytes it consumed.
+/// Decoded text, and the position of its end in the file.
 #[derive(Default, Debug)]
 struct DecodedText {
-    text: Vec<u8>,
+    text: String,
     /// The current line. Lines and columns are counted from 0.
     line: u64,
     column: u64,
     after_carriage_return: bool,
-    /// Consecutive non-ASCII bytes that were read as Windows-1252.
-    non_ascii_run: usize,
 }
 
 impl DecodedText {
-    fn push(&mut self, character: char) -> Result<(), String> {
-        match character {
-            '\0' => return Err("a NUL byte, as in a binary file".to_owned()),
-            // Concatenated files have a byte order mark at the start of a later line.
-            '\u{feff}' if self.column == 0 => {}
-            '\n' if self.after_carriage_return => {}
-            '\n' | '\r' => {
-                self.text.push(b'\n');
-                (self.line, self.column) = (self.line + 1, 0);
+    /// Appends text with its line ends normalised.
+    fn push(&mut self, mut text: &str) -> Result<(), &'static str> {
+        while !text.is_empty() {
+            if self.column == 0 {
+                // Concatenated files have a byte order mark at the start of a later line.
+                text = text.trim_start_matches('\u{feff}');
             }
-            _ => {
-                let mut buffer = [0; 4];
-                self.text.extend_from_slice(character.encode_utf8(&mut buffer).as_bytes());
-                self.column += 1;
-            }
-        }
-        self.after_carriage_return = character == '\r';
-        Ok(())
-    }
-
-    /// Copies a run of printable ASCII, or else one control character.
-    fn push_ascii(&mut self, bytes: &[u8]) -> Result<usize, String> {
-        self.non_ascii_run = 0;
-        let mut length = 0;
-        while length < bytes.len() && matches!(bytes[length], b' '..=b'~') {
-            length += 1;
-        }
-        if length == 0 {
-            return self.push(char::from(bytes[0])).map(|()| 1);
-        }
-        self.text.extend_from_slice(&bytes[..length]);
-        self.column += length as u64;
-        self.after_carriage_return = false;
-        Ok(length)
-    }
-
-    fn push_non_ascii(&mut self, bytes: &[u8], encoding: &mut Encoding) -> Result<usize, String> {
-        let byte = bytes[0];
-        let chunk = bytes[..bytes.len().min(4)].utf8_chunks().next();
-        let invalid_byte_error =
-            |cause: &str| format!("the byte 0x{byte:02X}{cause}; save the file as UTF-8");
-        match (chunk.and_then(|chunk| chunk.valid().chars().next()), *encoding) {
-            (Some(_), Encoding::Windows1252) | (None, Encoding::Utf8) => {
-                Err(invalid_byte_error(" in a mix of UTF-8 and another encoding"))
-            }
-            (Some(character), _) => {
-                *encoding = Encoding::Utf8;
-                self.push(character).map(|()| character.len_utf8())
-            }
-            (None, _) => {
-                let table_entry = WINDOWS_1252.get(usize::from(byte - 0x80));
-                let character = table_entry.copied().unwrap_or(char::from(byte));
-                self.non_ascii_run += 1;
-                if character == '\0' || self.non_ascii_run > MAX_NON_ASCII_RUN {
-                    return Err(invalid_byte_error(" of an unknown encoding"));
+            let end = text.bytes().position(|byte| matches!(byte, b'\0' | b'\n' | b'\r'));
+            let (line, rest) = text.split_at(end.unwrap_or(text.len()));
+            self.text.push_str(line);
+            self.column += line.chars().count() as u64;
+            self.after_carriage_return &= line.is_empty();
+            match rest.bytes().next() {
+                None => break,
+                Some(0) => {
+                    return Err(
+                        "a NUL byte, as in a binary file or in UTF-16 without a byte order mark; save it as UTF-8",
+                    );
                 }
-                *encoding = Encoding::Windows1252;
-                self.push(character).map(|()| 1)
+                Some(b'\n') if self.after_carriage_return => {}
+                Some(_) => {
+                    self.text.push('\n');
+                    (self.line, self.column) = (self.line + 1, 0);
+                }
             }
+            self.after_carriage_return = rest.starts_with('\r');
+            text = &rest[1..];
         }
-    }
-
-    fn push_utf16(&mut self, bytes: &[u8], big_endian: bool) -> Result<usize, String> {
-        let to_code_unit = if big_endian { u16::from_be_bytes } else { u16::from_le_bytes };
-        let units = bytes.chunks_exact(2).map(|pair| to_code_unit([pair[0], pair[1]]));
-        match char::decode_utf16(units).next() {
-            Some(Ok(character)) => self.push(character).map(|()| 2 * character.len_utf16()),
-            Some(Err(_)) => Err("an unpaired UTF-16 surrogate".to_owned()),
-            None => Err("half a UTF-16 character; the file is truncated".to_owned()),
-        }
+        Ok(())
     }
 }
 
@@ -269,35 +186,37 @@ mod tests {
         // Chunk boundaries fall inside characters, surrogate pairs and line ends.
         let expected = "µ🙂\n".repeat(30_000);
         for line_end in ["\n", "\r\n", "\r"] {
-            for bom in ["", "\u{feff}"] {
-                let text = format!("{bom}{}", expected.replace('\n', line_end));
-                let utf16_encodings =
-                    [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(&text, order));
-                for bytes in [text.as_bytes(), &utf16_encodings[0], &utf16_encodings[1]] {
-                    assert!(decode(bytes).unwrap() == expected, "{line_end:?} {bom:?}");
-                }
+            let unmarked = expected.replace('\n', line_end);
+            let marked = format!("\u{feff}{unmarked}");
+            let [little, big] =
+                [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(&marked, order));
+            for bytes in [unmarked.as_bytes(), marked.as_bytes(), &little, &big] {
+                assert!(decode(bytes).unwrap() == expected, "{line_end:?}");
             }
         }
     }
 
     #[test]
-    fn isolated_bytes_are_windows_1252() {
-        let text = decode(b"Gr\xf6\xdfe (\xb5s) \x96 5 \x80").unwrap();
-        assert_eq!(text, "Größe (µs) – 5 €");
+    fn concatenated_files_lose_every_byte_order_mark() {
+        assert_eq!(decode("\u{feff}a\r\n\r\n\u{feff}b\n".as_bytes()).unwrap(), "a\n\nb\n");
         assert_eq!(decode(b"").unwrap(), "");
     }
 
     #[test]
     fn invalid_bytes_are_rejected_with_position_and_cause() {
         let cases: [(&[u8], &str); 8] = [
-            (b"\xc2\xb5s\r\nab\xb5s", "line 2, column 3, found the byte 0xB5 in a mix"),
-            (b"\xb5s \xc2\xb5s", "line 1, column 4, found the byte 0xC2 in a mix"),
-            (b"\xe2\xf0\xe5\xec\xff", "the byte 0xEC of an unknown encoding"),
+            (b"\xc2\xb5s\r\nab\xb5s", "line 2, column 3, found the byte 0xB5 of another encoding"),
+            // "Płatności" in Windows-1250.
+            (
+                b"P\xb3atno\x9cci",
+                "column 2, found the byte 0xB3 of another encoding; save it as UTF-8",
+            ),
+            (b"a\0b\0", "UTF-16 without a byte order mark; save it as UTF-8"),
             (b"abcdef\0", "line 1, column 7, found a NUL byte"),
             (b"\x1f\x8b\x08", "gzip"),
             (b"\xff\xfe\0\0a\0\0\0", "UTF-32"),
-            (b"\xff\xfea\0b", "column 2, found half a UTF-16 character"),
-            (b"\xff\xfe\x00\xd8a\0", "unpaired"),
+            (b"\xff\xfea\0b", "column 2, found a damaged or truncated UTF-16LE character"),
+            (b"\xff\xfe\x00\xd8a\0", "column 1, found a damaged or truncated UTF-16LE"),
         ];
         for (bytes, expected) in cases {
             let problem = decode(bytes).unwrap_err().problem;

@@ -9,6 +9,7 @@ mod source;
 mod tree;
 pub(crate) mod yaml;
 
+pub(crate) use decode::lossy_text;
 pub use decode::{Decoder, decode};
 pub use error::{Choice, InputError};
 pub use open::{Opened, open};

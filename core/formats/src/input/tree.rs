@@ -179,7 +179,7 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
     let is_padded = text.contains(COLON_TAB) && !text.contains(COLON_SPACE_TAB);
     let padded_text = is_padded.then(|| text.replace(COLON_TAB, COLON_SPACE_TAB));
     let text = padded_text.as_deref().unwrap_or(text);
-    let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
+    let mut parser = Parser::new_from_str(text);
     let mut builder = Builder::default();
     loop {
         let (mut event, marker) =

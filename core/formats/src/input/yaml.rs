@@ -29,7 +29,6 @@ pub fn read(text: &str) -> Result<Vec<Value>, String> {
 /// # Errors
 /// If the text is not valid YAML.
 pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
-    let text = text.trim_start_matches('\u{feff}');
     let with_mask = |node: &Node| (node.to_value(), node.merge_tag_mask());
     let parse_as_yaml =
         || tree::parse(text).map(|documents| documents.iter().map(with_mask).collect());
@@ -158,9 +157,9 @@ mod tests {
     fn json_with_comments_and_flow_style_yaml_give_the_same_value() {
         let expected = [json!({"url": "http://a/*b*/", "list": [0.5, true]})];
         for text in [
-            "\u{feff}// note\n{\n\t\"url\":\t\"http://a/*b*/\", /* \" */\n\t\"list\": [0.5, true,], // end\n}",
+            "// note\n{\n\t\"url\":\t\"http://a/*b*/\", /* \" */\n\t\"list\": [0.5, true,], // end\n}",
             "{url: 'http://a/*b*/', list: [.5, True]}",
-            "\u{feff}url: http://a/*b*/\r\nlist:\r\n- 0.5\r\n- true\r\n",
+            "url: http://a/*b*/\r\nlist:\r\n- 0.5\r\n- true\r\n",
         ] {
             assert_eq!(read(text).unwrap(), expected, "{text}");
         }

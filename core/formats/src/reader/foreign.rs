@@ -1,6 +1,7 @@
 //! Names the inputs that are no scenarios, and says where they belong.
 
 use super::lines::{has_key, is_meant_as_scenario, is_scenario_line};
+use crate::input::lossy_text;
 
 /// A known format that does not open as a scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -104,11 +105,6 @@ const FORMATS: &[(Foreign, Mark)] = &[
     (Foreign::History, Mark::Any(&[":invoke", "\"invoke\""])),
     (Foreign::History, Mark::All(&["\"process\"", "\"value\""])),
 ];
-
-/// The first bytes of a file in any encoding, for recognising its format. UTF-16 has NULs between its ASCII letters.
-pub(super) fn lossy_text(head: &[u8]) -> String {
-    String::from_utf8_lossy(head).replace(['\0', '\u{feff}', char::REPLACEMENT_CHARACTER], "")
-}
 
 /// True if a file with this start goes to the importer of systems: traces, which may be compressed, a manifest or a Compose file.
 pub fn is_system_file(head: &[u8]) -> bool {

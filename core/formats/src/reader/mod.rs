@@ -110,7 +110,7 @@ pub fn check_size(head: &[u8], bytes: usize) -> Result<(), Unreadable> {
     if is_picture(head) {
         return Ok(check_picture_size(bytes)?);
     }
-    let head = foreign::lossy_text(head);
+    let head = crate::input::lossy_text(head);
     let limit = if links::is_saved_page(&head) { MAX_PICTURE_BYTES } else { LONGEST };
     if bytes <= limit {
         return Ok(());

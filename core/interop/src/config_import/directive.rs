@@ -171,7 +171,6 @@ fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
 
 /// Extracts the files that `is_match` accepts from Kubernetes `ConfigMap`s. Returns the text unchanged if it contains no such files.
 pub(super) fn unwrap_config_maps(text: &str, is_match: fn(&str) -> bool) -> Cow<'_, str> {
-    let text = text.trim_start_matches('\u{feff}');
     let resources = text.contains("ConfigMap").then(|| parse_documents(text));
     let resources = resources.and_then(Result::ok).unwrap_or_default();
     let config_maps = resources.iter().filter(|document| document["kind"] == "ConfigMap");

@@ -19,7 +19,6 @@ const MAX_EMBEDDED_FILES: usize = 20;
 /// The top-level objects of a text, with lists, Kubernetes `List`s and the files in `ConfigMap`s unpacked.
 pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, InputError> {
     let mut objects = Vec::new();
-    let text = text.trim_start_matches('\u{feff}');
     unpack_lists(yaml::read(text)?, &mut objects);
     let config_maps = objects.iter().filter(|document| document["kind"] == "ConfigMap");
     let files = config_maps.filter_map(|map| map["data"].as_object()).flatten();

@@ -23,9 +23,6 @@ impl<'a> Input<'a> {
         let mut prefix_reader = Read::take(&mut *rest, MAX_BYTES as u64 + 1);
         prefix_reader.read_to_end(&mut prefix).map_err(|error| read_error(&error))?;
         let is_complete = prefix.len() <= MAX_BYTES;
-        if prefix.starts_with("\u{feff}".as_bytes()) {
-            prefix.drain(..3);
-        }
         let end = if is_complete {
             prefix.len()
         } else {

@@ -42,7 +42,7 @@ fn tables_of_samples_are_read_in_any_dialect() {
         "20, 1500, 12.5",
         "20ms 1.5s 12500us",
         "20 ms\n1.5 s\n12.5 ms",
-        "\u{feff}latency\r\n20\r\n\r\n1500\r\n12.5\r\n",
+        "latency\r\n20\r\n\r\n1500\r\n12.5\r\n",
         "Dauer (ms)\n20,0\n1.500,0\n12,5\n",
         "id,latency_ms\n1,20\n2,\"1,500\"\n3,12.5\nTotal,1532.5\n",
         "Run of May, 2024\n\nid;Response Time [s];bytes\n1;0,02;7\n2;1,5;7\n3;0,0125;7\n",

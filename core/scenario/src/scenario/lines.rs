@@ -30,12 +30,11 @@ pub fn position_of(text: &str, path: &str) -> (usize, usize) {
 
 /// Parses the text without resolving aliases; `null` if it is invalid.
 fn parse_source(text: &str) -> Value {
-    let json = super::strict_json(text.trim_start_matches('\u{feff}'));
+    let json = super::strict_json(text);
     super::read_json(json.as_bytes()).unwrap_or_default()
 }
 
 fn position_as_spelled(text: &str, path: &str) -> (usize, usize) {
-    let text = text.trim_start_matches('\u{feff}');
     let json = super::strict_json(text);
     let mut offset = 0;
     let mut rest = json.as_str();

@@ -14,8 +14,8 @@ use super::syntax::{Entry, Node, Source};
 /// resolves to its nearest existing ancestor, or else to the document's first entry. If the text does not parse, every range is
 /// `0..0`.
 pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
-    let body = text.trim_start_matches('\u{feff}');
-    let offset = text.len() - body.len();
+    let (mark, body) = super::split_byte_order_mark(text);
+    let offset = mark.len();
     let parsed = super::parse_raw(body).ok().and_then(|value| Some((Source::parse(body)?, value)));
     let locate = |path: &str| {
         let (source, value) = parsed.as_ref()?;

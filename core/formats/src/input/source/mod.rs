@@ -41,15 +41,20 @@ use syntax::Source;
 /// # Errors
 /// If `text` does not parse, or the edited text would not parse to `after`.
 pub fn update_source(text: &str, after: &Document) -> Result<String, InputError> {
-    let source_value = parse_raw(text)?;
+    let (mark, body) = split_byte_order_mark(text);
+    let source_value = parse_raw(body)?;
     let before = Document::from_value(source_value.clone()).map_err(|issues| issues.to_string())?;
     let target = spelling::restore_spellings(&source_value, before.value(), after.value());
-    let body = text.trim_start_matches('\u{feff}');
     let edited = rewrite(body, source_value, &target).ok_or_else(|| {
         "cannot apply this change without reformatting the scenario; edit its text instead"
             .to_owned()
     })?;
-    Ok(format!("{}{edited}", &text[..text.len() - body.len()]))
+    Ok(format!("{mark}{edited}"))
+}
+
+/// A source text is the user's own, so unlike decoded text it may start with a byte order mark.
+fn split_byte_order_mark(text: &str) -> (&str, &str) {
+    text.split_at(if text.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 })
 }
 
 /// Prints a scenario as compact YAML, with standard key names in reading order.
@@ -69,7 +74,7 @@ pub(crate) fn print_line(key: &str, value: &Value) -> String {
 
 /// Parses `text` without normalizing its keys.
 fn parse_raw(text: &str) -> Result<Value, InputError> {
-    let json = strict_json(&scenario_json(text.trim_start_matches('\u{feff}'))?);
+    let json = strict_json(&scenario_json(text)?);
     read_json(json.as_bytes()).map_err(|issues| issues.to_string().into())
 }
 

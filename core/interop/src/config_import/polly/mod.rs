@@ -58,7 +58,7 @@ fn is_json(text: &str) -> bool {
 
 fn skip_comments(mut text: &str) -> &str {
     loop {
-        text = text.trim_start_matches(|c: char| c.is_whitespace() || c == '\u{feff}');
+        text = text.trim_start();
         let terminator = match text.get(..2) {
             Some("//") => "\n",
             Some("/*") => "*/",

@@ -55,7 +55,7 @@ pub(crate) fn read_prefix(input: impl Read) -> Result<Vec<u8>, String> {
 /// Whether a file that begins with `prefix` must be a manifest rather than traces. Traces are always JSON.
 pub(crate) fn is_manifest(prefix: &[u8]) -> bool {
     let text = String::from_utf8_lossy(prefix);
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let text = text.trim_start();
     let has_any_key = |keys: &[&str]| keys.iter().any(|key| text.contains(&format!("\"{key}\"")));
     if text.starts_with(['{', '[']) {
         return has_any_key(&["apiVersion", "services"])

@@ -7,7 +7,7 @@ use netsplit_model::presets;
 use super::*;
 
 fn document(text: &str) -> Document {
-    Document::from_value(parse_raw(text).unwrap()).unwrap()
+    Document::from_value(parse_raw(split_byte_order_mark(text).1).unwrap()).unwrap()
 }
 
 /// For each `(before, after)` pair, asserts that updating `before` to the value of `after` produces exactly the text `after`.
