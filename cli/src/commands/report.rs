@@ -54,7 +54,7 @@ pub(super) fn print_stress_report(options: &Report) -> Result<CheckOutcome, Issu
     let simulator = Simulator::for_stress_test(&run);
     let announce =
         |finding: &Finding| progress.print_above_bar(&format!("Harm: {}", finding.title));
-    let report = guidance::stress_test_with(&link.document, &simulator, &announce)?;
+    let report = guidance::stress_test(&link.document, &simulator, &announce)?;
     let mut caveats = assumption_caveats(&report.assumptions);
     let baseline = experiment::plan(&without_incidents(&link.document)?.0)?;
     caveats.extend(plan_caveats(&baseline));

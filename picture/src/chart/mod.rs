@@ -3,7 +3,6 @@
 pub(crate) mod bounded;
 mod distribution;
 mod frontier;
-mod heat;
 mod legend;
 mod map;
 mod scale;
@@ -25,7 +24,6 @@ use crate::typography::Face;
 
 pub use distribution::{cdf, curve, histogram};
 pub use frontier::frontier;
-pub use heat::heat_strip;
 pub use map::{Map, map};
 pub(crate) use scale::YScale;
 pub use sweep::{Sweep, sweep};

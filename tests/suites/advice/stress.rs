@@ -29,7 +29,7 @@ pub(super) fn with_report<T>(
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     let simulator = Simulator::new(1, 3e5, &run_jobs);
     let document = Document::from_value(scenario).expect("it is a scenario");
-    check(stress_test(&document, &simulator).expect("it runs"), &simulator)
+    check(stress_test(&document, &simulator, &|_| {}).expect("it runs"), &simulator)
 }
 
 fn findings_of_kind(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {

@@ -32,7 +32,7 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
     let run_jobs = |jobs: &[Job]| jobs.iter().map(run_job).collect();
     let simulator = Simulator::for_stress_test(&run_jobs);
     let announce = |finding: &Finding| post(json!({ "found": finding.title }));
-    let report = guidance::stress_test_with(&document, &simulator, &announce)?;
+    let report = guidance::stress_test(&document, &simulator, &announce)?;
     let ranks = 0..report.findings.len();
     let top_ranks: Vec<_> = ranks.filter(|rank| report.is_top(*rank)).collect();
     let mut value = json!(report);

@@ -21,4 +21,4 @@ pub use design::design;
 pub use difference::{Difference, FixTrial, PairedRuns, affordable_seeds, measure_fix};
 pub use fix::{FixReport, fix};
 pub use simulator::{Job, Simulator};
-pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test, stress_test_with};
+pub use stress::{Finding, NotTested, StressReport, Weakness, stress_test};

@@ -87,17 +87,6 @@ impl Replay {
         Self::new(plan.clone(), recording.clone()).frame(at)
     }
 
-    /// Like [`Self::first_frame`], plus a figure from the same pass over the recording.
-    #[doc(hidden)]
-    pub fn first_frame_and_figure(
-        plan: &Arc<Plan>,
-        recording: &Arc<Recording>,
-        at: Instant,
-        id: &str,
-    ) -> (Frame, Option<Figure>) {
-        Self::first_picture(plan, recording, at, &id.into())
-    }
-
     pub(crate) fn first_picture(
         plan: &Arc<Plan>,
         recording: &Arc<Recording>,

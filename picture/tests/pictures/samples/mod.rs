@@ -148,7 +148,6 @@ fn strips() -> Vec<(&'static str, Scene)> {
     let values = &latency_chart().lines[2].values;
     let spark = sparkline::draw(values, 120.0, 24.0, Some(0.41), &[(0.27, 0.47)]);
     vec![
-        ("heat", chart::heat_strip(values, 380.0, 14.0)),
         ("sparkline", spark),
         ("timeline", sample_timeline(860.0, 76.0, &faults)),
         ("timeline-phone", sample_timeline(390.0, 76.0, &faults)),

@@ -71,19 +71,11 @@ impl<'a> Simulator<'a> {
 /// Stress tests a scenario: crashes or slows each dependency in turn, fails each zone, and raises the load. Each such experiment is compared
 /// with a fault-free baseline run.
 ///
-/// Call [`Finding::fix`] to search for a fix for a finding.
+/// `on_finding` gets each finding as soon as it is found, before the findings are ranked. Call [`Finding::fix`] to search for a fix for a finding.
 ///
 /// # Errors
 /// If the scenario is invalid, or the baseline run reaches a resource limit and ends early.
-pub fn stress_test(document: &Document, simulator: &Simulator<'_>) -> Result<StressReport, Issues> {
-    stress_test_with(document, simulator, &|_| {})
-}
-
-/// Like [`stress_test`], but also calls `on_finding` with each finding as soon as it is found, before the findings are ranked.
-///
-/// # Errors
-/// The same as for [`stress_test`].
-pub fn stress_test_with(
+pub fn stress_test(
     document: &Document,
     simulator: &Simulator<'_>,
     on_finding: &dyn Fn(&Finding),

@@ -19,7 +19,6 @@ mod graph;
 mod level;
 mod model;
 pub(super) mod polygraph;
-mod real_time;
 #[cfg(test)]
 mod tests;
 
@@ -31,7 +30,6 @@ use graph::Graph;
 pub use level::{LEVELS, Level};
 pub use model::IsolationLevel;
 pub(super) use model::{Isolation, Precedence};
-pub use real_time::{Period, check_real_time};
 
 /// A transaction history with its version order. Transactions are identified by index.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -124,14 +122,6 @@ pub enum Anomaly {
     WriteSkew,
     /// A dependency cycle with two or more anti-dependencies (G2), other than a lost update or a two-transaction write skew.
     AntiDependencyCycle,
-    /// The order of writes contradicts real time.
-    ReorderedWrite,
-    /// A read observed a write that follows it in real time.
-    FutureRead,
-    /// A read missed a write that precedes it in real time.
-    StaleRead,
-    /// A cycle of real-time edges and several anti-dependencies.
-    StaleReads,
 }
 
 impl Anomaly {
@@ -146,10 +136,6 @@ impl Anomaly {
             Self::ReadSkew => "read skew",
             Self::WriteSkew => "write skew",
             Self::AntiDependencyCycle => "an anti-dependency cycle",
-            Self::ReorderedWrite => "an out-of-order write",
-            Self::FutureRead => "a read from the future",
-            Self::StaleRead => "a stale read",
-            Self::StaleReads => "a cycle of stale reads",
         }
     }
 
@@ -163,10 +149,6 @@ impl Anomaly {
             Self::LostUpdate => "lost-update",
             Self::ReadSkew => "G-single",
             Self::WriteSkew | Self::AntiDependencyCycle => "G2-item",
-            Self::ReorderedWrite => "G0-realtime",
-            Self::FutureRead => "G1c-realtime",
-            Self::StaleRead => "G-single-realtime",
-            Self::StaleReads => "G2-item-realtime",
         }
     }
 
@@ -211,7 +193,7 @@ pub fn check(history: &History) -> Report {
     check_at(history, Level::Serializable)
 }
 
-/// Checks a history against an isolation level. Real-time order is checked separately, by [`check_real_time`].
+/// Checks a history against an isolation level. It ignores real-time order.
 pub fn check_at(history: &History, level: Level) -> Report {
     let mut edges = dependency_edges(history);
     let full_graph = Graph::new(history.transactions.len(), &edges, |_| true);
