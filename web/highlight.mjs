@@ -18,7 +18,7 @@ loadLanguages(["bash", "markdown", "python", "rust", "yaml"]);
 Prism.languages.netsplit = Prism.languages.yaml;
 
 /** @param {string} html */
-const unescapeHtml = (html) => html.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&quot;", '"').replaceAll("&amp;", "&");
+const unescapeHtml = (html) => html.replaceAll("&lt;", "<").replaceAll("&gt;", ">").replaceAll("&quot;", '"').replaceAll("&#39;", "'").replaceAll("&amp;", "&");
 
 /**
  * Colours the code blocks of a page in place. A block in an unknown language stays as it is.

@@ -136,6 +136,13 @@ fn write_attributes(out: &mut String, pairs: &[(&'static str, String)]) {
     }
 }
 
+/// Escapes text for the content or an attribute of an HTML or XML element.
+pub fn escape_html(text: &str) -> String {
+    let mut escaped = String::with_capacity(text.len());
+    write_escaped(&mut escaped, text);
+    escaped
+}
+
 /// Escapes text for XML, and drops the characters that XML forbids.
 pub(crate) fn write_escaped(out: &mut String, text: &str) {
     if text.bytes().all(|byte| matches!(byte, b' ' | b'('..=b';' | b'?'..=b'~')) {

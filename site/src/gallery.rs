@@ -1,9 +1,10 @@
 //! The static gallery page: the search, a few animated posters, the learning paths, then a card for every lab.
 
 use netsplit_core::presets::{LearningPath, family_title, learning_paths};
+use netsplit_picture::svg::escape_html;
 
 use crate::lab::{Lab, WIDE_SIZE};
-use crate::markup::{PageInfo, escape_html, first_sentence, titled_page};
+use crate::markup::{PageInfo, first_sentence, titled_page};
 use crate::search::{self, Entry};
 
 const PAGE_INFO: PageInfo<'_> = PageInfo {

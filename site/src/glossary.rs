@@ -2,7 +2,9 @@
 
 use serde::Deserialize;
 
-use crate::markup::{PageInfo, escape_html, titled_page};
+use netsplit_picture::svg::escape_html;
+
+use crate::markup::{PageInfo, titled_page};
 
 /// The glossary as JSON.
 pub(crate) const GLOSSARY_JSON: &str = include_str!("../glossary.json");

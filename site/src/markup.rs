@@ -1,5 +1,7 @@
 //! HTML escaping, and the shared layout of static pages.
 
+use netsplit_picture::svg::escape_html;
+
 /// The location and metadata of a static page.
 pub(crate) struct PageInfo<'a> {
     /// The page's folder, relative to the site root, with a trailing slash.
@@ -81,11 +83,6 @@ pub(crate) fn html_document(page_info: &PageInfo<'_>, body: &str) -> String {
 pub(crate) fn first_sentence(text: &str) -> &str {
     let sentence_ends = [". ", "? ", "! "].into_iter().filter_map(|end| text.find(end));
     sentence_ends.min().map_or(text, |end| &text[..=end])
-}
-
-/// Escapes text for HTML content and attribute values.
-pub(crate) fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 /// An HTML list, or an empty string if there are no items.

@@ -6,9 +6,10 @@ use netsplit_core::internal::session::{INTRODUCTION_SUFFIX, SUBJECTS};
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
+use netsplit_picture::svg::escape_html;
 
 use crate::lab::Lab;
-use crate::markup::{escape_html, html_list, navigation_bar};
+use crate::markup::{html_list, navigation_bar};
 use crate::preview::SiteUrl;
 
 /// The size of the figure on a laptop and on a phone. A loading picture of this size has its cards where the page will draw them.

@@ -2,8 +2,9 @@
 
 use std::env::{self, VarError};
 
+use netsplit_picture::svg::escape_html;
+
 use crate::lab::Lab;
-use crate::markup::escape_html;
 
 pub(crate) const WIDTH: u32 = 1200;
 pub(crate) const HEIGHT: u32 = 630;

@@ -3,12 +3,12 @@
 use std::path::Path;
 
 use netsplit_picture::svg;
+use netsplit_picture::svg::escape_html;
 use netsplit_picture::theme::Theme;
 use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::{FontdbResolver, Options, Resolvers, Tree, fontdb};
 
 use crate::lab::{Lab, WIDE_SIZE};
-use crate::markup::escape_html;
 use crate::preview::{HEIGHT, WIDTH};
 use crate::write_file;
 

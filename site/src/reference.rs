@@ -3,9 +3,10 @@
 use std::collections::BTreeSet;
 
 use netsplit_core::scenario;
+use netsplit_picture::svg::escape_html;
 use serde_json::Value;
 
-use crate::markup::{PageInfo, escape_html, titled_page};
+use crate::markup::{PageInfo, titled_page};
 
 const PAGE_INFO: PageInfo<'_> = PageInfo {
     folder: "reference/",

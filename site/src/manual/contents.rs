@@ -2,9 +2,10 @@
 
 use std::path::Path;
 
+use netsplit_picture::svg::escape_html;
+
 use super::links::LinkTarget;
 use super::{FRONT_PAGE, page_folder, path_to_root};
-use crate::markup::escape_html;
 
 pub(super) struct TableOfContents {
     sections: Vec<ContentsSection>,

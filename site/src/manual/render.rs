@@ -4,9 +4,10 @@ use std::path::Path;
 
 use pulldown_cmark::{Alignment, CodeBlockKind, Event, Options, Parser, Tag, TagEnd, html};
 
+use netsplit_picture::svg::escape_html;
+
 use super::links::LinkTarget;
 use super::{moved, path_to_root};
-use crate::markup::escape_html;
 
 /// A rendered page.
 pub(super) struct Page {

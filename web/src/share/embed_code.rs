@@ -53,11 +53,11 @@ impl CodeFormat {
                 let height = own_height(view, state).map(|height| format!("height: {height}\n"));
                 fenced(&(block_text(&state.link_request(), view) + &height.unwrap_or_default()))
             }
-            Self::Element => element(view, state, &escape_html(&title)),
+            Self::Element => element(view, state, &escape_mdx(&title)),
             Self::Iframe => format!(
                 "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
-                escape_html(&url),
-                escape_html(&title),
+                escape_mdx(&url),
+                escape_mdx(&title),
                 frame_height(view, state),
             ),
         }
@@ -113,13 +113,13 @@ fn element(view: &View, state: &State, title: &str) -> String {
     format!(
         "<script async src=\"{home}embed.js\"></script>\n\
          <netsplit-lab link=\"{}\" title=\"{title}\"{}><a href=\"{}\">{fallback}</a></netsplit-lab>",
-        escape_html(&link),
+        escape_mdx(&link),
         own_height(view, state).map(|height| format!(" height=\"{height}\"")).unwrap_or_default(),
-        escape_html(&address::absolute(&link)),
+        escape_mdx(&address::absolute(&link)),
     )
 }
 
 /// Braces start an expression in MDX.
-fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;").replace('{', "&#123;")
+fn escape_mdx(text: &str) -> String {
+    netsplit_picture::svg::escape_html(text).replace('{', "&#123;")
 }
