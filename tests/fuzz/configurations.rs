@@ -4,8 +4,8 @@ use std::sync::LazyLock;
 
 use netsplit_core::config_import::{Import, ImportFormat, ImportOptions, import_with};
 use netsplit_core::input::InputError;
-use netsplit_core::internal::scenario::WholeCall;
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::scenario::Call;
 
 use crate::choices::Choices;
 use crate::{check_refusal, fuzz, read_corpus, replay_regressions, text_mutation};
@@ -60,7 +60,7 @@ fn check_input(text: &str) {
 fn check_import(import: &Import) {
     for policies in import.policies.values() {
         let mut issues = Issues::default();
-        let _ = WholeCall::read(policies, &mut issues);
+        let _ = Call::read(policies, &Path::root(), &mut issues);
         assert!(issues.is_empty(), "a scenario refuses {policies}: {issues}");
     }
     if let Err(refusal) = import.settings_for("shop->cart") {

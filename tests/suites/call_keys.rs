@@ -4,8 +4,6 @@
 
 use netsplit_core::config_export::{Format, export_selected};
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
-use netsplit_core::internal::interop::merge;
-use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::params::{Field, Kind, Param};
 use netsplit_core::scenario::{self, Document, Limit};
 use serde_json::{Value, json};
@@ -164,9 +162,9 @@ fn every_key_is_merged_or_listed() {
         let format = detect(text).unwrap();
         let import = import_with(text, &ImportOptions::default()).unwrap();
         for (key, before, after) in key_change_cases() {
-            let [before, after] = [before, after]
-                .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));
-            let merged = merge(&import, format, "web->shop", &after).unwrap();
+            let [before, after] =
+                [before, after].map(|document| document.scenario().unwrap().call("web->shop"));
+            let merged = import.merge(format, "web->shop", &after).unwrap();
             let merged_keys: Vec<_> =
                 merged.settings.iter().map(|(path, _)| &path[CALL_PREFIX.len()..]).collect();
             let is_default =

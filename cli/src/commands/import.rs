@@ -2,8 +2,6 @@
 
 use netsplit_core::config_import::{ImportOptions, detect, import_with};
 use netsplit_core::input::InputError;
-use netsplit_core::internal::interop::merge;
-use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::params::{Issue, Issues, join_names};
 use netsplit_core::scenario::{change, read_json};
 use netsplit_core::session::drop_defaults;
@@ -35,8 +33,8 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
         Some((scenario, call)) => {
             let (link, original_text) = source::open_with_text(scenario)?;
             let mut document = link.document.clone();
-            let existing_call = WholeCall::of(&*document.scenario()?, call);
-            let merge = merge(&imported, format, call, &existing_call).map_err(to_issue)?;
+            let existing_call = document.scenario()?.call(call);
+            let merge = imported.merge(format, call, &existing_call).map_err(to_issue)?;
             change(&mut document, &merge.settings)?;
             // If the input is plain JSON, keep fields with default values, because scripts parse that output.
             if original_text.as_ref().is_some_and(|text| {

@@ -40,6 +40,7 @@ pub mod config_import;
 pub mod internal;
 pub mod latency_import;
 mod policy_names;
+mod product_keys;
 pub mod products;
 pub mod system_import;
 

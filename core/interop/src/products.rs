@@ -4,8 +4,8 @@
 use netsplit_base::params::{Field, Issue, Issues, Path, declare};
 use netsplit_formats::internal::yaml;
 use netsplit_scenario::editing::{apply, change};
-use netsplit_scenario::internal::{WholeCall, inherit_lab};
-use netsplit_scenario::scenario::{Document, canonical_path, read_json};
+use netsplit_scenario::internal::inherit_lab;
+use netsplit_scenario::scenario::{Call, Document, canonical_path, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -174,8 +174,8 @@ impl Policy {
         let call = groups.fold(self.value.clone(), |value, name| {
             Value::Object(Map::from_iter([(name.to_owned(), value)]))
         });
-        let full_call =
-            WholeCall::read(&call, &mut Issues::default()).map_or(Value::Null, |call| call.write());
+        let full_call = Call::read(&call, &Path::root(), &mut Issues::default())
+            .map_or(Value::Null, |call| call.write());
         let mut names = self.part.split('.');
         let full_policy = names.try_fold(&full_call, |parent, name| parent.get(name));
         let full_policy = full_policy.unwrap_or(&self.value);

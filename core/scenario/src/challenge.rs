@@ -6,10 +6,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::node_kinds::{self, contract::NodeContext};
+use crate::scenario::Call;
 use crate::scenario::challenge::validate::first_matching_param;
 use crate::scenario::challenge::{CHALLENGE_KEY, Editable, matches_ancestor, matches_path};
 use crate::scenario::document::value_at;
-use crate::scenario::extension::WholeCall;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::settings::Setting;
 use crate::scenario::typed::input_text;
@@ -94,7 +94,7 @@ fn locked_part(
     let scenario = &*document.scenario()?;
     let mask = EditableMask { document, scenario, rules };
     let mut full = scenario.write();
-    let default_call = WholeCall::default().write();
+    let default_call = Call::default().write();
     // A call without an entry has the default policies, which must be within the limits too.
     for (name, node) in &scenario.nodes {
         for callee in node_kinds::of(node).callees(NodeContext::new(scenario, name, node_kinds::of))

@@ -25,10 +25,6 @@ pub use crate::scenario::aliases::standard::{standard_entry, standard_path, stan
 pub use crate::scenario::beat::WrittenBeat;
 pub use crate::scenario::built_in::{as_lab, inherit_lab, is_lab};
 pub use crate::scenario::call::policy_phrases;
-pub use crate::scenario::extension::field::{put, take};
-pub use crate::scenario::extension::{
-    CallKeys, FaultKeys, Group, NodeKeys, Settings as ExtensionValues, WholeCall,
-};
 pub use crate::scenario::fault_clause::{FaultClause, period};
 pub use crate::scenario::fault_sentence::MESSAGE_LOSS;
 pub use crate::scenario::introduction::{Introduction, IntroductionPage, ResolvedPage};
@@ -88,13 +84,11 @@ pub use crate::node_kinds::broker::observer::figure::index_log as index_broker;
 pub use crate::node_kinds::cache::plan::cache_of;
 pub use crate::node_kinds::database::observer::races::{Access, Race, RaceKind, accesses, races};
 pub use crate::node_kinds::event_store::observer::figure::index_log as index_event_store;
-pub use crate::node_kinds::hosting::{initial_hosting, monthly_cost};
 pub use crate::node_kinds::ledger::plan::Settings as LedgerSettings;
 pub use crate::node_kinds::limiter::plan::limit_of;
 pub use crate::node_kinds::router::settings::RouterSettings;
 pub use crate::node_kinds::table::observer::torn_writes;
 pub use crate::node_kinds::two_phase::settings::CoordinatorSettings;
-pub use crate::node_kinds::weaknesses::node_weaknesses;
 pub use crate::planner::deployments::hosting;
 pub use crate::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
 pub use crate::scenario::control_target::dangling_controls;

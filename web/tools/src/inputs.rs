@@ -7,10 +7,9 @@ use std::io::BufReader;
 use netsplit_core::config_import::{self, ImportOptions};
 use netsplit_core::input::{self, Decoder, InputError};
 use netsplit_core::internal::formats::{self, Content, Foreign};
-use netsplit_core::internal::interop::merge;
-use netsplit_core::internal::scenario::WholeCall;
 use netsplit_core::latency_import::{self, LatencyOptions};
-use netsplit_core::params::Issues;
+use netsplit_core::params::{Field, Issues, Path};
+use netsplit_core::scenario::Call;
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
@@ -66,7 +65,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
 #[wasm_bindgen(js_name = readConfiguration, skip_typescript)]
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
     let policies = serde_json::from_str(policies).unwrap_or_default();
-    let existing = WholeCall::read(&policies, &mut Issues::default()).unwrap_or_default();
+    let existing = Call::read(&policies, &Path::root(), &mut Issues::default()).unwrap_or_default();
     result_json(import_configuration(call, &existing, bytes, &Options::parse(options)))
 }
 
@@ -91,7 +90,7 @@ impl Options {
 
 fn import_configuration(
     call: &str,
-    existing: &WholeCall,
+    existing: &Call,
     bytes: &[u8],
     user_options: &Options,
 ) -> Result<Value, InputError> {
@@ -106,7 +105,7 @@ fn import_configuration(
     options.method = user_options.get("method");
     options.profile = user_options.get("profile");
     let import = config_import::import_with(&text, &options)?;
-    let merge = merge(&import, format, call, existing)?;
+    let merge = import.merge(format, call, existing)?;
     let notes = [import.notes, merge.notes].concat();
     Ok(json!({
         "summary": format!("Read {} configuration.", format.name()),

@@ -2,7 +2,8 @@
 
 /// Declares a struct of parameters: the help, type, default and range of each field.
 ///
-/// A field without a default is required; `@fixed` marks a field that may not change in the middle of a run.
+/// A field without a default is required; `@fixed` marks a field that may not change in the middle of a run. `without KEYS` names the
+/// [`ExcludedKeys`](crate::params::ExcludedKeys) of a field whose type has more keys than apply here.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! declare {
@@ -51,7 +52,7 @@ macro_rules! declare {
         $vis:vis struct $name:ident {
             $(
                 $(#[doc = $help:literal])+
-                $field:ident: $type:ty $(= $default:expr)? $(, in $min:literal..=$max:literal)? $(, @$fixed:ident)?;
+                $field:ident: $type:ty $(= $default:expr)? $(, in $min:literal..=$max:literal)? $(, @$fixed:ident)? $(, without $excluded:ident)?;
             )*
         }
     ) => {
@@ -72,7 +73,9 @@ macro_rules! declare {
                     default: $crate::params::declare!(@written $type $(, $default)?),
                     bare: <$type as $crate::params::Field>::bare,
                     optional: <$type as $crate::params::Field>::OPTIONAL,
+                    takes_percentage: <$type as $crate::params::Field>::TAKES_PERCENTAGE,
                     is_fixed: $crate::params::declare!(@fixed $($fixed)?),
+                    excluded: $crate::params::declare!(@excluded $($excluded)?),
                 },
             )*];
 
@@ -113,6 +116,8 @@ macro_rules! declare {
     (@range $min:literal, $max:literal) => { ($min, $max) };
     (@fixed) => { false };
     (@fixed fixed) => { true };
+    (@excluded) => { $crate::params::ExcludedKeys::NONE };
+    (@excluded $excluded:ident) => { $excluded };
     (@value $type:ty) => { None };
     (@value $type:ty, $default:expr) => { Some((|| $default) as fn() -> $type) };
     (@written $type:ty) => { None };
@@ -300,6 +305,7 @@ macro_rules! tagged {
                     default: serde_json::Value::Null,
                     bare: serde_json::Value::Null,
                     optional: false,
+                    takes_percentage: false,
                     required: true,
                     live: false,
                     tag: true,

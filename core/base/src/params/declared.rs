@@ -2,7 +2,7 @@
 
 use serde_json::{Map, Value, json};
 
-use super::{Field, Issues, Kind, Param, Path, expected};
+use super::{ExcludedKeys, Field, Issues, Kind, Param, Path, expected};
 
 /// Static metadata of a scenario field: its name, type, help text, range and default.
 pub struct Declaration {
@@ -20,8 +20,12 @@ pub struct Declaration {
     pub bare: fn() -> Value,
     /// True if the field may be left out to mean "none".
     pub optional: bool,
+    /// True if this count may also be written as a percentage.
+    pub takes_percentage: bool,
     /// True if the value may not change in the middle of a run.
     pub is_fixed: bool,
+    /// The keys of the field's type that do not apply here.
+    pub excluded: ExcludedKeys,
 }
 
 /// A range without bounds.
@@ -76,9 +80,10 @@ impl Declaration {
             help: self.help.trim().to_owned(),
             min: self.range.0,
             max: self.range.1,
-            default: self.default.map_or(Value::Null, |default| default()),
+            default: self.default.map_or(Value::Null, |default| self.excluded.strip(default())),
             bare: (self.bare)(),
             optional: self.optional,
+            takes_percentage: self.takes_percentage,
             required: self.default.is_none(),
             live: !self.is_fixed,
             tag: false,
@@ -105,7 +110,7 @@ pub fn empty_value(declared: &[Declaration]) -> Value {
 pub fn write(declared: &[Declaration], held: &[&dyn ErasedField]) -> Value {
     let mut map = Map::new();
     for (field, held) in declared.iter().zip(held) {
-        let value = held.written();
+        let value = field.excluded.strip(held.written());
         // Omit a null value only if the missing field would be parsed as null again.
         if !value.is_null()
             || !field.optional
@@ -121,8 +126,10 @@ pub fn write(declared: &[Declaration], held: &[&dyn ErasedField]) -> Value {
 pub fn schema(declared: &[Declaration], types: &[fn() -> Value]) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
-    for (param, type_schema) in declared.iter().map(Declaration::param).zip(types) {
+    for (field, type_schema) in declared.iter().zip(types) {
+        let param = field.param();
         let mut schema = with_help(type_schema(), &help_with_range(&param));
+        field.excluded.strip_schema(&mut schema);
         if !param.default.is_null() {
             schema["default"] = param.default;
         }
@@ -165,7 +172,7 @@ pub fn find(declared: &[Declaration], held: &[&dyn ErasedField], path: &[&str]) 
         return param(declared, field_name);
     }
     let index = declared.iter().position(|field| field.name() == *field_name)?;
-    held.get(index)?.found(subpath)
+    held.get(index)?.found(subpath).filter(|_| !declared[index].excluded.contains(subpath[0]))
 }
 
 /// Appends each declared field and its nested parameters, with their paths, to `into`. An object precedes its fields.
@@ -180,7 +187,10 @@ pub fn list(
         let path = if prefix.is_empty() { name.to_owned() } else { format!("{prefix}.{name}") };
         into.push((path.clone(), field.param()));
         if field.kind == Kind::Group {
+            let start = into.len();
             held.listed(&path, into);
+            into.extract_if(start.., |(_, param)| field.excluded.contains(param.name))
+                .for_each(drop);
         }
     }
 }

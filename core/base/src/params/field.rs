@@ -26,6 +26,9 @@ pub trait Field: Sized {
     /// True if the field may be left out to mean "none".
     const OPTIONAL: bool = false;
 
+    /// True if this count may also be written as a percentage.
+    const TAKES_PERCENTAGE: bool = false;
+
     /// True if a path can address a list item of this type by its `name` field.
     const NAMED: bool = false;
 
@@ -226,7 +229,9 @@ impl<'a> Object<'a> {
     ) -> Option<&'a Value> {
         self.known_keys.push(declared.name());
         let value = self.map.get(declared.name());
-        if value.is_none() && declared.default.is_none() {
+        if let Some(value) = value {
+            declared.excluded.check(value, path, issues);
+        } else if declared.default.is_none() {
             issues.add(path, "expected a value for this required key, found nothing; add the key");
         }
         value
@@ -405,9 +410,20 @@ impl Field for Value {
     }
 }
 
+/// Extends a schema to accept `null`, without nesting unions.
+fn nullable(schema: Value) -> Value {
+    let mut types = match only_entry(&schema) {
+        Some(("anyOf", Value::Array(types))) => types.clone(),
+        _ => vec![schema],
+    };
+    types.push(json!({ "type": "null" }));
+    json!({ "anyOf": types })
+}
+
 impl<T: Field> Field for Option<T> {
     const KIND: Kind = T::KIND;
     const OPTIONAL: bool = true;
+    const TAKES_PERCENTAGE: bool = T::TAKES_PERCENTAGE;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         if value.is_null() { Some(None) } else { T::read(value, path, issues).map(Some) }
@@ -418,7 +434,7 @@ impl<T: Field> Field for Option<T> {
     }
 
     fn schema() -> Value {
-        json!({ "anyOf": [T::schema(), { "type": "null" }] })
+        nullable(T::schema())
     }
 
     fn bare() -> Value {

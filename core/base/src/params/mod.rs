@@ -7,10 +7,12 @@
 //! Serde's derive is not used because it stops at the first error and loses the path inside tagged values. Declarations report every
 //! error with its path.
 
+mod count_or_percent;
 mod declare;
 #[doc(hidden)]
 pub mod declared;
 pub(crate) mod example;
+mod excluded;
 mod field;
 mod issue;
 pub(crate) mod key_log;
@@ -20,8 +22,10 @@ mod unit;
 
 #[doc(hidden)]
 pub use crate::{choices, declare, one_entry, tagged};
+pub use count_or_percent::CountOrPercent;
 #[doc(hidden)]
 pub use declared::{Declaration, ErasedField};
+pub use excluded::ExcludedKeys;
 pub use field::Field;
 #[doc(hidden)]
 pub use field::{
@@ -118,6 +122,9 @@ pub struct Param {
     pub bare: serde_json::Value,
     /// True if the field may be left out to mean "none" or "without limit".
     pub optional: bool,
+    /// True if this count may also be written as a percentage.
+    #[serde(skip)]
+    pub takes_percentage: bool,
     /// True if the field must be given.
     pub required: bool,
     /// True if the value can be changed during a run. False for structural settings, such as replicas and hosts.

@@ -31,7 +31,7 @@ pub(super) const PRODUCT: Product = Product {
         BREAKER_DIFFERENCES,
         super::INNER_BREAKER,
     ],
-    has_extension,
+    exports_key,
     write,
 };
 
@@ -137,7 +137,7 @@ fn retries_on(call: &Call, failure: Failed) -> bool {
     is_retried(call) && call.retry.on.contains(&failure)
 }
 
-pub(super) fn has_extension(call: &Call, path: &str) -> bool {
+pub(super) fn exports_key(call: &Call, path: &str) -> bool {
     matches!(path, "connections.connect_timeout" | "retry.reselect")
         || path == "retry.after_reset" && !retries_on(call, Failed::Timeout)
 }
@@ -147,7 +147,7 @@ pub(super) fn connect_timeout(
     policies: &CallPolicies,
     limit: Option<Span>,
 ) -> (Option<Span>, &'static str) {
-    match policies.connect_timeout {
+    match policies.call.connections.as_ref().and_then(|pool| pool.connect_timeout) {
         Some(timeout) => (Some(timeout), "connections.connect_timeout"),
         None => (limit, "bounded by the call's timeout or deadline"),
     }
@@ -389,12 +389,12 @@ fn route(policies: &CallPolicies) -> Map {
     Map::default()
         .with("cluster", name.as_str())
         .with_comment("timeout", timeout.map(protobuf_duration), comment)
-        .with("retry_policy", retry_policy(call, policies.reselect))
+        .with("retry_policy", retry_policy(call))
         .with_comment("hedge_policy", hedge, "hedge")
 }
 
 /// The retry policy. Envoy treats hedged requests as retries.
-fn retry_policy(call: &Call, reselect: Option<u32>) -> Map {
+fn retry_policy(call: &Call) -> Map {
     let Some((retries, comment)) = retry_count(call) else {
         return Map::default();
     };
@@ -421,7 +421,7 @@ fn retry_policy(call: &Call, reselect: Option<u32>) -> Map {
         )
         .with(
             "host_selection_retry_max_attempts",
-            avoids_tried_hosts.then_some(reselect.unwrap_or(10)),
+            avoids_tried_hosts.then_some(call.retry.reselect.unwrap_or(10)),
         )
         .with("retry_back_off", backoff_config(call))
         .with("rate_limited_retry_back_off", retry_after_config(call))

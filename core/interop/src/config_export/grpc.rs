@@ -20,7 +20,7 @@ pub(super) const PRODUCT: Product = Product {
         "To extract the service config of one call, run: jq '.\"shop->db\"'",
     ],
     differences: &[DIFFERENCES, IN_PROCESS_DIFFERENCES, super::INNER_BREAKER],
-    has_extension: |_, path| path == "retry.wait_for_deadline",
+    exports_key: |_, path| path == "retry.wait_for_deadline",
     write,
 };
 

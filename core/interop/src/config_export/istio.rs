@@ -7,8 +7,8 @@ use netsplit_scenario::scenario::{Call, Eject};
 use serde_json::{Value, json};
 
 use super::envoy::{
-    PROXY_DIFFERENCES, QUEUE_COMMENT, avoids_failed_host, connect_timeout, has_extension,
-    lb_policy, max_connections, min_retry_concurrency, percent, retry_conditions,
+    PROXY_DIFFERENCES, QUEUE_COMMENT, avoids_failed_host, connect_timeout, exports_key, lb_policy,
+    max_connections, min_retry_concurrency, percent, retry_conditions,
 };
 use super::outliers::{
     EJECTION_DIFFERENCES, EXPIRY_COMMENT, counts_http_500, expiry_interval, panic_threshold,
@@ -34,7 +34,7 @@ pub(super) const PRODUCT: Product = Product {
         BREAKER_DIFFERENCES,
         super::INNER_BREAKER,
     ],
-    has_extension,
+    exports_key,
     write,
 };
 

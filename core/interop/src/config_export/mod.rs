@@ -128,8 +128,8 @@ struct Product {
     header_lines: &'static [&'static str],
     /// The product's differences from the simulation.
     differences: &'static [&'static [Difference]],
-    /// Returns whether the exported configuration of a call reproduces the extension key at the given path.
-    has_extension: fn(&Call, &str) -> bool,
+    /// Returns whether the exported configuration of a call reproduces the product-specific key at the given path.
+    exports_key: fn(&Call, &str) -> bool,
     /// Writes the policies of all calls.
     write: fn(&[CallPolicies]) -> Export,
 }
@@ -240,15 +240,15 @@ impl Product {
         let mut remarks: Vec<_> = self.header_lines.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
         let differences = differences.chain(COMMON_DIFFERENCES);
-        let extension_remarks = calls.iter().filter_map(|policies| {
-            let mut paths = policies.extension_paths.clone();
-            paths.retain(|path| !(self.has_extension)(&policies.call, path));
+        let key_remarks = calls.iter().filter_map(|policies| {
+            let mut paths = policies.product_keys.clone();
+            paths.retain(|path| !(self.exports_key)(&policies.call, path));
             (!paths.is_empty())
                 .then(|| format!("- {}: not exported ({})", paths.join(", "), policies.call_name))
         });
         let mut sentences = differences
             .filter_map(|difference| describe_difference(difference, calls))
-            .chain(extension_remarks)
+            .chain(key_remarks)
             .peekable();
         if sentences.peek().is_some() {
             remarks.push("Differences from the simulation:".to_owned());

@@ -5,9 +5,10 @@ use std::iter;
 
 use netsplit_base::params::Field;
 use netsplit_base::time::{SECOND, Span};
-use netsplit_scenario::internal::WholeCall;
 use netsplit_scenario::policies::breaker::params::Counted;
 use netsplit_scenario::scenario::{Call, Failed, Growth, Limit, Retry, Scenario};
+
+use crate::product_keys;
 
 /// A call with its policies.
 pub(super) struct CallPolicies {
@@ -23,14 +24,8 @@ pub(super) struct CallPolicies {
     pub(super) callee_replicas: Option<u64>,
     /// The policies that have an effect.
     pub(super) call: Call,
-    /// The paths of the extension keys that the call sets.
-    pub(super) extension_paths: Vec<String>,
-    /// The extension key `connections.connect_timeout`.
-    pub(super) connect_timeout: Option<Span>,
-    /// The extension key `retry.reselect`.
-    pub(super) reselect: Option<u32>,
-    /// The extension key `bulkhead.counts`.
-    pub(super) bulkhead_counts_calls: bool,
+    /// The paths of the product-specific keys that the call sets.
+    pub(super) product_keys: Vec<String>,
     /// In an imported scenario, the policies that only have an assumed default.
     pub(super) assumed_defaults: Option<Vec<&'static str>>,
 }
@@ -52,11 +47,6 @@ pub(super) fn of_scenario(scenario: &Scenario) -> Vec<CallPolicies> {
     for policies in &mut named_calls {
         let (_, callee) = policies.call_name.split_once("->").unwrap_or_default();
         policies.callee_replicas = scenario_json["nodes"][callee]["replicas"].as_u64();
-        let whole_call = WholeCall::of(scenario, &policies.call_name);
-        policies.extension_paths = whole_call.extension_paths();
-        policies.connect_timeout = whole_call.keys.connections.connect_timeout;
-        policies.bulkhead_counts_calls = whole_call.keys.permits.counts_calls();
-        policies.reselect = whole_call.keys.retry.reselect;
     }
     named_calls
 }
@@ -77,6 +67,7 @@ fn named_policies<'a>(
         let (caller, callee) = called.split_once("->")?;
         let caller = hosts.get(caller)?.clone();
         let callee = hosts.get(callee)?.clone();
+        let product_keys = product_keys::configured_paths(call);
         let call = Some(effective_policies(call)).filter(|call| *call != Call::default())?;
         Some(CallPolicies {
             call_name: called.to_owned(),
@@ -84,10 +75,7 @@ fn named_policies<'a>(
             caller,
             callee,
             callee_replicas: None,
-            extension_paths: Vec::new(),
-            connect_timeout: None,
-            reselect: None,
-            bulkhead_counts_calls: false,
+            product_keys,
             assumed_defaults: None,
             call,
         })
@@ -95,7 +83,7 @@ fn named_policies<'a>(
     policies.collect()
 }
 
-/// The call without disabled policies and without message sizes, which are not policies.
+/// The call without disabled policies, and without its label and message sizes, which are not policies.
 fn effective_policies(call: &Call) -> Call {
     let Call { request_size, response_size, .. } = Call::default();
     let is_retried = call.retry.attempts > 1 && !call.retry.on.is_empty();
@@ -105,6 +93,7 @@ fn effective_policies(call: &Call) -> Call {
         retry: Some(call.retry).filter(|_| is_retried).unwrap_or_else(Retry::none),
         request_size,
         response_size,
+        label: None,
         ..call
     }
 }

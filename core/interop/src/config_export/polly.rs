@@ -3,6 +3,7 @@
 use std::fmt::Display;
 
 use netsplit_base::time::Span;
+use netsplit_scenario::policies::bulkhead::params::Bulkhead;
 use netsplit_scenario::scenario::{Balance, Call, Failed, Fallback, Jitter, Limit};
 
 use super::policies::{
@@ -22,7 +23,7 @@ pub(super) const PRODUCT: Product = Product {
         "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
     differences: &[DIFFERENCES, BREAKER_DIFFERENCES, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES],
-    has_extension: |_, path| matches!(path, "retry.wait_for_deadline" | "bulkhead.counts"),
+    exports_key: |_, path| matches!(path, "retry.wait_for_deadline" | "bulkhead.counts"),
     write,
 };
 
@@ -160,7 +161,7 @@ fn strategies(policies: &CallPolicies) -> String {
         if counts_calls { (strategy, None) } else { (None, strategy) }
     };
     let (outer_bulkhead, inner_bulkhead) =
-        place(bulkhead_strategy(call), policies.bulkhead_counts_calls);
+        place(bulkhead_strategy(call), call.bulkhead.as_ref().is_some_and(Bulkhead::counts_calls));
     let (outer_breaker, inner_breaker) = place(breaker_strategy(call), breaker_counts_calls(call));
     let strategies = [
         fallback_strategy(call),

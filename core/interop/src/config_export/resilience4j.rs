@@ -20,7 +20,7 @@ pub(super) const PRODUCT: Product = Product {
         "To apply a policy, name its resilience4j instance in an annotation, such as @Retry(name = \"shop-to-db\").",
     ],
     differences: &[DIFFERENCES, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES, super::INNER_BREAKER],
-    has_extension: |_, _| false,
+    exports_key: |_, _| false,
     write: export_policies,
 };
 

@@ -1,14 +1,14 @@
 //! Merges imported policies into the existing policies of a call.
 
-use netsplit_base::params::{Field, Issues};
+use netsplit_base::params::{Field, Issues, Path};
 use netsplit_formats::input::InputError;
-use netsplit_scenario::internal::WholeCall;
 use netsplit_scenario::scenario::Call;
 use serde_json::{Value, json};
 
 use super::proxy::MAX_POOL_SIZE;
 use super::{Import, ImportFormat, names, remove_at_path, value_settings};
 use crate::config_export::Format;
+use crate::product_keys;
 
 /// The scenario changes that merge imported policies into a call's existing policies.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -32,57 +32,45 @@ impl Import {
         call: &str,
         existing: &Call,
     ) -> Result<Merge, InputError> {
-        merge(self, format, call, &existing.clone().into())
-    }
-}
-
-/// Like [`Import::merge`], for a call with its extension keys.
-///
-/// # Errors
-/// If several different policies could apply.
-pub fn merge(
-    import: &Import,
-    format: ImportFormat,
-    call: &str,
-    existing: &WholeCall,
-) -> Result<Merge, InputError> {
-    let mut policies = names::policy_for_call(&import.policies, call)?.clone();
-    let mut notes = Vec::new();
-    if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {
-        policies["deadline"] = policies["timeout"].take();
-        remove_at_path(&mut policies, "timeout");
-        let product = format.name();
-        notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
-    }
-    let is_proxy = matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy);
-    notes.extend(merge_pool(&mut policies, existing, is_proxy).map(str::to_owned));
-    if let Some(Value::Object(retry)) = policies.get_mut("retry")
-        && retry.contains_key("on")
-        && !existing.keys.retry.after_reset
-    {
-        retry.entry("after_reset").or_insert(Value::Bool(true));
-    }
-    if is_proxy {
-        reset_extensions(&mut policies, existing);
-    }
-    let mut settings = value_settings(call, policies);
-    let prefix = format!("calls.{call}.");
-    settings.retain(|(path, _)| path.starts_with(&prefix));
-    let changed_paths: Vec<_> = settings.iter().map(|(path, _)| &path[prefix.len()..]).collect();
-    let existing_json = existing.write();
-    let mut kept_paths = unchanged_paths("", &existing_json, &changed_paths);
-    kept_paths.retain(|path| is_configured(existing, &existing_json, path));
-    if !kept_paths.is_empty() {
-        notes.push(format!(
+        let mut policies = names::policy_for_call(&self.policies, call)?.clone();
+        let mut notes = Vec::new();
+        if existing.retry.attempts > 1 && has_call_timeout(format, &policies) {
+            policies["deadline"] = policies["timeout"].take();
+            remove_at_path(&mut policies, "timeout");
+            let product = format.name();
+            notes.push(format!("The {product} timeout covers all retry attempts, so it is imported as the call's deadline."));
+        }
+        let is_proxy = matches!(format, ImportFormat::Nginx | ImportFormat::Haproxy);
+        notes.extend(merge_pool(&mut policies, existing, is_proxy).map(str::to_owned));
+        if let Some(Value::Object(retry)) = policies.get_mut("retry")
+            && retry.contains_key("on")
+            && !existing.retry.after_reset
+        {
+            retry.entry("after_reset").or_insert(Value::Bool(true));
+        }
+        if is_proxy {
+            reset_product_keys(&mut policies, existing);
+        }
+        let mut settings = value_settings(call, policies);
+        let prefix = format!("calls.{call}.");
+        settings.retain(|(path, _)| path.starts_with(&prefix));
+        let changed_paths: Vec<_> =
+            settings.iter().map(|(path, _)| &path[prefix.len()..]).collect();
+        let existing_json = existing.write();
+        let mut kept_paths = unchanged_paths("", &existing_json, &changed_paths);
+        kept_paths.retain(|path| is_configured(existing, &existing_json, path));
+        if !kept_paths.is_empty() {
+            notes.push(format!(
                 "These settings were not imported, so they keep their current values in the scenario: {}.",
                 kept_paths.join(", ")
             ));
+        }
+        Ok(Merge { settings, notes })
     }
-    Ok(Merge { settings, notes })
 }
 
 /// Preserves the call's existing connection pool or gRPC channel, and applies only the imported connect timeout and concurrency limit to it.
-fn merge_pool(policies: &mut Value, existing: &WholeCall, is_proxy: bool) -> Option<&'static str> {
+fn merge_pool(policies: &mut Value, existing: &Call, is_proxy: bool) -> Option<&'static str> {
     // A pool of the maximum size comes from an earlier import.
     let has_pool = (existing.connections.as_ref()).is_some_and(|pool| pool.size < MAX_POOL_SIZE);
     if !has_pool && existing.reconnect.is_none() {
@@ -129,17 +117,16 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
     })
 }
 
-/// When a proxy's configuration replaces a policy, resets the policy's extension keys that the configuration does not set.
-fn reset_extensions(policies: &mut Value, existing: &WholeCall) {
-    let existing_json = existing.call.write();
+/// When a proxy's configuration replaces a policy, resets the policy's product-specific keys that the configuration does not set.
+fn reset_product_keys(policies: &mut Value, existing: &Call) {
+    let existing_json = existing.write();
     let default_json = Call::default().write();
-    let imported = WholeCall::read(policies, &mut Issues::default()).unwrap_or_default();
-    for (path, value) in imported.extension_defaults() {
-        let (policy, key) = path.split_once('.').unwrap_or_default();
+    let imported = Call::read(policies, &Path::root(), &mut Issues::default()).unwrap_or_default();
+    for (policy, key, default) in product_keys::defaults(&imported) {
         // A connection pool belongs to the application, and an import only sizes it.
         let is_replaced = policy != "connections" && existing_json[policy] != default_json[policy];
         if is_replaced && let Some(Value::Object(policy)) = policies.get_mut(policy) {
-            policy.entry(key).or_insert_with(|| value.clone());
+            policy.entry(key).or_insert(default);
         }
     }
 }
@@ -169,12 +156,12 @@ fn unchanged_paths(prefix: &str, group: &Value, changed_paths: &[&str]) -> Vec<S
 }
 
 /// Whether the value at `path` differs from its default. `call_json` is `call` serialised as JSON.
-fn is_configured(call: &WholeCall, call_json: &Value, path: &str) -> bool {
+fn is_configured(call: &Call, call_json: &Value, path: &str) -> bool {
     if path == "retry.attempts" {
         return call.retry.attempts > 1;
     }
     let mut without_value = call_json.clone();
     remove_at_path(&mut without_value, path);
-    let reparsed = WholeCall::read(&without_value, &mut Issues::default());
+    let reparsed = Call::read(&without_value, &Path::root(), &mut Issues::default());
     reparsed.is_none_or(|reparsed| reparsed.write() != *call_json)
 }

@@ -10,7 +10,7 @@ mod format;
 mod grpc;
 mod haproxy;
 mod istio;
-pub(crate) mod merge;
+mod merge;
 mod message;
 mod names;
 mod nginx;
@@ -25,9 +25,9 @@ mod tests;
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Issues, join_names, shorten};
+use netsplit_base::params::{Field, Issues, Path, join_names, shorten};
 use netsplit_formats::internal::ambiguous;
-use netsplit_scenario::internal::WholeCall;
+use netsplit_scenario::scenario::Call;
 use serde_json::Value;
 
 use crate::config_export::Format;
@@ -203,7 +203,7 @@ fn without_invalid(name: &str, mut value: Value, notes: &Notes) -> Value {
     loop {
         let mut issues = Issues::default();
         // Parsed only to collect the validation issues.
-        let _ = WholeCall::read(&value, &mut issues);
+        let _ = Call::read(&value, &Path::root(), &mut issues);
         let Some(issue) = issues.0.first() else {
             return value;
         };

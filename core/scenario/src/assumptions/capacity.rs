@@ -30,8 +30,7 @@ pub(super) fn caveat(
     let mut paths = Vec::new();
     let mut max_factor = 0.0_f64;
     for (name, node) in &scenario.nodes {
-        let replicas =
-            f64::from(node_kinds::initial_hosting(scenario, name, node).processes().max(1));
+        let replicas = f64::from(node_kinds::of(node).hosting().processes().max(1));
         let recorded_replicas = recorded.replicas.get(name);
         let load_per_replica = recorded_replicas
             .map_or(load_factor, |count| load_factor * f64::from(*count) / replicas);

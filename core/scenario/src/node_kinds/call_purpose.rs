@@ -4,7 +4,6 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 
 use super::contract::NodeContext;
-use crate::scenario::extension::CallKeys;
 use crate::scenario::phrase::{Phrase, scope_title};
 use crate::scenario::{Kind, Scenario, Step};
 
@@ -208,10 +207,10 @@ pub fn call_purposes(scenario: &Scenario) -> Vec<(String, CallPurpose)> {
             topics.extend(
                 kind.topics().into_iter().filter(|topic| kind.subscribers(topic).contains(callee)),
             );
-            let label = CallKeys::of(scenario, &name).annotation.label;
+            let label = scenario.calls.get(&name).and_then(|call| call.label.as_deref());
             let context = contexts.get(callee.as_str());
             let is_async = context.is_some_and(|context| context.is_async);
-            let words = label.as_deref().into_iter().chain(topics.iter().copied());
+            let words = label.into_iter().chain(topics.iter().copied());
             let words = words
                 .chain(is_async.then_some("async"))
                 .chain(context.and_then(|context| context.backup));

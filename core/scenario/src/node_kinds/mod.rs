@@ -18,7 +18,6 @@ pub mod database;
 pub(crate) mod endpoints;
 pub mod event_store;
 pub(crate) mod health;
-pub(crate) mod hosting;
 pub mod ledger;
 pub mod limiter;
 pub mod locks;
@@ -33,7 +32,6 @@ pub mod store;
 pub mod table;
 mod transaction_counts;
 pub(crate) mod two_phase;
-pub(crate) mod weaknesses;
 
 pub(crate) use broker::observer::{longest_wait, pending_predicate};
 pub(crate) use broker::{
@@ -41,7 +39,6 @@ pub(crate) use broker::{
 };
 pub(crate) use cache::unconfirmed_flushes;
 pub(crate) use database::{polling_relays, split_read};
-pub(crate) use hosting::{initial_hosting, monthly_cost};
 pub(crate) use router::routed_keys;
 pub(crate) use table::outbox_backlog;
 pub(crate) use transaction_counts::{exposed_periods, transaction_counts};
@@ -51,7 +48,6 @@ use netsplit_engine::observer::Observer;
 use netsplit_engine::plan::{LifecycleSettings, Shape};
 
 use crate::node_kinds::contract::{NodeContext, NodeKind};
-use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Node, Scenario};
 
 /// The handler names that stand for operations, not for request types, topics or endpoints.
@@ -114,13 +110,12 @@ pub(crate) fn resolve_lifecycle(
     scenario: &Scenario,
     shape: &Shape,
     node: u16,
-    keys: &NodeKeys,
     issues: &mut Issues,
 ) -> LifecycleSettings {
     let node_shape = &shape.topology.nodes[usize::from(node)];
     let node_params = &scenario.nodes[&node_shape.name];
     if let Kind::Service(service) = &node_params.kind {
-        return service::lifecycle::resolve(service, keys, (scenario, shape, node), issues);
+        return service::lifecycle::resolve(service, (scenario, shape, node), issues);
     }
     let monitor = node_shape.processes().next_back();
     let monitor = monitor.filter(|_| of(node_params).has_failover_monitor());

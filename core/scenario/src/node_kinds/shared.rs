@@ -13,6 +13,11 @@ pub trait SharedFields {
     fn ignores_zone(&self) -> bool {
         false
     }
+
+    /// True if someone else runs the node.
+    fn is_external(&self) -> bool {
+        false
+    }
 }
 
 impl SharedFields for super::client::params::Client {}
@@ -31,14 +36,34 @@ pub(crate) const DEFAULT_ZONE: &str = "home/a";
 /// | `price: 100.0;` | `price` | |
 ///
 /// A doc comment on `threads`, `zones` or `zone` continues the help text of `concurrency` or `zones`.
+///
+/// Every kind also gets `external`. An optional `advanced` block declares further fields, which forms list last.
 macro_rules! node {
-    ($(#[doc = $about:literal])+ pub struct $name:ident { $($fields:tt)* } shared { $($shared:tt)* }) => {
-        node!(@add [$(#[doc = $about])+] $name [$($fields)*] [] $($shared)*);
+    (
+        $(#[doc = $about:literal])+ pub struct $name:ident { $($fields:tt)* }
+        shared { $($shared:tt)* }
+        $(advanced { $($advanced:tt)* })?
+    ) => {
+        node!(@add [$(#[doc = $about])+] $name [$($fields)*] [] $($shared)* { $($($advanced)*)? });
     };
-    (@add [$($about:tt)*] $name:ident [$($fields:tt)*] [$($methods:tt)*]) => {
-        netsplit_base::params::declare! { $($about)* pub struct $name { $($fields)* } }
+    (@add [$($about:tt)*] $name:ident [$($fields:tt)*] [$($methods:tt)*] { $($advanced:tt)* }) => {
+        netsplit_base::params::declare! {
+            $($about)* pub struct $name {
+                $($fields)*
+                /// Marks a node that someone else runs, such as a third-party API. Fixes and advice change only the calls to it. It changes
+                /// no result.
+                external: bool = false, @fixed;
+                $($advanced)*
+            }
+        }
 
-        impl $crate::node_kinds::shared::SharedFields for $name { $($methods)* }
+        impl $crate::node_kinds::shared::SharedFields for $name {
+            $($methods)*
+
+            fn is_external(&self) -> bool {
+                self.external
+            }
+        }
     };
     (@add $about:tt $name:ident [$($fields:tt)*] $methods:tt
         $(#[doc = $more:literal])* threads: $default:literal; $($rest:tt)*

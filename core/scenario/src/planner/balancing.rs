@@ -6,7 +6,6 @@ use netsplit_machines::traffic::Policy;
 
 use crate::node_kinds;
 use crate::node_kinds::contract::NodeKind;
-use crate::scenario::extension::WholeCall;
 use crate::scenario::{Balance, Call, RetryHost, Scenario};
 
 /// The factor that converts weights to integers. Valid weights range from `1 / WEIGHT_SCALE` to `WEIGHT_SCALE`.
@@ -25,9 +24,8 @@ fn is_sharded(scenario: &Scenario, name: &str) -> bool {
 
 /// The policies of the call `name`, adjusted for its callee. A sharded callee gets consistent hashing instead of the default algorithm. An in-process
 /// cache gets `nearest`, which selects the caller's own instance.
-pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
-    let mut whole_call = WholeCall::of(scenario, name);
-    let call = &mut whole_call.call;
+pub(super) fn effective_call(scenario: &Scenario, name: &str) -> Call {
+    let mut call = scenario.call(name);
     if callee_kind(scenario, name).is_some_and(|callee| callee.traits().is_in_process) {
         call.balance = Balance::Nearest;
     }
@@ -38,7 +36,7 @@ pub(super) fn effective_call(scenario: &Scenario, name: &str) -> WholeCall {
             call.retry.host = RetryHost::Any;
         }
     }
-    whole_call
+    call
 }
 
 pub(super) fn policy(call: &Call) -> Policy {

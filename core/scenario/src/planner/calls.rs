@@ -73,9 +73,9 @@ fn collect_node_names(value: &Value, scenario: &Scenario, names: &mut Vec<String
 pub(super) fn nodes_with_peers(scenario: &Scenario) -> impl Iterator<Item = &str> {
     let nodes = scenario.nodes.iter();
     nodes
-        .filter(|(name, node)| {
-            !node_kinds::of(node).peer_messages().is_empty()
-                && node_kinds::initial_hosting(scenario, name, node).processes() > 1
+        .filter(|(_, node)| {
+            let kind = node_kinds::of(node);
+            !kind.peer_messages().is_empty() && kind.hosting().processes() > 1
         })
         .map(|(name, _)| name.as_str())
 }

@@ -88,18 +88,26 @@ fn draw_for_process(
 fn fault_kind(kind: Mischief, target: String, lasts: Span) -> FaultKind {
     let lasts = Some(lasts);
     match kind {
-        Mischief::Crash => FaultKind::Crash(Crash { lasts, target, scope: Scope::Process }),
-        Mischief::Host => FaultKind::Crash(Crash { lasts, target, scope: Scope::Host }),
-        Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
-        Mischief::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0 }),
-        Mischief::Errors => {
-            FaultKind::Errors(Errors { lasts, target, share: netsplit_base::params::Ratio(0.5) })
+        Mischief::Crash => {
+            FaultKind::Crash(Crash { lasts, target, scope: Scope::Process, wipe_disk: false })
         }
+        Mischief::Host => {
+            FaultKind::Crash(Crash { lasts, target, scope: Scope::Host, wipe_disk: false })
+        }
+        Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
+        Mischief::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0, disk: false }),
+        Mischief::Errors => FaultKind::Errors(Errors {
+            lasts,
+            target,
+            share: netsplit_base::params::Ratio(0.5),
+            slider: false,
+        }),
         Mischief::Latency => FaultKind::Latency(Latency {
             lasts,
             from: Some(vec![target]),
             to: None,
             add: Span::from_millis(200),
+            slider: false,
         }),
         Mischief::Cut => {
             FaultKind::Cut(Cut { lasts, from: vec![target], to: None, one_way: false })

@@ -5,9 +5,8 @@ use netsplit_engine::plan::{DeploymentPlan, PlannedFault, Release};
 use netsplit_machines::traffic::{RolloutSettings, Strategy};
 
 use crate::node_kinds::contract::{Hosting, NodeContext};
-use crate::node_kinds::service::params::{Autoscale, RolloutStrategy, Service};
+use crate::node_kinds::service::params::{Autoscale, RolloutPolicy, RolloutStrategy, Service};
 use crate::node_kinds::{self};
-use crate::scenario::extension::{FaultKeys, NodeKeys};
 use crate::scenario::{FaultKind, Kind, Node, Rollout, Scenario, Set};
 
 /// The range of a service's `replicas`.
@@ -70,7 +69,7 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
             return hosting(scenario, owner, &scenario.nodes[owner]);
         }
     }
-    let mut hosting = node_kinds::initial_hosting(scenario, name, node);
+    let mut hosting = node_kinds::of(node).hosting();
     if let Kind::Service(service) = &node.kind {
         let faults = scenario.faults.iter().filter(|fault| fault.is_enabled());
         let replica_counts =
@@ -85,8 +84,7 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
 
 /// The instances that rollouts need beyond `max` replicas: the surge, or a full set for each version that may still be terminating.
 fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32) -> u32 {
-    let Some(settings) = service.rollout.as_ref().map(|policy| policy.settings(scenario, name))
-    else {
+    let Some(settings) = service.rollout.as_ref().map(RolloutPolicy::settings) else {
         return 0;
     };
     let surge = settings.surge(max);
@@ -123,19 +121,13 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
             }
             FaultKind::Rollout(rollout) => {
                 check_rollout(scenario, rollout, &fault.path(index), issues);
-                if is_serial(scenario, index) {
+                if rollout.one_at_a_time {
                     check_serial(scenario, rollout, &fault.path(index), issues);
                 }
             }
             _ => {}
         }
     }
-}
-
-/// True if the fault with this index restarts one instance at a time.
-pub(super) fn is_serial(scenario: &Scenario, fault: usize) -> bool {
-    matches!(scenario.faults[fault].kind, FaultKind::Rollout(_))
-        && FaultKeys::of(scenario, &fault.to_string()).rollout.one_at_a_time
 }
 
 fn check_serial(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &mut Issues) {
@@ -186,13 +178,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
         plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
         plan.shutdown = service.shutdown.as_ref().map(|shutdown| (shutdown.delay, shutdown.grace));
-        if let Some(settings) = &mut plan.autoscale {
-            plan.target_lag = NodeKeys::of(scenario, name).autoscale.lag;
-            if plan.target_lag.is_some() {
-                // Lag is reported as a percentage of its target.
-                settings.target = 1.0;
-            }
-        }
+        plan.target_lag = service.autoscale.as_ref().and_then(|autoscale| autoscale.lag);
         for (fault_index, planned_fault) in (0..).zip(faults) {
             let fault = &scenario.faults[planned_fault.origin as usize];
             if !fault.is_enabled() {
@@ -203,7 +189,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
-                plan.releases.push(plan_release(scenario, fault_index, rollout, service));
+                plan.releases.push(plan_release(fault_index, rollout, service));
             }
         }
         let is_configured =
@@ -215,10 +201,10 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 
 /// Plans the release of a `rollout` fault. A service without a strategy gets a rolling update that adds no extra replicas and keeps `min_available`
 /// replicas available.
-fn plan_release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
+fn plan_release(fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
-    let settings = settings.map_or(in_place, |policy| policy.settings(scenario, &rollout.target));
+    let settings = settings.map_or(in_place, RolloutPolicy::settings);
     let mut release = Release::new(fault, settings, rollout.boot);
     (release.errors, release.slowdown) = (rollout.errors.0, rollout.slowdown);
     release

@@ -6,7 +6,6 @@ use netsplit_engine::plan::{FaultLabel, Shape};
 
 use super::deployments::strategy_name;
 use super::target::{self, Lookup};
-use crate::scenario::extension::FaultKeys;
 use crate::scenario::fault_sentence::MESSAGE_LOSS;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{Crash, Fault, FaultKind, Restart, Scenario, Scope};
@@ -17,7 +16,7 @@ pub const NOT_STARTED: &str = "not started";
 
 /// A short label for the fault with this index in the scenario, or for one that it has generated.
 pub(super) fn label(fault: &Fault, index: usize, scenario: &Scenario, shape: &Shape) -> FaultLabel {
-    let hits_disk = FaultKeys::hits_disk(scenario, index);
+    let hits_disk = fault.kind.hits_disk();
     let subject = |target: &str| subject(target, shape);
     let name = |target: &str| display_name(target, shape);
     let names = |targets: &[String]| {

@@ -17,7 +17,6 @@ use super::sets::{apply_set_faults, check_path};
 use super::target::{self, Lookup};
 use super::{chaos, deployments, set_ranges};
 use crate::node_kinds::contract::Tables;
-use crate::scenario::extension::FaultKeys;
 use crate::scenario::part_slider::PartSlider;
 use crate::scenario::{self, Fault, FaultKind, Scenario, Scope};
 
@@ -111,7 +110,7 @@ pub(super) fn resolve(
             links: impact.links,
             dynamic_target: impact.dynamic_target,
             turns: outage_schedule(scenario, *index, &resolved.faults),
-            hits_disk: FaultKeys::hits_disk(scenario, *index),
+            hits_disk: scenario.faults[*index].kind.hits_disk(),
             is_slider,
         });
     }
@@ -278,7 +277,7 @@ impl TargetResolver<'_> {
     /// Resolves the fault with this index in the scenario, or one that it has generated.
     fn resolve_and_label(&mut self, fault: &Fault, index: usize) -> (Impact, FaultLabel) {
         let impact = self.resolve(&fault.kind);
-        if FaultKeys::hits_disk(self.scenario, index) {
+        if fault.kind.hits_disk() {
             self.check_disks(&impact);
         }
         (impact, label(fault, index, self.scenario, self.shape))
@@ -519,9 +518,12 @@ fn outage_schedule(
                 place: earlier_faults.iter().filter(is_outages).count() as u32,
             }))
         }
-        FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {
-            let is_serial = deployments::is_serial(scenario, index);
-            Some(FaultSchedule::Rollout(Rollout { serve: *serve, boot: *boot, is_serial }))
+        FaultKind::Rollout(scenario::Rollout { serve, boot, one_at_a_time, .. }) => {
+            Some(FaultSchedule::Rollout(Rollout {
+                serve: *serve,
+                boot: *boot,
+                is_serial: *one_at_a_time,
+            }))
         }
         _ => None,
     }

@@ -6,7 +6,6 @@ use netsplit_machines::resilience::{EjectionRules, EjectionSettings};
 
 use super::policies::failure_outcome;
 use crate::node_kinds;
-use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Eject, Failed, Scenario};
 
 /// Failures of the caller's own policies, in which no instance is involved.
@@ -43,9 +42,8 @@ pub(super) fn ejection_outcomes(call: &Call) -> Outcomes {
 }
 
 /// The host selection rules of a call, or `None` if load balancing alone selects the instance.
-pub(super) fn selection_rules(call: &WholeCall) -> Option<HostRules> {
-    let reselect =
-        call.keys.retry.reselect.filter(|_| call.retry.host == scenario::RetryHost::Other);
+pub(super) fn selection_rules(call: &Call) -> Option<HostRules> {
+    let reselect = call.retry.reselect.filter(|_| call.retry.host == scenario::RetryHost::Other);
     let retry = match call.retry.host {
         scenario::RetryHost::Other if reselect.is_some() => RetryHost::Any,
         scenario::RetryHost::Other => RetryHost::Other,
@@ -53,15 +51,14 @@ pub(super) fn selection_rules(call: &WholeCall) -> Option<HostRules> {
         scenario::RetryHost::Same => RetryHost::Same,
         scenario::RetryHost::Untried => RetryHost::Untried,
     };
-    let keys = &call.keys;
     let eject = ejection_rules(call);
     let mut rules = HostRules::new(retry, call.backups);
-    rules.retries_resets = keys.retry.after_reset;
+    rules.retries_resets = call.retry.after_reset;
     rules.reselect = reselect.unwrap_or(0);
-    rules.redispatch = keys.retry.redispatch.unwrap_or(1);
-    rules.backoff_on = (keys.retry.backoff_on.as_ref())
+    rules.redispatch = call.retry.redispatch.unwrap_or(1);
+    rules.backoff_on = (call.retry.backoff_on.as_ref())
         .map(|failures| failures.iter().copied().map(failure_outcome).collect());
-    rules.ejects_retried_only = keys.eject.retried_only;
+    rules.ejects_retried_only = call.eject.as_ref().is_some_and(|eject| eject.retried_only);
     let applies =
         rules != HostRules::new(RetryHost::Other, 0) || eject.half_open || eject.panic == Some(0);
     applies.then_some(rules)
@@ -84,8 +81,7 @@ pub(super) fn check(
         issues.add(&path.child("eject").child("on"), problem);
     }
     let node = scenario.nodes.get(callee);
-    let instances =
-        node.map(|node| node_kinds::initial_hosting(scenario, callee, node).processes());
+    let instances = node.map(|node| node_kinds::of(node).hosting().processes());
     if let Some(instances) = instances.filter(|count| call.backups > 0 && call.backups >= *count) {
         let callee = shorten(callee);
         let backups = call.backups;

@@ -13,6 +13,7 @@ use crate::node_kinds;
 use crate::node_kinds::contract::{Hosting, NodeContext};
 use crate::scenario::{Node, Scenario};
 use crate::sentence::is_member_noun;
+use crate::stores;
 
 /// The maximum number of links between processes.
 const MAX_LINKS: usize = 100_000;
@@ -56,12 +57,7 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
         if node_kinds::of(node).has_failover_monitor() && monitor_spans_zones(&hosting) {
             multi_zone_monitors.push(processes.len() as u32 - 1);
         }
-        topology.nodes.push(node_shape(
-            scenario,
-            name,
-            node,
-            first_process..processes.len() as u32,
-        ));
+        topology.nodes.push(node_shape(name, node, first_process..processes.len() as u32));
     }
     Shape {
         traits: scenario
@@ -238,15 +234,11 @@ fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
     }
 }
 
-fn node_shape(
-    scenario: &Scenario,
-    name: &str,
-    node: &Node,
-    process_range: Range<u32>,
-) -> NodeShape {
+fn node_shape(name: &str, node: &Node, process_range: Range<u32>) -> NodeShape {
     let kind = node_kinds::of(node);
-    let hosting = node_kinds::initial_hosting(scenario, name, node);
-    let is_ring = hosting.replicas > kind.hosting().replicas;
+    let hosting = kind.hosting();
+    let is_ring =
+        node.replication().map(stores::of).is_some_and(|mode| mode.nodes() > mode.replicas());
     let noun = if is_ring { "nodes" } else { "replicas" };
     NodeShape {
         name: name.to_owned(),

@@ -38,7 +38,7 @@ use netsplit_engine::plan::{Assumptions, Catalogue, Plan, RunLimits, Shape, Sour
 
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
-use crate::scenario::{Scenario, extension};
+use crate::scenario::Scenario;
 
 /// A run with at most this many expected events is traced in full.
 const FULL_TRACE_EVENTS: f64 = 400_000.0;
@@ -99,7 +99,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
             .values()
             .map(|request_type| request_type.stale_cost.0)
             .collect(),
-        price: scenario.nodes.keys().map(|name| node_kinds::monthly_cost(scenario, name)).sum(),
+        price: scenario.nodes.values().map(|node| node_kinds::of(node).monthly_cost()).sum(),
         limits: RunLimits::default(),
         assumptions: Assumptions::default(),
         source: Source::default(),
@@ -109,7 +109,6 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
 /// Validates the nodes and calls, and lays out their processes and links.
 pub(crate) fn checked_shape(scenario: &Scenario) -> Result<Shape, Issues> {
     let mut issues = Issues::default();
-    extension::check_entries_intact(scenario, &mut issues);
     check::check(scenario, &mut issues);
     check::check_calls(scenario, &mut issues);
     deployments::check(scenario, &mut issues);

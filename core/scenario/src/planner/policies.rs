@@ -12,8 +12,8 @@ use super::{balancing, hosts, message_times, unused_policies};
 use crate::node_kinds;
 use crate::node_kinds::health;
 use crate::policies;
-use crate::scenario::extension::{NodeKeys, WholeCall};
-use crate::scenario::{self, Call, Failed, Fallback, Scenario, Transport};
+use crate::policies::bulkhead::params::Bulkhead;
+use crate::scenario::{self, Call, Failed, Fallback, Node, Replication, Scenario, Transport};
 use crate::stores;
 
 /// Resolves the policies of the call `name`.
@@ -21,36 +21,36 @@ pub(super) fn resolve(
     scenario: &Scenario,
     shape: &Shape,
     name: &str,
-    mut call: WholeCall,
+    mut call: Call,
 ) -> RouteSettings {
     let callee = name.split_once("->").map(|(_, callee)| callee);
     let instances = callee.and_then(|callee| shape.node(callee));
     let instances = instances.map_or(0, |node| shape.replicas(node));
+    let callee = callee.and_then(|callee| scenario.nodes.get(callee));
+    let replication = callee.and_then(Node::replication);
     // Callers of a store whose followers forward need no leader, unless DNS names it.
     let ignores_leader =
-        call.dns.is_none() && callee.is_some_and(|name| stores::forwards_requests(scenario, name));
-    let reads_from_followers =
-        callee.is_some_and(|name| !NodeKeys::of(scenario, name).followers.leader_reads);
-    let callee = callee.and_then(|callee| scenario.nodes.get(callee));
+        call.dns.is_none() && replication.is_some_and(|mode| stores::of(mode).forwards_requests());
+    let reads_from_followers = replication.is_some_and(Replication::reads_only_from_followers);
     let traits =
         callee.map_or_else(Capabilities::default, |callee| node_kinds::of(callee).traits());
     let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
-    let limits_instances = call.keys.bulkhead.is_per_instance();
+    let limits_instances = call.bulkhead.as_ref().is_some_and(Bulkhead::is_per_instance);
     let has_shared_pool =
         !limits_instances && call.connections.as_ref().is_some_and(|pool| !pool.per_instance);
-    policies::connections::add_implied_settings(
-        &mut call.call,
-        has_leader || has_consumer_groups || limits_instances || call.keys.retry.reselect.is_some(),
-    );
-    let connect_timeout = policies::connections::connect_timeout(&call, instances);
+    let picks_instance =
+        has_leader || has_consumer_groups || limits_instances || call.retry.reselect.is_some();
+    policies::connections::add_implied_settings(&mut call, picks_instance);
+    let connect_timeout = (call.connections.as_ref().and_then(|pool| pool.connect_timeout))
+        .or_else(|| policies::connections::connect_timeout(&call, instances));
     let mut route = RouteSettings {
         timeout: call.timeout,
         deadline: call.deadline,
         propagate: call.propagate,
         retry: retry_settings(&call.retry),
         retried: call.retry.on.iter().copied().map(failure_outcome).collect(),
-        waits_for_deadline: call.keys.retry.wait_for_deadline,
+        waits_for_deadline: call.retry.wait_for_deadline,
         knows_repetitions: traits.remembers_requests,
         spreads_reads: traits.spreads_reads,
         reads_from_followers,
@@ -67,9 +67,9 @@ pub(super) fn resolve(
         cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
         has_pool: call.connections.is_some(),
         pools_per_instance: call.connections.as_ref().is_some_and(|pool| pool.per_instance),
-        holds_connection: call.keys.connections.hold,
+        holds_connection: call.connections.as_ref().is_some_and(|pool| pool.hold),
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
-        connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
+        connect_timeout,
         binds: call.connections.is_some()
             || has_consumer_groups
             || limits_instances
@@ -78,11 +78,14 @@ pub(super) fn resolve(
             .health_check
             .as_ref()
             .map(|check| health::health_check_settings(check, shape)),
-        shuts_down_sessions: call.keys.health_check.shutdown_sessions,
+        shuts_down_sessions: call
+            .health_check
+            .as_ref()
+            .is_some_and(|check| check.shutdown_sessions),
         discovery: discovery_settings(scenario, shape, name, &call),
-        gates: policies::all_gates(&call),
+        gates: policies::gates(&call),
         breaker_counts_calls: policies::breaker::wraps_retries(&call),
-        bulkhead_counts_calls: call.keys.permits.counts_calls(),
+        bulkhead_counts_calls: call.bulkhead.as_ref().is_some_and(Bulkhead::counts_calls),
         connect_round_trips: policies::connections::handshake_round_trips(&call),
         fallback: call.fallback == Fallback::Static,
         policy: balancing::policy(&call),
@@ -104,40 +107,35 @@ fn caller_has_groups(scenario: &Scenario, name: &str) -> bool {
     caller.is_some_and(|caller| node_kinds::of(caller).traits().has_groups)
 }
 
-/// Reports extension keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is
+/// Reports keys that conflict with the call's other settings. A call that exists only under some option of a control has no route, and is
 /// not checked.
-pub(super) fn check_extension_keys(
-    scenario: &Scenario,
-    name: &str,
-    call: &WholeCall,
-    issues: &mut Issues,
-) {
-    let keys = &call.keys;
+pub(super) fn check_route(scenario: &Scenario, name: &str, call: &Call, issues: &mut Issues) {
+    let (pool, bulkhead) = (call.connections.as_ref(), call.bulkhead.as_ref());
     let path = Path::root().child("calls").child(name);
     let mut report =
         |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
-    if keys.connections.connect_timeout.is_some() && call.reconnect.is_some() {
+    if pool.is_some_and(|pool| pool.connect_timeout.is_some()) && call.reconnect.is_some() {
         let problem =
             "expected either `connect_timeout` or `reconnect`, found both; use `reconnect.timeout`";
         report("connections", "connect_timeout", problem);
     }
     let caller = &scenario.nodes[name.split("->").next().unwrap_or_default()].kind;
-    if keys.connections.hold && !matches!(caller, scenario::Kind::Service(_)) {
+    if pool.is_some_and(|pool| pool.hold) && !matches!(caller, scenario::Kind::Service(_)) {
         let caller_kind = caller.word();
         let problem = format!(
             "expected a service as the caller, found a node of kind {caller_kind}; remove `hold`"
         );
         report("connections", "hold", &problem);
     }
-    if keys.bulkhead.sticky && keys.bulkhead.instance_permits.is_empty() {
+    if bulkhead.is_some_and(|bulkhead| bulkhead.sticky && bulkhead.instance_permits.is_empty()) {
         let problem = "expected at least one limit for a `sticky` bulkhead, found none";
         report("bulkhead", "instance_permits", problem);
     }
-    if keys.permits.counts_calls() && keys.bulkhead.is_per_instance() {
+    if bulkhead.is_some_and(|bulkhead| bulkhead.counts_calls() && bulkhead.is_per_instance()) {
         let problem = "expected attempts beside `instance_permits`, found calls, whose attempts may go to different instances; remove `counts`";
         report("bulkhead", "counts", problem);
     }
-    if keys.retry.redispatch.is_some() && call.retry.host == scenario::RetryHost::Same {
+    if call.retry.redispatch.is_some() && call.retry.host == scenario::RetryHost::Same {
         let problem = "expected `host` to be other, any or untried, found same, which never redispatches; remove `redispatch`";
         report("retry", "redispatch", problem);
     }

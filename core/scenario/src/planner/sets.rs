@@ -86,7 +86,8 @@ impl LiveScenario {
             objectives: Vec::new(),
             claims: Vec::new(),
             story: crate::scenario::defaults(),
-            ..crate::scenario::extension::without_faults(scenario)
+            faults: Vec::new(),
+            ..scenario.clone()
         }))
     }
 

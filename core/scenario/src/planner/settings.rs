@@ -1,14 +1,12 @@
 //! Resolves every value that may change in the middle of a run.
 
-use netsplit_base::params::{Issues, Path};
+use netsplit_base::params::Issues;
 use netsplit_engine::plan::{Settings, Shape};
 
 use super::{balancing, global, links, nodes, policies};
 use crate::node_kinds;
 use crate::node_kinds::contract::Tables;
-use crate::scenario::Scenario;
-use crate::scenario::extension::NodeKeys;
-use crate::stores;
+use crate::scenario::{Replication, Scenario};
 
 /// Resolves a scenario's settings. `shape` must have been built from the same scenario.
 ///
@@ -29,21 +27,18 @@ pub(super) fn resolve(
         profiles: links::profiles(scenario, shape),
     };
     let mut issues = Issues::default();
-    for (node, name) in (0..).zip(scenario.nodes.keys()) {
-        let keys = NodeKeys::of(scenario, name);
-        let path = Path::root().child("nodes").child(name);
-        let node_settings = &mut settings.nodes[usize::from(node)];
+    for (index, (node, node_settings)) in
+        (0..).zip(scenario.nodes.values().zip(&mut settings.nodes))
+    {
         node_settings.lifecycle =
-            node_kinds::resolve_lifecycle(scenario, shape, node, &keys, &mut issues);
-        node_settings.defers_fsync = keys.disks.durability == stores::Durability::Memory;
-        stores::check_followers(&keys, node_settings, &path, &mut issues);
-        let replicas = shape.topology.nodes[usize::from(node)].members();
-        stores::check_first_leader(&keys, replicas, &path, &mut issues);
+            node_kinds::resolve_lifecycle(scenario, shape, index, &mut issues);
+        node_settings.defers_fsync =
+            node.replication().is_some_and(Replication::replicas_defer_fsync);
     }
     for route in &shape.topology.routes {
         let name = &route.name;
         let call = balancing::effective_call(scenario, &route.name);
-        policies::check_extension_keys(scenario, name, &call, &mut issues);
+        policies::check_route(scenario, name, &call, &mut issues);
         settings.routes.push(policies::resolve(scenario, shape, name, call));
     }
     issues.or(settings)

@@ -4,7 +4,6 @@ use netsplit_base::internal::SortedMap;
 use netsplit_engine::plan::Notice;
 
 use crate::scenario::Scenario;
-use crate::scenario::extension::FaultKeys;
 use crate::scenario::part_slider::PartSlider;
 
 /// A notice for each marked entry that is no slider, and for each slider with two entries.
@@ -12,7 +11,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let mut first_paths = SortedMap::new();
     let mut notices = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
-        if !FaultKeys::of(scenario, &index.to_string()).part.slider {
+        if !fault.kind.is_marked_slider() {
             continue;
         }
         let path = fault.path(index);

@@ -4,9 +4,8 @@ use netsplit_base::params::{Field, Path, shorten};
 use netsplit_engine::plan::Notice;
 
 use crate::node_kinds;
-use crate::scenario::extension::CallKeys;
 use crate::scenario::{
-    Balance, Call, Eject, Fallback, Kind, Node, Replication, Scenario, Workload,
+    Balance, Call, Eject, Fallback, Kind, Limit, Node, Replication, Scenario, Workload,
 };
 
 /// One notice for each call policy that has no effect.
@@ -24,7 +23,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
         }
         let path = Path::root().child("calls").child(route).child("eject");
         notices.extend(call.eject.as_ref().and_then(|eject| ejection_notice(eject, &path)));
-        if call.limit.is_some() && CallKeys::of(scenario, route).limit.per_user {
+        if call.limit.as_ref().is_some_and(Limit::is_per_user) {
             notices.extend(user_limit_notice(scenario, &format!("calls.{route}.limit")));
         }
     }

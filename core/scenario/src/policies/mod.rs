@@ -2,8 +2,7 @@
 //!
 //! Each folder holds one policy's parameters, validation and gate.
 //!
-//! [`Call`] is part of the released API and must not gain fields, so declare new keys in `CallKeys` (`scenario/extension/call.rs`). All four entries
-//! of [`Gates`] are in use, so a new policy must wrap or replace a gate in `all_gates`, as the per-user and per-instance limits do.
+//! All four entries of [`Gates`] are in use, so a new policy wraps or replaces a gate, as the per-user and per-instance limits do.
 
 pub mod breaker;
 pub mod bulkhead;
@@ -18,7 +17,6 @@ use netsplit_engine::observer::Observer;
 use netsplit_engine::plan::RouteSettings;
 
 use crate::scenario::Call;
-use crate::scenario::extension::WholeCall;
 pub(crate) use connections::per_instance_policy;
 
 /// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
@@ -29,21 +27,6 @@ pub const OBSERVERS: &[Observer] =
 /// breaker counts a failure to get a connection.
 pub fn gates(call: &Call) -> Gates {
     [limiter::gate(call), bulkhead::gate(call), breaker::gate(call), connections::gate(call)]
-}
-
-/// Like [`gates`], with the limits per user and per instance.
-pub(crate) fn all_gates(call: &WholeCall) -> Gates {
-    let mut gates = gates(call);
-    let [limiter, bulkhead, ..] = &mut gates;
-    if call.keys.limit.per_user {
-        *limiter = limiter.take().map(limiter::per_user);
-    }
-    if call.keys.bulkhead.is_per_instance() {
-        *bulkhead = bulkhead
-            .take()
-            .map(|shared_bulkhead| bulkhead::per_instance(shared_bulkhead, &call.keys.bulkhead));
-    }
-    gates
 }
 
 /// Validates a call's admission control policies, and adds any errors to `issues`.

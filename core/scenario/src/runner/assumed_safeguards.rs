@@ -9,7 +9,8 @@ use netsplit_engine::plan::Plan;
 
 use crate::assumptions::document_of;
 use crate::node_kinds;
-use crate::scenario::extension::NodeKeys;
+use crate::node_kinds::database::params::Database;
+use crate::node_kinds::table::params::Table;
 use crate::scenario::{Kind, Scenario};
 
 /// A lab has none, because it lists its own simplifications.
@@ -36,7 +37,10 @@ fn single_relay(plan: &Plan, scenario: &Scenario) -> Option<String> {
     (0..).zip(&plan.settings[0].nodes).find_map(|(node, settings)| {
         node_kinds::polling_relays(settings)?;
         let name = node_name(plan, node);
-        if NodeKeys::of(scenario, name).outbox.relays.is_some() {
+        let (Kind::Database(Database { outbox, .. }) | Kind::Table(Table { outbox, .. })) = &scenario.nodes[name].kind else {
+            return None;
+        };
+        if outbox.as_ref()?.relays.is_some() {
             return None;
         }
         let (writer, replicas) = replicated_writer(plan, scenario, node)?;

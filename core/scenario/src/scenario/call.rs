@@ -70,6 +70,8 @@ declare! {
         request_size: Bytes = Bytes(1000), in 0.0..=1e9;
         /// Size of one response in bytes, which determines its transfer time on a link with limited bandwidth.
         response_size: Bytes = Bytes(1000), in 0.0..=1e9;
+        /// What the call is for, such as `check stock`. The diagram writes it on the call's wire. It changes no result.
+        label: Option<String> = None, @fixed;
     }
 }
 
@@ -104,6 +106,22 @@ declare! {
         tokens: Option<Tokens> = None;
         /// Concurrency-based retry budget, as in Envoy: limits concurrent retries to a percentage of the calls in flight. Unlimited if omitted.
         active: Option<Active> = None;
+        /// Redispatch interval, as in HAProxy: only every nth retry follows `host`, and is sent without backoff. The other retries go to
+        /// the instance that just failed, unless that instance is marked down. If omitted, every retry follows `host`.
+        redispatch: Option<u32> = None, in 2.0..=100.0, @fixed;
+        /// Host reselection, like `previous_hosts` in Envoy and Istio: while load balancing picks an instance that the call has already
+        /// tried, it picks again, at most this many times (`host_selection_retry_max_attempts`). If omitted, a retry avoids only the
+        /// instance that just failed.
+        reselect: Option<u32> = None, in 1.0..=1000.0, @fixed;
+        /// The failure types after which a retry waits for the backoff delay. Other failures are retried immediately. If omitted, the
+        /// backoff applies to every retry.
+        backoff_on: Option<Vec<Failed>> = None, @fixed;
+        /// Whether a retry on `refused` also covers the requests that a crashing instance had already received. HAProxy retries
+        /// these only with `retry-on empty-response`.
+        after_reset: bool = true, @fixed;
+        /// Starts a backoff even if it outlasts the deadline, so that the call times out at its deadline, as in Polly and gRPC.
+        /// Otherwise such a call fails at once.
+        wait_for_deadline: bool = false;
     }
 }
 
@@ -159,6 +177,9 @@ declare! {
         /// Sweep interval: how often outlier detection checks for ejected instances that are due to return to load balancing. Each sweep that finds an instance healthy shortens that instance's next ejection by the base ejection time (`duration`).
         /// Without a sweep interval, an instance returns as soon as its ejection ends, and staying healthy does not shorten its later ejections.
         interval: Option<Span> = None, in 0.001..=3600.0;
+        /// Counts an error response towards ejection only if the retry policy allows a retry of that response, as in nginx. Timeouts
+        /// and refused connections count even without a retry.
+        retried_only: bool = false, @fixed;
     }
 }
 

@@ -1,5 +1,7 @@
 //! Faults and their schedules. Faults injected from the web page are appended to the scenario's fault list.
 
+use std::borrow::Cow;
+
 use netsplit_base::internal::open_tagged;
 use netsplit_base::params::{
     Field, Issues, Kind, Param, Path, Ratio, choices, declare, is_item_name, tagged,
@@ -100,6 +102,8 @@ declare! {
         /// Whether only the process fails or its whole host fails. After a process crash, the host refuses connections, so callers
         /// fail fast. After a host failure, requests get no response, so callers wait until they time out.
         scope: Scope = Scope::Process;
+        /// Erases the disks of the targeted store replicas, so that they return empty, as after a disk failure or a lost volume.
+        wipe_disk: bool = false, @fixed;
     }
 }
 
@@ -110,6 +114,8 @@ declare! {
         target: String;
         /// Boot time: how long a restarted instance stays down.
         boot: Span = Span::from_millis(2000), in 0.000_001..=3600.0;
+        /// Erases the disks of the targeted store replicas, so that they return empty, as after a disk failure or a lost volume.
+        wipe_disk: bool = false, @fixed;
     }
 }
 
@@ -127,6 +133,9 @@ declare! {
         errors: Ratio = Ratio(0.0), in 0.0..=1.0;
         /// How many times longer the newly deployed version takes to process a request than the old version.
         slowdown: f64 = 1.0, in 0.01..=10_000.0;
+        /// Restarts one instance at a time, without checking that the others are up, in place of `min_available`. It is on by default
+        /// if the target is a replicated store and `min_available` is omitted.
+        one_at_a_time: bool = false, @fixed;
     }
 }
 
@@ -217,6 +226,8 @@ declare! {
         target: String;
         /// Slowdown factor: how many times longer the instances take to process work that starts during the fault.
         factor: f64 = 10.0, in 0.01..=10_000.0;
+        /// Slows the disk instead of processing: each fsync takes `factor` times as long.
+        disk: bool = false, @fixed;
     }
 }
 
@@ -249,6 +260,8 @@ declare! {
         to: Option<Vec<String>> = None;
         /// One-way latency added to each message.
         add: Span = Span::from_millis(100), in 0.0..=3600.0;
+        /// Makes this entry the slider of one node, instance or link: a property of the system for the whole run, and no incident.
+        slider: bool = false, @fixed;
     }
 }
 
@@ -268,6 +281,8 @@ declare! {
         one_way: bool = false;
         /// Packet loss rate during the fault. A link whose packet loss rate is already higher than `ratio` keeps its higher rate.
         share: Ratio = Ratio(0.1), in 0.0..=1.0;
+        /// Makes this entry the slider of one node, instance or link: a property of the system for the whole run, and no incident.
+        slider: bool = false, @fixed;
     }
 }
 
@@ -280,6 +295,8 @@ declare! {
         target: String;
         /// Error rate: the percentage of requests that fail.
         share: Ratio = Ratio(0.1), in 0.0..=1.0;
+        /// Makes this entry the slider of one node, instance or link: a property of the system for the whole run, and no incident.
+        slider: bool = false, @fixed;
     }
 }
 
@@ -308,6 +325,28 @@ declare! {
         path: String;
         /// The new value of the parameter.
         value: Value;
+    }
+}
+
+impl FaultKind {
+    /// True if the fault erases or slows disks.
+    pub(crate) fn hits_disk(&self) -> bool {
+        matches!(
+            self,
+            Self::Crash(Crash { wipe_disk: true, .. })
+                | Self::Restart(Restart { wipe_disk: true, .. })
+                | Self::Slow(Slow { disk: true, .. })
+        )
+    }
+
+    /// True if the entry sets `slider`.
+    pub(crate) fn is_marked_slider(&self) -> bool {
+        matches!(
+            self,
+            Self::Latency(Latency { slider: true, .. })
+                | Self::Loss(Loss { slider: true, .. })
+                | Self::Errors(Errors { slider: true, .. })
+        )
     }
 }
 
@@ -409,5 +448,24 @@ impl Field for Fault {
 
     fn name(&self) -> Option<&str> {
         self.occasion.name.as_deref()
+    }
+}
+
+/// Enables `one_at_a_time` for the rollouts that default to it. This must happen before parsing, after which an omitted `min_available` is
+/// indistinguishable from 1.
+pub(super) fn set_default_restart_order(scenario: &mut Cow<'_, Value>) {
+    for index in 0..scenario["faults"].as_array().map_or(0, Vec::len) {
+        let fault = &scenario["faults"][index];
+        let node = &scenario["nodes"][fault["target"].as_str().unwrap_or_default()];
+        let has_replication_mode =
+            node["replication"]["mode"].as_str().is_some_and(|mode| mode != "single");
+        let has_replicated_log = ["locks", "orchestrator"].iter().any(|kind| node["kind"] == *kind)
+            && node["replicas"].as_u64() > Some(1);
+        let is_replicated =
+            has_replication_mode || has_replicated_log || node["replicated"].is_object();
+        let is_unset = fault["serve"].is_null() && fault["one_at_a_time"].is_null();
+        if fault["fault"] == "rollout" && is_replicated && is_unset {
+            scenario.to_mut()["faults"][index]["one_at_a_time"] = true.into();
+        }
     }
 }

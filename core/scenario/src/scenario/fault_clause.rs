@@ -3,7 +3,6 @@
 use netsplit_base::time::Span;
 use netsplit_base::unit::Unit;
 
-use super::extension::FaultKeys;
 use super::fault_sentence::MESSAGE_LOSS;
 use super::phrase::region_title;
 use super::{Clock, FaultKind, Scenario, Scope};
@@ -44,19 +43,18 @@ impl FaultClause {
     /// The clause for the scenario's fault with this index.
     pub fn of(scenario: &Scenario, index: usize, names: Names<'_>) -> Self {
         let kind = &scenario.faults[index].kind;
-        let keys = FaultKeys::of(scenario, &index.to_string());
         let target = |text: &str| target(text, names);
         let (text, is_event) = match kind {
             FaultKind::Crash(crash) => {
                 let state =
                     if crash.scope == Scope::Host { "down and unreachable" } else { "down" };
-                if !keys.crash.wipe_disk {
+                if !crash.wipe_disk {
                     return Self::of_state(target(&crash.target), state.into());
                 }
                 (sentence![target(&crash.target), IS, state, "and loses its disk"], false)
             }
             FaultKind::Restart(restart) => {
-                let disk = keys.crash.wipe_disk.then_some("with an empty disk");
+                let disk = restart.wipe_disk.then_some("with an empty disk");
                 (sentence![target(&restart.target), verb("restarts", "restarted"), disk], true)
             }
             FaultKind::Rollout(rollout) => {
@@ -78,7 +76,7 @@ impl FaultClause {
                 return Self::of_state(target(&pause.target), "paused".into());
             }
             FaultKind::Slow(slow) => {
-                let disk = keys.slow.disk.then_some("the disk of");
+                let disk = slow.disk.then_some("the disk of");
                 let (factor, word) = if slow.factor < 1.0 {
                     ((1e3 / slow.factor).round() / 1e3, "faster")
                 } else {

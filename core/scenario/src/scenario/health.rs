@@ -23,6 +23,9 @@ declare! {
         /// Panic threshold: if less than this percentage of the instances is healthy, the caller sends requests to all instances
         /// (fails open). A panic threshold of 0% disables panic mode; Envoy's default is 50%.
         panic: Ratio = Ratio(0.0), in 0.0..=1.0;
+        /// Fails the requests in flight to an instance when it is marked down, like `on-marked-down shutdown-sessions` in HAProxy.
+        /// Otherwise they keep their connections and permits until they time out.
+        shutdown_sessions: bool = false;
     }
 }
 

@@ -38,6 +38,9 @@ declare! {
         /// Maximum time that a request waits for a token from the rate limiter. The rate limiter immediately rejects a request that
         /// would have to wait longer than `wait`.
         wait: Span = Span::ZERO, in 0.0..=3600.0;
+        /// Applies the rate limit to each user separately, like a limit per client address in nginx. In an open-loop workload without
+        /// `users`, every request comes from a new user and is never limited.
+        per_user: bool = false, @fixed;
     }
 }
 
@@ -86,6 +89,11 @@ declare! {
 }
 
 impl Limit {
+    /// True if the limit applies to each user separately.
+    pub(crate) fn is_per_user(&self) -> bool {
+        matches!(self, Self::TokenBucket(TokenBucket { per_user: true, .. }))
+    }
+
     /// The limit in the architecture diagram.
     pub(crate) fn phrase(&self) -> Phrase {
         let rate = match self {

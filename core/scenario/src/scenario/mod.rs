@@ -14,10 +14,10 @@ pub(crate) mod challenge;
 mod control;
 pub(crate) mod control_target;
 pub(crate) mod document;
-pub(crate) mod extension;
 mod fault;
 pub(crate) mod fault_clause;
 pub(crate) mod fault_sentence;
+mod field;
 mod global;
 mod health;
 pub(crate) mod introduction;
@@ -109,9 +109,6 @@ pub const VERSION: u32 = 1;
 declare! {
     @without_field_impl
     /// A system with its workload, faults and SLOs.
-    ///
-    /// Settings that have no field here are stored in reserved entries of `provenance`, and `v` then has a reserved value. Keep both
-    /// fields when you edit a scenario, and change those settings through its [`Document`].
     pub struct Scenario {
         /// Version of the scenario format.
         v: u32, in 1.0..=1.0, @fixed;
@@ -174,7 +171,6 @@ pub fn annotated_schema() -> Value {
     schema["title"] = "Netsplit scenario".into();
     schema["properties"][params::SCHEMA] = serde_json::json!({ "type": "string" });
     schema["$defs"] = serde_json::json!({ "step": Step::schema() });
-    extension::field::extend_step_schema(&mut schema["$defs"]["step"]);
     needs::add_to_schema(&mut schema);
     schema
 }
@@ -192,5 +188,10 @@ impl Scenario {
     /// All validation errors, each with its path and the expected and found values.
     pub fn read_value(value: &Value) -> Result<Self, Issues> {
         params::read(&aliases::normalize_scenario(value.clone())?)
+    }
+
+    /// The policies of the call with this name. A call without an entry has the default policies.
+    pub fn call(&self, name: &str) -> Call {
+        self.calls.get(name).cloned().unwrap_or_default()
     }
 }

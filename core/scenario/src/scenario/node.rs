@@ -6,6 +6,7 @@ use netsplit_base::internal::open_tagged;
 use netsplit_base::params::{self, Field, Issues, Param, Path, declare, tagged};
 use serde_json::Value;
 
+use super::Replication;
 use crate::node_kinds::balancer::params::Balancer;
 use crate::node_kinds::broker::params::Broker;
 use crate::node_kinds::cache::params::Cache;
@@ -92,6 +93,17 @@ pub struct Node {
     pub common: Common,
     /// The node's kind, with the parameters of that kind.
     pub kind: Kind,
+}
+
+impl Node {
+    /// The replication mode of a store or a database.
+    pub(crate) fn replication(&self) -> Option<&Replication> {
+        match &self.kind {
+            Kind::Store(Store { replication, .. })
+            | Kind::Database(Database { replication, .. }) => Some(replication),
+            _ => None,
+        }
+    }
 }
 
 impl Field for Node {

@@ -3,7 +3,7 @@
 use netsplit_base::params::option_of;
 use serde_json::Value;
 
-use Segment::{Any, AnyDepth, At, Unless, When};
+use Segment::{Any, At, Unless, When};
 
 /// A path pattern.
 pub type Pattern = &'static [Segment];
@@ -15,8 +15,6 @@ pub enum Segment {
     At(&'static str),
     /// Every entry of a map or list.
     Any,
-    /// Every object at any depth. Only the owners of extension keys use it.
-    AnyDepth,
     /// The current object, if its tag, such as `kind`, has one of these values.
     When(&'static str, &'static [&'static str]),
     /// The current object, if its tag has any other value.
@@ -87,7 +85,6 @@ pub fn each_schema(schema: &mut Value, pattern: &[Segment], visit: &mut dyn FnMu
         }
         Any if schema["type"] == "array" => schema.get_mut("items"),
         Any => schema.get_mut("additionalProperties"),
-        AnyDepth => None,
         At(key) => schema.get_mut("properties").and_then(|properties| properties.get_mut(key)),
     };
     if let Some(next) = next {
@@ -114,17 +111,13 @@ pub(super) fn for_each_path(
         }
         return;
     }
-    let is_recursive = matches!(segment, AnyDepth);
-    if is_recursive {
-        for_each_path(value, rest, path, visit);
-    }
     // A name with a dot is invalid, and its path would be ambiguous.
     let mut descend = |key: &str, inner: &Value| {
         if !key.contains('.') {
             let parent_length = path.len();
             path.extend((parent_length > 0).then_some('.'));
             path.push_str(key);
-            for_each_path(inner, if is_recursive { pattern } else { rest }, path, visit);
+            for_each_path(inner, rest, path, visit);
             path.truncate(parent_length);
         }
     };

@@ -333,6 +333,7 @@ impl Step {
             default: Value::Null,
             bare: Value::Null,
             optional: false,
+            takes_percentage: false,
             required: true,
             live: true,
             tag: false,

@@ -35,4 +35,27 @@ impl Replication {
     /// The default: one instance, which syncs each write before it responds.
     pub(crate) const UNREPLICATED: Self =
         Self::Single(Single { durability: Durability::Fsync, idempotency: None });
+
+    /// When a process acknowledges a write.
+    pub(crate) fn durability(&self) -> Durability {
+        match self {
+            Self::Single(mode) => mode.durability,
+            Self::Raft(mode) => mode.durability,
+            Self::Quorum(mode) => mode.durability,
+            Self::LeaderFollower(mode) => mode.durability,
+            Self::MultiLeader(mode) => mode.durability,
+            Self::Paxos(mode) => mode.durability,
+            Self::MultiPaxos(mode) => mode.durability,
+        }
+    }
+
+    /// True if replicas acknowledge a write before their fsync. The driver of an unreplicated store defers its own fsync.
+    pub(crate) fn replicas_defer_fsync(&self) -> bool {
+        !matches!(self, Self::Single(_)) && self.durability() == Durability::Memory
+    }
+
+    /// True if callers send no reads to the leader.
+    pub(crate) fn reads_only_from_followers(&self) -> bool {
+        matches!(self, Self::LeaderFollower(LeaderFollower { leader_reads: false, .. }))
+    }
 }

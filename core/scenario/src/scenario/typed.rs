@@ -17,7 +17,7 @@ pub(super) fn parse_input(param: &Param, range: (f64, f64), text: &str) -> Resul
         return Ok(Value::Null);
     }
     match param.kind {
-        Kind::Count if text.ends_with('%') && super::extension::takes_percentage(param.name) => {
+        Kind::Count if param.takes_percentage && text.ends_with('%') => {
             Kind::Share.parse(text).map(|ratio| Kind::Share.value(ratio))
         }
         Kind::Rate if text.parse::<f64>().is_ok() => {

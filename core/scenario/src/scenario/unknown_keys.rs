@@ -1,10 +1,10 @@
-//! Improves "unknown key" errors using the object's aliases and extension keys, which its declared struct does not know about.
+//! Improves "unknown key" errors using the object's aliases, which its declared struct does not know about.
 
 use netsplit_base::internal::{MAX_LISTED_NAMES, UnknownKey, nearest_key};
 use netsplit_base::params::{Issues, STANDARD_TERMS, is_same_term, shorten, unknown_key};
 use serde_json::Value;
 
-use super::{aliases, extension};
+use super::aliases;
 
 /// Keys that users often put in the wrong object, each with the place where they belong.
 #[rustfmt::skip]
@@ -93,9 +93,6 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
     if let Some([_, canonical, _]) = aliases.iter().find(|[alias, ..]| *alias == key) {
         return Some(aliases::duplicate_key_error(key, canonical));
     }
-    let extensions = extension::keys_at(scenario, parent);
-    let mut known_keys = declared_keys.to_vec();
-    known_keys.extend(extensions.iter().map(String::as_str));
     let name = parts.last().map_or("", |name| if name.contains("->") { ANY_CALL } else { name });
     let kind =
         super::document::value_at(scenario, parent).and_then(|object| object["kind"].as_str());
@@ -104,7 +101,7 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
         NEARBY_KEYS.iter().find(|(objects, keys, _)| applies_here(objects) && keys.contains(&key));
     match nearby_key {
         Some((.., location)) => Some(misplaced_key_error(key, location)),
-        None => Some(unknown_key_error(key, known_keys, &aliases)),
+        None => Some(unknown_key_error(key, declared_keys.to_vec(), &aliases)),
     }
 }
 

@@ -18,17 +18,13 @@ pub mod raft;
 pub mod single;
 pub(crate) mod wipes;
 
-pub(crate) use leader_follower::options::{check_followers, with_min_in_sync};
 pub(crate) use mode::counted;
 pub use mode::{ReplicaWork, StoreMode};
 pub(crate) use quorum::limits::{needs_hash_ring, reads_every_replica, returns_without_hints};
-pub(crate) use quorum::variants::{
-    check_quorum_variants, unused_read_routing, with_quorum_variants,
-};
+pub(crate) use quorum::variants::unused_read_routing;
 pub(crate) use raft::variants::{
-    check_first_leader, fails_over_as_in_paper, forwards_requests, has_disk_stall,
-    has_random_leader_region, reads_at_followers, reads_at_unconfirmed_leader,
-    reads_before_heartbeat, with_raft_variants,
+    fails_over_as_in_paper, has_disk_stall, has_random_leader_region, reads_at_followers,
+    reads_at_unconfirmed_leader, reads_before_heartbeat,
 };
 // Durability and idempotency keys are the same in a database, whatever its replication mode.
 pub(crate) use single::keys::Deduplicator;

@@ -26,8 +26,13 @@ pub enum ReplicaWork {
 
 /// The replication mode of a store.
 pub trait StoreMode {
-    /// Number of processes that store the data.
+    /// Number of processes that store each key.
     fn replicas(&self) -> u32;
+
+    /// Number of processes that store data. It exceeds [`Self::replicas`] if the keys are spread over a token ring.
+    fn nodes(&self) -> u32 {
+        self.replicas()
+    }
 
     /// The words on the store's card in the architecture diagram.
     #[doc(hidden)]
@@ -65,6 +70,11 @@ pub trait StoreMode {
         false
     }
 
+    /// True if followers pass requests on to the leader.
+    fn forwards_requests(&self) -> bool {
+        false
+    }
+
     /// The processing load that one client request puts on the replicas, beyond the process that received the request.
     fn replica_work(&self) -> ReplicaWork {
         if self.spreads_reads() { ReplicaWork::Apply } else { ReplicaWork::None }
@@ -87,12 +97,7 @@ pub trait StoreMode {
     fn check_zones(&self, _: &[String], _: &Path, _: &mut Issues) {}
 
     /// The settings from which the engine creates the protocol state machine of each of the store's processes.
-    fn machine(&self) -> Arc<dyn MachineSettings>;
-
-    /// Like [`Self::machine`], for modes that depend on the zones of their processes.
-    fn machine_in(&self, _: &[String]) -> Arc<dyn MachineSettings> {
-        self.machine()
-    }
+    fn machine(&self, zones: &[String]) -> Arc<dyn MachineSettings>;
 }
 
 /// A count with its noun: `1 write`, `2 writes`.

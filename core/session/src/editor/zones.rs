@@ -2,7 +2,6 @@
 
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Field, Issues};
-use netsplit_scenario::internal::initial_hosting;
 use netsplit_scenario::node_kinds;
 use netsplit_scenario::scenario::{Document, Node};
 use serde::{Deserialize, Serialize};
@@ -61,7 +60,7 @@ impl DraftDesign {
     pub(super) fn drop_empty_zones(&mut self, name: &str) -> Result<(), Issues> {
         let scenario = self.document()?.scenario()?;
         let node = &scenario.nodes[name];
-        let count = initial_hosting(&scenario, name, node).processes() as usize;
+        let count = node_kinds::of(node).hosting().processes() as usize;
         if zones_of(node).len() > count {
             self.report_left_zones(name, &zones_of(node)[count..]);
             write_zones(
@@ -90,7 +89,7 @@ impl DraftDesign {
         if node_zones.iter().any(|existing| existing == zone) {
             node_zones.retain(|existing| existing != zone);
         } else {
-            let room = initial_hosting(&scenario, name, node).processes() as usize - 1;
+            let room = node_kinds::of(node).hosting().processes() as usize - 1;
             design.report_left_zones(name, &node_zones.split_off(room.min(node_zones.len())));
             node_zones.push(zone.to_owned());
         }

@@ -5,7 +5,7 @@ use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Slo};
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_scenario::internal::cause::Family;
-use netsplit_scenario::internal::node_weaknesses;
+use netsplit_scenario::node_kinds;
 use netsplit_scenario::scenario::Document;
 use serde_json::Value;
 
@@ -392,7 +392,7 @@ fn hides_failure(check: &Check, before: &Run, sample: &Sample) -> bool {
 /// loss.
 fn count_missing_guarantees(document: &Document) -> Option<usize> {
     let scenario = document.scenario().ok()?;
-    Some(scenario.nodes.keys().map(|name| node_weaknesses(&scenario, name).len()).sum())
+    Some(scenario.nodes.values().map(|node| node_kinds::of(node).weaknesses().len()).sum())
 }
 
 /// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.

@@ -3,12 +3,16 @@
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Load, Slo};
 use netsplit_scenario::internal::input_text;
-use netsplit_scenario::internal::node_weaknesses;
+use netsplit_scenario::node_kinds;
 use netsplit_scenario::node_kinds::contract::{Guarantee, Weakness};
 use serde_json::{Value, json};
 
 use super::system::{System, fault_on, parameter_path};
 use super::{Change, Finding, words};
+
+fn weaknesses_of(system: &System<'_>, node: &NodeShape) -> Vec<Weakness> {
+    node_kinds::of(&system.scenario.nodes[&node.name]).weaknesses()
+}
 
 /// Reports each guarantee that a node lacks, if `why_needed` returns a reason why the design needs it.
 fn find_missing_guarantees(
@@ -18,7 +22,7 @@ fn find_missing_guarantees(
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (_, node, _) in system.nodes() {
-        for weakness in merge_by_field(node_weaknesses(&system.scenario, &node.name)) {
+        for weakness in merge_by_field(weaknesses_of(system, node)) {
             let Some(reason) = why_needed(node, &weakness) else {
                 continue;
             };
@@ -182,7 +186,7 @@ fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<Strin
 pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, _) in system.nodes() {
-        let weaknesses = node_weaknesses(&system.scenario, &node.name);
+        let weaknesses = weaknesses_of(system, node);
         let weakness = weaknesses.iter().find(|weakness| weakness.promise != Guarantee::Spare);
         let is_store = system.traits(index).is_store;
         let Some((weakness, reason)) =

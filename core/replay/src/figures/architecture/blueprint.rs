@@ -5,7 +5,7 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::{
-    CallPurpose, NodeKeys, Phrase, Role, StepRole, call_purposes, policy_phrases,
+    CallPurpose, Phrase, Role, StepRole, call_purposes, policy_phrases,
 };
 use netsplit_scenario::node_kinds::{self, contract::NodeContext};
 use netsplit_scenario::scenario::{Balance, Document, Scenario};
@@ -79,7 +79,7 @@ impl Blueprint {
             let written = &document.value()["nodes"][name];
             let mut role =
                 node_kinds::of(node).role(NodeContext::new(scenario, name, node_kinds::of));
-            let is_external = NodeKeys::of(scenario, name).owner.external;
+            let is_external = node_kinds::of(node).is_external();
             let is_default =
                 |fact: &Phrase| fact.setting.as_ref().is_some_and(|key| written.get(key).is_none());
             // The meter of a card states its threads where they matter.

@@ -51,6 +51,12 @@ node! {
         zone;
         price: 100.0;
     }
+    advanced {
+        /// The probability that a lookup hits, in place of simulating capacity, expiry and invalidation. The cache starts warm. After a
+        /// crash or a flush, a key can hit only once it has been loaded again. If omitted, the hit ratio follows from the keys,
+        /// `capacity` and `ttl`.
+        hit_ratio: Option<Ratio> = None, in 0.0..=1.0, @fixed;
+    }
 }
 
 choices! {

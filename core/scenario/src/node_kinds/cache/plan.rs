@@ -15,7 +15,6 @@ use super::driver::CacheDriver;
 use super::params::{Cache, WriteMode};
 use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver};
 use crate::scenario::defaults;
-use crate::scenario::extension::NodeKeys;
 use crate::scenario::phrase::{Phrase, Role};
 
 /// The maximum number of keys that workloads can access: the upper limit of `first` plus the upper limit of `keys`.
@@ -45,9 +44,8 @@ impl Cache {
 
     fn machine_settings(&self, resolver: &mut Resolver<'_>) -> Settings {
         let warm_entry = resolver.tables.warm_keys.entry(resolver.node);
-        let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name).cache.hit_ratio;
         let unlimited_cache =
-            hit_ratio.map(|_| Self { capacity: MAX_KEYS, ttl: None, ..defaults() });
+            self.hit_ratio.map(|_| Self { capacity: MAX_KEYS, ttl: None, ..defaults() });
         let params = unlimited_cache.as_ref().unwrap_or(self);
         let warm_keys = warm_entry.or_insert_with(|| params.warm_keys(resolver.site).into());
         Settings {
@@ -59,7 +57,7 @@ impl Cache {
                 lease: params.lease,
                 eagerness: params.eagerness,
             },
-            hit_ratio: hit_ratio.map(|ratio| ratio.0),
+            hit_ratio: self.hit_ratio.map(|ratio| ratio.0),
             delay: self.writes_behind().then_some(self.delay),
             warm: Arc::clone(warm_keys),
         }

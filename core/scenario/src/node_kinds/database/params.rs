@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::params::{Field, Issues, Kind, Path, choices, declare, one_entry};
+use netsplit_base::params::{ExcludedKeys, Field, Issues, Kind, Path, choices, declare, one_entry};
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
 use netsplit_machines::transactions::database::Expression;
@@ -13,13 +13,27 @@ use crate::node_kinds::table::params::Outbox;
 use crate::scenario::{Replication, defaults};
 use crate::stores::Idempotency;
 
+/// The keys of `replication` that only a key-value store supports.
+const STORE_ONLY: ExcludedKeys = ExcludedKeys {
+    keys: &[
+        "follower_requests",
+        "nodes",
+        "read_all_replicas",
+        "speculate_after",
+        "down_after",
+        "fail_fast",
+        "coordinator_hints",
+    ],
+    owner: "the `replication` of a node of kind store",
+};
+
 node! {
     /// A database. It serves key-value reads and writes, with any combination of replication, transactions, idempotency keys and an
     /// outbox. Each transaction operates on one row of integer columns.
     pub struct Database {
         /// How the database is replicated, with the same modes and settings as a key-value store. Transactions, idempotency keys and
         /// an outbox need the replication mode `single`, `leader-follower`, `raft` or `multi-paxos`.
-        replication: Replication = Replication::Single(defaults()), @fixed;
+        replication: Replication = Replication::Single(defaults()), @fixed, without STORE_ONLY;
         /// The columns of each database row, with their initial integer values.
         values: BTreeMap<String, u32> = BTreeMap::new(), @fixed;
         /// Number of rows in the database. A request with key k operates on row k modulo `rows`.

@@ -199,7 +199,7 @@ impl NodeKind for Database {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        self.replication_mode().weaknesses()
+        self.equivalent_store().weaknesses()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {

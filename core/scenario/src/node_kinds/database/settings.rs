@@ -19,7 +19,6 @@ use super::params::{self, Database};
 use crate::node_kinds::contract::Resolver;
 use crate::node_kinds::two_phase::branch::Coordinators;
 use crate::scenario::Replication;
-use crate::scenario::extension::NodeKeys;
 use crate::stores;
 use crate::stores::{Durability, Idempotency};
 
@@ -162,7 +161,8 @@ impl Settings {
                 topic: resolver.shape.topic(&outbox.publish),
                 poll_interval: outbox.poll,
                 events_per_checkpoint: outbox.capture.as_ref().map(|capture| capture.checkpoint),
-                relay_count: (NodeKeys::of(resolver.scenario, resolver.name).outbox.relays)
+                relay_count: outbox
+                    .relays
                     .filter(|_| outbox.capture.is_none())
                     .map_or(1, |count| count as u16),
             }),

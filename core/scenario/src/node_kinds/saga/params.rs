@@ -53,6 +53,13 @@ node! {
         zone;
         price: 50.0;
     }
+    advanced {
+        /// Starts the compensations only after every running step has ended. Otherwise a compensation can overtake its step.
+        wait_for_running_steps: bool = false, @fixed;
+        /// Compensates a step whose outcome is unknown, as after a timeout. Turn it off for a workflow that registers a compensation
+        /// only after its step has succeeded.
+        compensate_unknown: bool = true, @fixed;
+    }
 }
 
 node! {

@@ -7,16 +7,14 @@ use netsplit_machines::transactions::saga;
 use super::params::{Orchestrator, Participant, SagaStep};
 use crate::node_kinds::contract::Resolver;
 use crate::scenario::Kind;
-use crate::scenario::extension::NodeKeys;
 
 pub(super) fn orchestrator_settings(
     resolver: &Resolver<'_>,
     node: &Orchestrator,
 ) -> SagaWithUndoPolicy {
-    let keys = NodeKeys::of(resolver.scenario, resolver.name).undo;
     let mut undo = saga::UndoPolicy::default();
-    undo.waits_for_steps = keys.wait_for_running_steps;
-    undo.compensates_unknown = keys.compensate_unknown;
+    undo.waits_for_steps = node.wait_for_running_steps;
+    undo.compensates_unknown = node.compensate_unknown;
     let steps = node.steps.iter();
     let settings = OrchestratorSettings {
         node: resolver.node,

@@ -1,13 +1,15 @@
 //! Autoscaling, graceful shutdown and rollout strategies of a service: parameters and checks.
 
-use netsplit_base::params::{Issues, Path, Ratio, choices, declare};
+use netsplit_base::params::{CountOrPercent, Issues, Path, Ratio, choices, declare};
 use netsplit_base::time::Span;
 use netsplit_machines::traffic::{
     self, AutoscalerSettings, RolloutSettings, ScalingRules, SelectPolicy,
 };
 
-use crate::scenario::extension::NodeKeys;
-use crate::scenario::{Scenario, defaults};
+use crate::scenario::defaults;
+
+/// The smallest percentage of the replicas that can be canaries.
+const MIN_CANARY: Ratio = Ratio(0.000_1);
 
 declare! {
     /// The Kubernetes Horizontal Pod Autoscaler (HPA): it scales the number of replicas by the ratio of their utilisation to the target.
@@ -26,6 +28,9 @@ declare! {
         tolerance: Ratio = Ratio(0.1), in 0.0..=1.0, @fixed;
         /// The autoscaler's stabilisation windows and scaling rate limits. By default, one scale-up can raise the replica count to twice the current count or to 4 replicas, whichever is higher. By default, the autoscaler waits 5 minutes before it scales down.
         behavior: Option<ScalingBehavior> = None, @fixed;
+        /// Target consumer lag per replica, in events (`lagThreshold` in KEDA). If `lag` is set, the autoscaler scales on the
+        /// service's total consumer lag instead of its utilisation.
+        lag: Option<u32> = None, in 1.0..=1_000_000_000.0, @fixed;
     }
 }
 
@@ -93,15 +98,18 @@ declare! {
         strategy: RolloutStrategy = RolloutStrategy::Rolling, @fixed;
         /// Maximum number of extra replicas during a rolling update or canary release (`maxSurge` in Kubernetes): a count, or a
         /// percentage of the replicas, rounded up. Defaults to 25%.
-        max_surge: Option<u32> = None, in 0.0..=1000.0, @fixed;
+        max_surge: Option<CountOrPercent<1000>> = None, in 0.0..=1000.0, @fixed;
         /// Maximum number of replicas that may be unavailable during a rolling update or canary release (`maxUnavailable` in
         /// Kubernetes): a count, or a percentage of the replicas, rounded down. Defaults to 25%.
-        max_unavailable: Option<u32> = None, in 0.0..=1000.0, @fixed;
+        max_unavailable: Option<CountOrPercent> = None, in 0.0..=1000.0, @fixed;
         /// Number of canary replicas: the replicas that get the new version first, so that its error rate can be checked before the rollout continues.
         /// A percentage of the replicas is rounded up. Defaults to 1.
-        canary: Option<u32> = None, in 1.0..=1000.0, @fixed;
+        canary: Option<CountOrPercent> = None, in 1.0..=1000.0, @fixed;
         /// Automatic rollback based on the new version's error rate. If `analysis` is omitted, a canary release uses the default rollback thresholds, and other deployment strategies never roll back automatically.
         analysis: Option<RolloutAnalysis> = None, @fixed;
+        /// Counts terminating replicas towards `max_surge`. With a surge of 0, a new replica then starts only after the old replica
+        /// has exited, as in a Kubernetes `StatefulSet`.
+        wait_for_exit: bool = false, @fixed;
     }
 }
 
@@ -139,7 +147,9 @@ declare! {
 
 impl Autoscale {
     pub(crate) fn settings(&self) -> AutoscalerSettings {
-        let mut settings = AutoscalerSettings::new(self.min, self.max, self.target.0);
+        // Lag is reported as a percentage of its target.
+        let target = if self.lag.is_some() { 1.0 } else { self.target.0 };
+        let mut settings = AutoscalerSettings::new(self.min, self.max, target);
         settings.period = self.period;
         settings.tolerance = (self.tolerance.0, self.tolerance.0);
         if let Some(ScalingBehavior { up, down }) = &self.behavior {
@@ -188,22 +198,27 @@ impl ScalingLimits {
 }
 
 impl RolloutPolicy {
-    pub(crate) fn settings(&self, scenario: &Scenario, service: &str) -> RolloutSettings {
+    pub(crate) fn settings(&self) -> RolloutSettings {
         let mut settings = RolloutSettings::new(match self.strategy {
             RolloutStrategy::Rolling => traffic::Strategy::Rolling,
             RolloutStrategy::Recreate => traffic::Strategy::Recreate,
             RolloutStrategy::BlueGreen => traffic::Strategy::BlueGreen,
-            RolloutStrategy::Canary => traffic::Strategy::Canary(self.canary.unwrap_or(1)),
+            RolloutStrategy::Canary => {
+                traffic::Strategy::Canary(self.canary.and_then(CountOrPercent::count).unwrap_or(1))
+            }
         });
-        (settings.max_surge, settings.max_unavailable) = (self.max_surge, self.max_unavailable);
-        let NodeKeys { rollout, percentages, .. } = NodeKeys::of(scenario, service);
-        settings.waits_for_exit = rollout.wait_for_exit;
-        for (ratio, percentage) in [
-            (&mut settings.surge_ratio, percentages.max_surge),
-            (&mut settings.unavailable_ratio, percentages.max_unavailable),
-            (&mut settings.canary_ratio, percentages.canary),
+        settings.max_surge = self.max_surge.and_then(CountOrPercent::count);
+        settings.max_unavailable = self.max_unavailable.and_then(CountOrPercent::count);
+        settings.waits_for_exit = self.wait_for_exit;
+        for (ratio, fraction) in [
+            (&mut settings.surge_ratio, self.max_surge.and_then(CountOrPercent::fraction)),
+            (
+                &mut settings.unavailable_ratio,
+                self.max_unavailable.and_then(CountOrPercent::fraction),
+            ),
+            (&mut settings.canary_ratio, self.canary.and_then(CountOrPercent::fraction)),
         ] {
-            *ratio = percentage.map_or(*ratio, |value| value.0);
+            *ratio = fraction.unwrap_or(*ratio);
         }
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let analysis = self.analysis.clone().or_else(|| is_canary.then(defaults));
@@ -216,39 +231,39 @@ impl RolloutPolicy {
         settings
     }
 
-    /// Validates the rollout's extension keys. A percentage is checked by the same rules as the equivalent count.
-    pub(super) fn check_extension_keys(&self, keys: &NodeKeys, path: &Path, issues: &mut Issues) {
-        let count = |ratio: Option<Ratio>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
-        let counts = Self {
-            max_surge: self.max_surge.or(count(keys.percentages.max_surge)),
-            max_unavailable: self.max_unavailable.or(count(keys.percentages.max_unavailable)),
-            canary: self.canary.or(count(keys.percentages.canary)),
-            ..self.clone()
-        };
-        counts.check(path, issues);
-        if keys.rollout.wait_for_exit && self.strategy == RolloutStrategy::BlueGreen {
-            let problem =
-                "`wait_for_exit` needs the strategy rolling, canary or recreate; found blue-green";
-            issues.add(&path.child("wait_for_exit"), problem);
-        }
-    }
-
     pub(super) fn check(&self, path: &Path, issues: &mut Issues) {
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let is_incremental = is_canary || self.strategy == RolloutStrategy::Rolling;
-        for (field, value, is_used, required_strategy) in [
-            ("max_surge", self.max_surge, is_incremental, "rolling or canary"),
-            ("max_unavailable", self.max_unavailable, is_incremental, "rolling or canary"),
-            ("canary", self.canary, is_canary, "canary"),
+        let is_blue_green = self.strategy == RolloutStrategy::BlueGreen;
+        for (field, is_set, is_used, required_strategy) in [
+            ("max_surge", self.max_surge.is_some(), is_incremental, "rolling or canary"),
+            (
+                "max_unavailable",
+                self.max_unavailable.is_some(),
+                is_incremental,
+                "rolling or canary",
+            ),
+            ("canary", self.canary.is_some(), is_canary, "canary"),
+            ("wait_for_exit", self.wait_for_exit, !is_blue_green, "rolling, canary or recreate"),
         ] {
-            if value.is_some() && !is_used {
+            if is_set && !is_used {
                 let strategy = self.strategy.word();
                 let problem =
                     format!("`{field}` needs the strategy {required_strategy}; found {strategy}");
                 issues.add(&path.child(field), problem);
             }
         }
-        if (self.max_surge, self.max_unavailable) == (Some(0), Some(0)) {
+        if let Some(CountOrPercent::Percent(ratio)) = self.canary
+            && ratio.0 < MIN_CANARY.0
+        {
+            issues.add(
+                &path.child("canary"),
+                format!("expected {MIN_CANARY} to 100%, found {ratio}"),
+            );
+        }
+        if self.max_surge.is_some_and(CountOrPercent::is_zero)
+            && self.max_unavailable.is_some_and(CountOrPercent::is_zero)
+        {
             issues.add(
                 &path.child("max_unavailable"),
                 "expected `max_unavailable` of at least 1 when `max_surge` is 0, found 0; with both at 0, the rollout cannot replace any replica",

@@ -1,7 +1,5 @@
 //! Validates the declared `effects` of a service, and resolves them for the saga check.
 
-use std::collections::BTreeMap;
-
 use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, unknown};
 use netsplit_engine::internal::ServiceHandlers;
@@ -10,20 +8,15 @@ use netsplit_engine::plan::Notice;
 use super::params::Service;
 use crate::node_kinds::contract::NodeContext;
 use crate::node_kinds::{OPERATIONS, endpoints, health};
-use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Scenario};
-
-fn declared(scenario: &Scenario, name: &str) -> Option<BTreeMap<String, String>> {
-    NodeKeys::of(scenario, name).saga.effects
-}
 
 fn has_orchestrator(scenario: &Scenario) -> bool {
     scenario.nodes.values().any(|node| matches!(node.kind, Kind::Orchestrator(_)))
 }
 
 /// Reports effects and undos that are no handlers of the service.
-pub(super) fn check(service: &Service, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
-    for (effect, undo) in declared(site.scenario, site.name).iter().flatten() {
+pub(super) fn check(service: &Service, path: &Path, issues: &mut Issues) {
+    for (effect, undo) in service.effects.iter().flatten() {
         let missing = [effect, undo].into_iter().find(|name| !service.handlers.contains_key(*name));
         if let Some(name) = missing {
             let problem = unknown("handler", name, service.handlers.keys().map(String::as_str));
@@ -34,8 +27,12 @@ pub(super) fn check(service: &Service, site: NodeContext<'_>, path: &Path, issue
 }
 
 /// Reports a declaration that no saga check reads.
-pub(super) fn unused_notice(site: NodeContext<'_>, path: &Path) -> Option<Notice> {
-    declared(site.scenario, site.name).filter(|_| !has_orchestrator(site.scenario))?;
+pub(super) fn unused_notice(
+    service: &Service,
+    site: NodeContext<'_>,
+    path: &Path,
+) -> Option<Notice> {
+    service.effects.as_ref().filter(|_| !has_orchestrator(site.scenario))?;
     let problem = "only the saga check reads `effects`, and the design has no orchestrator";
     Some(Notice::new(&path.child("effects"), problem.to_owned(), "remove `effects`"))
 }
@@ -77,7 +74,7 @@ pub(crate) fn resolve(scenario: &Scenario, topics: &[String]) -> Vec<ServiceHand
             node,
             uncalled: service.handlers.keys().find(|handler| !is_called(handler)).cloned(),
             defaults: ["write"].into_iter().chain(request_types).map(default_handler).collect(),
-            effects: declared(scenario, name).map(Vec::from_iter),
+            effects: service.effects.clone().map(Vec::from_iter),
         });
     }
     services

@@ -5,14 +5,11 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::{LifecycleSettings, Notice, Shape};
 
 use super::params::{Autoscale, Service, Startup};
-use crate::node_kinds::contract::NodeContext;
-use crate::scenario::extension::NodeKeys;
 use crate::scenario::{Kind, Scenario, defaults};
 
-/// Resolves a service's lifecycle settings, and reports extension keys that do not apply to the service.
+/// Resolves a service's lifecycle settings, and reports the keys that do not apply to the service.
 pub(crate) fn resolve(
     service: &Service,
-    keys: &NodeKeys,
     (scenario, shape, node): (&Scenario, &Shape, u16),
     issues: &mut Issues,
 ) -> LifecycleSettings {
@@ -24,7 +21,7 @@ pub(crate) fn resolve(
     let only_consumes = caller_is_broker.clone().min() == Some(true);
     let consumes = caller_is_broker.max() == Some(true);
     let path = Path::root().child("nodes").child(name(node));
-    let delay = keys.endpoints.endpoint_delay;
+    let delay = service.endpoint_delay;
     if only_consumes && ![Span::ZERO, LifecycleSettings::ENDPOINT_DELAY].contains(&delay) {
         let problem = format!(
             "expected no endpoint delay on a service that only consumes events, found {delay}; remove `endpoint_delay`"
@@ -32,11 +29,13 @@ pub(crate) fn resolve(
         issues.add(&path.child("endpoint_delay"), problem);
     }
     let timing = |startup: &Startup| (startup.delay, startup.period, startup.failures);
-    if !keys.startup.probe && service.startup.as_ref().map(timing) != Some(timing(&defaults())) {
+    let has_probe = service.startup.as_ref().is_none_or(|startup| startup.probe);
+    if !has_probe && service.startup.as_ref().map(timing) != Some(timing(&defaults())) {
         let problem = "expected a startup probe for `delay`, `period` and `failures`, found `probe: false`; remove those keys, or remove `probe`";
         issues.add(&path.child("startup").child("probe"), problem);
     }
-    if let Some(autoscale) = service.autoscale.as_ref().filter(|_| keys.autoscale.lag.is_some()) {
+    if let Some(autoscale) = service.autoscale.as_ref().filter(|autoscale| autoscale.lag.is_some())
+    {
         let path = path.child("autoscale").child("lag");
         if !consumes {
             let problem = format!(
@@ -48,28 +47,20 @@ pub(crate) fn resolve(
             issues.add(&path, "expected one autoscaling metric, found both `lag` and `target`; remove one of them");
         }
     }
-    if let Some(rollout) = &service.rollout {
-        rollout.check_extension_keys(keys, &path.child("rollout"), issues);
-    }
     LifecycleSettings {
         has_endpoints: true,
         endpoint_delay: if only_consumes { Span::ZERO } else { delay },
-        remove_exited: keys.endpoints.remove_exited,
-        startup_probe: keys.startup.probe,
+        remove_exited: service.remove_exited,
+        startup_probe: has_probe,
         monitor: None,
     }
 }
 
 /// Warns if booting takes longer than the probe allows. A run would reveal the crash loop only if a replica starts during the run.
-pub(super) fn slow_boot_notice(
-    service: &Service,
-    site: NodeContext<'_>,
-    path: &Path,
-) -> Option<Notice> {
+pub(super) fn slow_boot_notice(service: &Service, path: &Path) -> Option<Notice> {
     let startup = service.startup.as_ref()?;
     let path = path.child("startup");
-    let startup_keys = NodeKeys::of(site.scenario, site.name).startup;
-    let (probe, delay, period, failures) = if startup_keys.probe {
+    let (probe, delay, period, failures) = if startup.probe {
         ("startup", startup.delay, startup.period, startup.failures)
     } else {
         let liveness = service.liveness.as_ref()?;

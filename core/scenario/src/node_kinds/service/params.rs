@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::params::declare;
 use netsplit_base::random::Distribution;
 use netsplit_base::time::Span;
+use netsplit_engine::plan::LifecycleSettings;
 
 pub use super::cpu::Cpu;
 pub use super::crashes::OutOfMemory;
@@ -64,6 +65,18 @@ node! {
         zones;
         price: 50.0;
     }
+    advanced {
+        /// Endpoint propagation delay: how long callers keep sending requests to a replica after it starts to terminate or stops
+        /// being ready. A rollout drops requests unless the preStop delay (`shutdown.delay`) is longer.
+        endpoint_delay: Span = LifecycleSettings::ENDPOINT_DELAY, in 0.0..=3600.0, @fixed;
+        /// Whether a replica whose process has exited is removed from load balancing even without a readiness probe, as a pod is
+        /// removed from its Kubernetes Service.
+        remove_exited: bool = false, @fixed;
+        /// Each handler that has a lasting effect, with the handler that undoes it, as in `{ charge: refund }`. The saga check
+        /// `all-or-compensated` counts both for each saga. Write `{}` for a service that only does lookups or sends notifications. If
+        /// omitted, the effects are inferred from the handlers that a step and its compensation call.
+        effects: Option<BTreeMap<String, String>> = None, @fixed;
+    }
 }
 
 declare! {
@@ -85,6 +98,9 @@ declare! {
         back_off: Span = Span::from_millis(10_000), in 0.0..=3600.0;
         /// Maximum restart backoff: the longest delay before a failing replica is restarted.
         longest: Span = Span::from_millis(300_000), in 0.0..=86400.0;
+        /// Whether the replica has a startup probe. Without a startup probe, the liveness and readiness probes run during the boot
+        /// and fail, and a replica without a readiness probe receives requests while it boots.
+        probe: bool = true, @fixed;
     }
 }
 

@@ -139,7 +139,7 @@ impl NodeKind for Service {
 
     fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         handlers::check(self, site, path, issues);
-        effects::check(self, site, path, issues);
+        effects::check(self, path, issues);
         self.check_deployment(path, issues);
         if let Some(cpu) = &self.cpu {
             cpu.check(&path.child("cpu"), issues);
@@ -153,8 +153,8 @@ impl NodeKind for Service {
     fn notices(&self, site: NodeContext<'_>, path: &Path) -> Vec<Notice> {
         let mut notices = handlers::notices(self, site, path);
         notices.extend(authentication::forged_events_notice(self, site, path));
-        notices.extend(effects::unused_notice(site, path));
-        notices.extend(lifecycle::slow_boot_notice(self, site, path));
+        notices.extend(effects::unused_notice(self, site, path));
+        notices.extend(lifecycle::slow_boot_notice(self, path));
         notices.extend(unused_limits::notices(self, site, path));
         notices.extend(repeated_transactions::notices(self, site, path));
         let registers = self.registers.as_ref();

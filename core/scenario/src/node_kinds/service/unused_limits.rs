@@ -46,7 +46,7 @@ fn memory_notice(service: &Service, path: &Path) -> Option<Notice> {
 }
 
 fn canary_notice(service: &Service, path: &Path) -> Option<Notice> {
-    let canaries = service.rollout.as_ref()?.canary?;
+    let canaries = service.rollout.as_ref()?.canary?.count()?;
     let autoscale = service.autoscale.as_ref();
     let max = autoscale.map_or(0, |autoscale| autoscale.max).max(service.replicas);
     let problem = format!(

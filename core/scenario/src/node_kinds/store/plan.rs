@@ -12,7 +12,7 @@ use crate::node_kinds::contract::{Hosting, NodeContext, NodeKind, Resolver, Weak
 use crate::scenario::Replication;
 use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::leader_follower::params::Acknowledge;
-use crate::stores::{self, ReplicaWork, with_min_in_sync};
+use crate::stores::{self, ReplicaWork};
 
 /// The program of a job. It is empty if the job takes no time.
 pub(crate) fn job_program(time: &Distribution) -> Program {
@@ -25,8 +25,9 @@ pub(crate) fn job_program(time: &Distribution) -> Program {
 
 impl Store {
     /// The programs for requests, and for the jobs that replicas do for each other.
-    fn programs(&self, forwards_requests: bool) -> Handlers {
-        let work = stores::of(&self.replication).replica_work();
+    fn programs(&self) -> Handlers {
+        let mode = stores::of(&self.replication);
+        let work = mode.replica_work();
         let mut handlers = Handlers::each(|verb| match work {
             ReplicaWork::Serve => Program::of(vec![Op::Act]),
             ReplicaWork::None | ReplicaWork::Apply => {
@@ -35,7 +36,7 @@ impl Store {
             }
         });
         let mut add = |job: Job, time| handlers.add_type(job.kind(), job_program(time));
-        if forwards_requests {
+        if mode.forwards_requests() {
             add(Job::Read, &self.read);
             add(Job::Write, &self.write);
         }
@@ -89,7 +90,7 @@ impl NodeKind for Store {
     fn hosting(&self) -> Hosting<'_> {
         let mode = stores::of(&self.replication);
         Hosting {
-            replicas: mode.replicas(),
+            replicas: mode.nodes(),
             auxiliaries: mode.auxiliaries(),
             zones: &self.zones,
             price: self.price,
@@ -105,8 +106,9 @@ impl NodeKind for Store {
     }
 
     fn role(&self, _: NodeContext<'_>) -> Role {
-        let mut role = stores::of(&self.replication).role();
-        if self.hosting().replicas == 1 {
+        let mode = stores::of(&self.replication);
+        let mut role = mode.role();
+        if mode.replicas() == 1 {
             role.facts.insert(0, Phrase::threads(self.concurrency, false));
         }
         role
@@ -124,12 +126,11 @@ impl NodeKind for Store {
         stores::of(&self.replication).messages()
     }
 
-    fn check(&self, site: NodeContext<'_>, path: &Path, issues: &mut Issues) {
+    fn check(&self, _: NodeContext<'_>, path: &Path, issues: &mut Issues) {
         let mode = stores::of(&self.replication);
         let path = path.child("replication");
         mode.check(&path, issues);
         mode.check_zones(&self.zones, &path, issues);
-        stores::check_quorum_variants(&self.replication, site, &path, issues);
     }
 
     /// Warns if the replication lag is longer than the run.
@@ -153,17 +154,16 @@ impl NodeKind for Store {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        stores::of(&self.replication).weaknesses()
+        let mut weaknesses = stores::of(&self.replication).weaknesses();
+        weaknesses.extend(self.replication.durability().weakness());
+        weaknesses
     }
 
-    fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
-        let machine = stores::of(&self.replication).machine_in(&self.zones);
-        let machine = stores::with_raft_variants(machine, resolver.site);
-        let machine = stores::with_quorum_variants(machine, resolver.site);
+    fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         Ok(NodeSettings {
             pool: self.pool(),
-            handlers: self.programs(stores::forwards_requests(resolver.scenario, resolver.name)),
-            machine: Some(with_min_in_sync(machine, resolver.site)),
+            handlers: self.programs(),
+            machine: Some(stores::of(&self.replication).machine(&self.zones)),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })

@@ -39,6 +39,10 @@ declare! {
         /// Change data capture (CDC): the outbox relay reads new events from the database's write-ahead log. Without CDC, the outbox
         /// relay polls the outbox table.
         capture: Option<Capture> = None, @fixed;
+        /// Number of relays that poll the outbox without claiming its rows, as when every replica of a service runs a poller. Each
+        /// publishes every row that is not yet marked as published. Write 1 if the pollers claim rows, as with `FOR UPDATE SKIP LOCKED`.
+        /// If omitted, one relay is assumed.
+        relays: Option<u32> = None, in 1.0..=100.0, @fixed;
     }
 }
 

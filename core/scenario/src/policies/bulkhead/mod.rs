@@ -14,16 +14,25 @@ use netsplit_machines::resilience::{Bulkhead, BulkheadAdmission, BulkheadSetting
 
 pub(crate) use super::resolved::ResolvedBulkhead as Settings;
 use crate::scenario::Call;
-pub(super) use per_instance::per_instance;
+use per_instance::Limits;
 
 /// The bulkhead of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let bulkhead = call.bulkhead.as_ref()?;
-    Some(Arc::new(Settings(BulkheadSettings {
+    let total = Settings(BulkheadSettings {
         permits: bulkhead.permits,
         queue: bulkhead.queue,
         wait: bulkhead.wait,
-    })))
+    });
+    Some(if bulkhead.is_per_instance() {
+        Arc::new(Limits {
+            total,
+            instance_permits: bulkhead.instance_permits.clone(),
+            sticky: bulkhead.sticky,
+        })
+    } else {
+        Arc::new(total)
+    })
 }
 
 impl GateSettings for Settings {

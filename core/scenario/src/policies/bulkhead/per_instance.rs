@@ -5,7 +5,6 @@
 
 use std::any::Any;
 use std::collections::VecDeque;
-use std::sync::Arc;
 
 use netsplit_base::time::Instant;
 use netsplit_engine::gate::{Admission, Assignment, Caller, Gate, GatePermit, GateSettings};
@@ -13,31 +12,20 @@ use netsplit_engine::packet::CallId;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_machines::resilience::BulkheadSettings;
 
-use crate::scenario::extension::InstanceLimits;
-
-/// Adds limits per instance to a bulkhead.
-pub(in crate::policies) fn per_instance(
-    bulkhead: Arc<dyn GateSettings>,
-    limits: &InstanceLimits,
-) -> Arc<dyn GateSettings> {
-    let Some(&total) = bulkhead.as_any().downcast_ref() else {
-        return bulkhead;
-    };
-    let instances = limits.clone();
-    Arc::new(Limits { total, instances })
-}
-
+/// The settings of a bulkhead with limits per instance.
 #[derive(Debug)]
-struct Limits {
-    total: super::Settings,
-    instances: InstanceLimits,
+pub(super) struct Limits {
+    pub(super) total: super::Settings,
+    pub(super) instance_permits: Vec<u32>,
+    pub(super) sticky: bool,
 }
 
 impl GateSettings for Limits {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
         Box::new(InstanceGate {
             total: self.total.0,
-            limits: self.instances.clone(),
+            instance_permits: self.instance_permits.clone(),
+            sticky: self.sticky,
             instances: Vec::new(),
             shared_queue: VecDeque::new(),
             admitted_calls: VecDeque::new(),
@@ -55,7 +43,8 @@ const UNASSIGNED: GatePermit = GatePermit(u32::MAX - 1);
 
 struct InstanceGate {
     total: BulkheadSettings,
-    limits: InstanceLimits,
+    instance_permits: Vec<u32>,
+    sticky: bool,
     instances: Vec<Instance>,
     /// The calls that wait for any instance.
     shared_queue: VecDeque<CallId>,
@@ -71,7 +60,7 @@ struct Instance {
 
 impl InstanceGate {
     fn is_saturated(&self, instance: u32) -> bool {
-        let limits = &self.limits.instance_permits;
+        let limits = &self.instance_permits;
         let index = instance as usize;
         let limit = limits[index.min(limits.len() - 1)];
         limit > 0 && self.instances[index].in_flight >= limit
@@ -83,7 +72,7 @@ impl InstanceGate {
         if loads.sum::<u32>() >= self.total.permits {
             return Assignment::Saturated;
         }
-        let is_skipped = |instance: &u32| !self.limits.sticky && self.is_saturated(*instance);
+        let is_skipped = |instance: &u32| !self.sticky && self.is_saturated(*instance);
         let skipped_instances: Vec<_> = run.instances().filter(is_skipped).collect();
         run.assign(call, &skipped_instances, self.total.queue > 0)
     }

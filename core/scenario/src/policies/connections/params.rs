@@ -36,6 +36,12 @@ declare! {
         /// find the leader through `dns`.
         /// Calls that use consistent hashing, or that set `reconnect`, `backups`, `bulkhead.instance_permits` or `outlier_detection.half_open`, always have one connection pool per callee instance. If `retry.host` sends retries to the same instance or to an untried instance, the caller always keeps one connection pool per instance.
         per_instance: bool = false, @fixed;
+        /// Connect timeout: the time limit of each round trip that opens a connection. Defaults to the call's `timeout`, or else
+        /// to `wait` if the callee has several instances.
+        connect_timeout: Option<Span> = None, in 0.000_01..=3600.0;
+        /// Holds a connection from a request's first call until its handler ends, as an open transaction or an ORM session does.
+        /// A slow call to another service then exhausts the connection pool.
+        hold: bool = false, @fixed;
     }
 }
 

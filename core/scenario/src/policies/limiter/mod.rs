@@ -17,12 +17,15 @@ use netsplit_machines::resilience::{
 
 pub(crate) use super::resolved::ResolvedLimit as Settings;
 use crate::scenario::{Adaptive, Call, LeakyBucket, Limit, Throttle, TokenBucket, Window};
-pub(super) use per_user::per_user;
+use per_user::PerUserSettings;
 
 /// The limit of a call, if it has one.
 pub(super) fn gate(call: &Call) -> Option<Arc<dyn GateSettings>> {
     let limit = call.limit.as_ref()?;
-    Some(Arc::new(Settings::of(limit)))
+    Some(match Settings::of(limit) {
+        Settings::Rate(rate) if limit.is_per_user() => Arc::new(PerUserSettings(rate)),
+        settings => Arc::new(settings),
+    })
 }
 
 /// Reports a minimum limit above the maximum.
@@ -54,7 +57,7 @@ fn interval(per_second: f64) -> Span {
 impl Settings {
     fn of(limit: &Limit) -> Self {
         match limit {
-            Limit::TokenBucket(TokenBucket { rate, burst, wait }) => {
+            Limit::TokenBucket(TokenBucket { rate, burst, wait, .. }) => {
                 Self::Rate(RateSettings::Bucket(TokenBucketSettings {
                     interval: interval(rate.0),
                     burst: *burst,

@@ -1,7 +1,6 @@
 //! A rate limit for each user, like nginx's `limit_req` with the client's address as its key.
 
 use std::any::Any;
-use std::sync::Arc;
 
 use netsplit_base::internal::SortedMap;
 use netsplit_base::time::Instant;
@@ -13,16 +12,9 @@ use netsplit_machines::resilience::{RateLimiter, RateSettings};
 /// An exclusive upper bound on a client's user count, used to combine a client and a user into one key.
 const USERS_PER_CLIENT: u32 = 1 << 20;
 
-/// Applies a rate limit to each user separately.
-pub(in crate::policies) fn per_user(limiter: Arc<dyn GateSettings>) -> Arc<dyn GateSettings> {
-    match limiter.as_any().downcast_ref() {
-        Some(&super::Settings::Rate(rate)) => Arc::new(PerUserSettings(rate)),
-        _ => limiter,
-    }
-}
-
+/// A rate limit that applies to each user separately.
 #[derive(Debug)]
-struct PerUserSettings(RateSettings);
+pub(super) struct PerUserSettings(pub(super) RateSettings);
 
 impl GateSettings for PerUserSettings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {

@@ -11,13 +11,12 @@ use netsplit_base::params::{Field, Kind, shorten, unknown};
 use netsplit_base::topology::Topology;
 use serde_json::{Value, json};
 
-use super::extension::FaultKeys;
 use super::typed::check_in_range;
 use super::{ControlState, Document, Scenario, Widget};
 pub(crate) use list::SliderIndex;
 pub use list::{differing_sliders, remove_sliders};
 
-/// The extension key that marks an entry of `faults` as a slider.
+/// The key that marks an entry of `faults` as a slider.
 const MARK: &str = "slider";
 
 /// The value of an entry that omits it: 100 ms or 10 %, as for the faults.
@@ -125,8 +124,8 @@ impl PartSlider {
 
     /// Like [`Self::of_fault`], for the entry with this index.
     pub fn at(scenario: &Scenario, index: usize) -> Option<Self> {
-        let is_marked = FaultKeys::of(scenario, &index.to_string()).part.slider;
-        if is_marked { Self::with_shape_of(&scenario.faults[index].write()) } else { None }
+        let fault = scenario.faults.get(index).filter(|fault| fault.kind.is_marked_slider())?;
+        Self::with_shape_of(&fault.write())
     }
 
     /// The slider that could be this fault: it acts on one part, in both directions and for the whole run.

@@ -1,7 +1,6 @@
 //! Mode `leader-follower`: one replica takes all writes, see [`netsplit_machines::replication::leader_follower`].
 
 pub(super) mod observer;
-pub(crate) mod options;
 pub mod params;
 
 use std::sync::Arc;
@@ -10,6 +9,7 @@ use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::protocols::StrictLeaderFollower;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::leader_follower::{self, LeaderFollowerSettings};
 use serde_json::json;
@@ -19,6 +19,26 @@ use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::ReplicaWork;
 use crate::stores::StoreMode;
 use params::{Acknowledge, LeaderFollower, Reads};
+
+impl LeaderFollower {
+    /// Reports keys that need followers which the store lacks, or does not use.
+    fn check_followers(&self, path: &Path, issues: &mut Issues) {
+        let (min, replicas) = (self.min_in_sync_replicas, self.replicas);
+        if min > replicas {
+            let problem =
+                format!("expected at most the number of replicas ({replicas}), found {min}");
+            issues.add(&path.child("min_in_sync_replicas"), problem);
+        } else if min > 1 && self.acknowledge == Acknowledge::Async {
+            let problem = format!(
+                "expected 1 with asynchronous replication, found {min}; set `acknowledge` to sync or semi-sync"
+            );
+            issues.add(&path.child("min_in_sync_replicas"), problem);
+        }
+        if !self.leader_reads && (self.reads == Reads::Leader || replicas == 1) {
+            issues.add(&path.child("leader_reads"), "expected a follower that serves reads, found none; set `reads` to any and `replicas` to 2 or more");
+        }
+    }
+}
 
 impl StoreMode for LeaderFollower {
     fn role(&self) -> Role {
@@ -88,6 +108,7 @@ impl StoreMode for LeaderFollower {
                 ),
             );
         }
+        self.check_followers(path, issues);
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
@@ -112,8 +133,8 @@ impl StoreMode for LeaderFollower {
         stale_reads.into_iter().chain(lost_writes).collect()
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
-        Arc::new(LeaderFollowerSettings {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
+        let settings = LeaderFollowerSettings {
             replicas: self.replicas,
             acknowledge: match self.acknowledge {
                 Acknowledge::Async => leader_follower::AckMode::Async,
@@ -134,6 +155,7 @@ impl StoreMode for LeaderFollower {
             heartbeat: self.heartbeat,
             timeout: self.timeout,
             fencing: self.fencing,
-        })
+        };
+        Arc::new(StrictLeaderFollower::new(settings, self.min_in_sync_replicas))
     }
 }

@@ -3,6 +3,8 @@
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Leader-follower replication: the leader accepts all writes and ships its log to the followers. A failover monitor promotes a
     /// follower if the leader stops responding.
@@ -31,6 +33,15 @@ declare! {
         /// Leader lease: the leader steps down if it has not heard from the failover monitor within the failover `timeout`. Without a
         /// lease, a leader that is cut off by a network partition keeps accepting writes alongside the new leader (split brain).
         fencing: bool = false;
+        /// The minimum number of replicas, including the leader, that store a write before `sync` or `semi-sync` replication
+        /// acknowledges it. With 2, commits block while no standby is reachable, as with PostgreSQL's `synchronous_standby_names`.
+        min_in_sync_replicas: u32 = 1, in 1.0..=9.0, @fixed;
+        /// Whether callers also send reads to the leader when followers may serve them. Turn it off to read from replicas only, as
+        /// through a reader endpoint.
+        leader_reads: bool = true;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
     }
 }
 

@@ -75,7 +75,7 @@ impl StoreMode for MultiLeader {
         [stale_reads].into_iter().chain(lost_writes).collect()
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         Arc::new(MultiLeaderSettings {
             replicas: self.replicas,
             data: match self.data {

@@ -3,6 +3,8 @@
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Multi-leader replication: every replica accepts writes and replicates them asynchronously, typically with one replica per data
     /// centre.
@@ -32,6 +34,9 @@ declare! {
         /// Anti-entropy interval: how often replicas compare which writes they have and fetch the
         /// writes that they are missing.
         exchange: Span = Span::from_millis(1_000), in 0.001..=3600.0;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
     }
 }
 

@@ -90,7 +90,7 @@ impl StoreMode for MultiPaxos {
         }
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         let (election_quorum, commit_quorum) = self.quorum_sizes();
         Arc::new(Parameters {
             replicas: self.replicas,

@@ -3,6 +3,8 @@
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Multi-Paxos: a leader runs the prepare phase once, and then only the accept phase for each write.
     pub struct MultiPaxos {
@@ -25,6 +27,9 @@ declare! {
         batch: u32 = 64, in 1.0..=10_000.0, @fixed;
         /// Read mode: which replicas serve reads.
         reads: Reads = Reads::Leader, @fixed;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
     }
 }
 

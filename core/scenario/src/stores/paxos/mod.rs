@@ -49,7 +49,7 @@ impl StoreMode for Paxos {
         even_replica_weakness(self.replicas).into_iter().collect()
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         Arc::new(Parameters {
             acceptors: self.replicas,
             processes: self.replicas + self.proposers,

@@ -3,6 +3,8 @@
 use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Leaderless Paxos: a majority agrees on each log slot, and any process that receives a
     /// request acts as its proposer.
@@ -19,5 +21,8 @@ declare! {
         timeout: Span = Span::from_millis(500), in 0.001..=60.0;
         /// Maximum number of client requests that a proposer batches into one log entry.
         batch: u32 = 64, in 1.0..=10_000.0;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
     }
 }

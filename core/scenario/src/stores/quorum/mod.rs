@@ -11,6 +11,7 @@ use netsplit_base::internal::SortedSet;
 use netsplit_base::params::{Issues, Path, shorten};
 use netsplit_base::topology::Auxiliaries;
 use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::internal::QuorumStore;
 use netsplit_engine::vocabulary::MessageKind;
 use netsplit_machines::replication::quorum::{QuorumSettings, Regions, Ring};
 use serde_json::json;
@@ -37,6 +38,10 @@ impl StoreMode for Quorum {
 
     fn replicas(&self) -> u32 {
         self.replicas
+    }
+
+    fn nodes(&self) -> u32 {
+        self.nodes.unwrap_or(0).max(self.replicas)
     }
 
     fn auxiliaries(&self) -> Auxiliaries {
@@ -86,6 +91,7 @@ impl StoreMode for Quorum {
                 format!("expected either spare nodes or dedicated coordinators, found both (`spares` is {spares}, `coordinators` is {coordinators}); set one of them to 0"),
             );
         }
+        self.check_variants(path, issues);
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
@@ -97,14 +103,13 @@ impl StoreMode for Quorum {
 
     fn check_zones(&self, zones: &[String], path: &Path, issues: &mut Issues) {
         self.check_regions(Ring::new(self.replicas, self.replicas), zones, path, issues);
+        if self.nodes() > self.replicas && issues.is_empty() {
+            self.check_regions(Ring::new(self.nodes(), self.replicas), zones, path, issues);
+        }
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
-        self.machine_in(&[])
-    }
-
-    fn machine_in(&self, zones: &[String]) -> Arc<dyn MachineSettings> {
-        Arc::new(QuorumSettings {
+    fn machine(&self, zones: &[String]) -> Arc<dyn MachineSettings> {
+        let settings = QuorumSettings {
             replicas: self.replicas,
             write: self.write,
             read: self.read,
@@ -119,7 +124,8 @@ impl StoreMode for Quorum {
             handoff: self.handoff,
             anti_entropy: self.anti_entropy,
             regions: process_regions(if self.local { zones } else { &[] }),
-        })
+        };
+        Arc::new(QuorumStore { settings, variants: self.variants(zones) })
     }
 }
 

@@ -3,6 +3,8 @@
 use netsplit_base::params::declare;
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Leaderless replication: a write must be acknowledged by W replicas, and a read needs
     /// responses from R replicas. Any replica or dedicated coordinator can coordinate a request.
@@ -52,5 +54,26 @@ declare! {
         /// Anti-entropy: the interval at which a replica compares its data with another replica and fetches missing writes. Off if
         /// omitted.
         anti_entropy: Option<Span> = None, in 0.001..=3600.0, @fixed;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
+        /// The number of nodes on the token ring. Each key is stored on `replicas` consecutive nodes, so more nodes add capacity, and
+        /// an outage affects only some keys. If omitted, there is one node per replica.
+        nodes: Option<u32> = None, in 1.0..=18.0, @fixed;
+        /// Whether a read goes to all replicas of its key. Otherwise it goes to only as many as the read quorum needs, the nearest
+        /// first, as in Cassandra: reads cost less capacity, but wait for a slow or dead replica.
+        read_all_replicas: bool = true, @fixed;
+        /// Speculative retry: the delay after which an incomplete read goes to one more replica. If omitted, a read that went to a
+        /// dead replica times out.
+        speculate_after: Option<Span> = None, in 0.0..=60.0, @fixed;
+        /// Failure detection time: how long a replica may leave requests unanswered before a coordinator marks it down and reads from
+        /// other replicas. Its next response clears the mark.
+        down_after: Span = Span::from_millis(18_000), in 0.001..=3600.0, @fixed;
+        /// A coordinator refuses a request at once if it has marked too many of the key's replicas down, like Cassandra's
+        /// `UnavailableException`. Otherwise the request fails after `timeout`.
+        fail_fast: bool = false, @fixed;
+        /// Hinted handoff under a strict quorum, as in Cassandra: the coordinator stores a hint for each replica that has not
+        /// acknowledged a write within `timeout`, and delivers it later. These hints count towards no quorum.
+        coordinator_hints: bool = false, @fixed;
     }
 }

@@ -10,16 +10,18 @@ use std::sync::Arc;
 use netsplit_base::params::{Issues, Path};
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::driver::MachineSettings;
+use netsplit_engine::internal::RaftOptions;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::protocols::RaftWithLease;
 use netsplit_engine::vocabulary::MessageKind;
-use netsplit_machines::consensus::raft::{Members, Parameters, ReadMode, Reconfiguration};
+use netsplit_machines::consensus::raft::{
+    Forwarding, Members, Parameters, ReadMode, Reconfiguration,
+};
 use serde_json::json;
 
 use crate::node_kinds::contract::{Guarantee, Weakness};
 use crate::scenario::phrase::{Phrase, Role};
 use crate::stores::{StoreMode, even_replica_weakness};
-use params::{Change, Raft, Reads};
+use params::{Change, FollowerRequests, Raft, Reads};
 
 impl Raft {
     /// The members, by index.
@@ -28,6 +30,22 @@ impl Raft {
             return Members::first(self.replicas);
         }
         self.members.iter().map(|number| *number as u32).collect()
+    }
+
+    fn options(&self) -> RaftOptions {
+        RaftOptions {
+            lease: (self.reads == Reads::Lease)
+                .then(|| self.election_timeout.scaled(1.0 / self.drift_bound)),
+            sticky_followers: self.sticky_followers,
+            announce_commits: self.announce_commits,
+            ignore_candidates: self.ignore_candidates,
+            forwarding: match self.follower_requests {
+                FollowerRequests::Redirect => Forwarding::Redirect,
+                FollowerRequests::Proxy => Forwarding::Proxy,
+                FollowerRequests::Forward => Forwarding::Apply,
+            },
+            first_leader: self.first_leader.map(|number| number - 1),
+        }
     }
 }
 
@@ -64,6 +82,10 @@ impl StoreMode for Raft {
 
     fn spreads_reads(&self) -> bool {
         matches!(self.reads, Reads::Any | Reads::Causal)
+    }
+
+    fn forwards_requests(&self) -> bool {
+        self.follower_requests != FollowerRequests::Redirect
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
@@ -104,9 +126,14 @@ impl StoreMode for Raft {
             let problem = format!("expected {expectation}, found {}", number.word());
             issues.add(&path.child("members"), problem);
         }
+        if let Some(number) = self.first_leader.filter(|number| *number > self.replicas) {
+            let problem =
+                format!("expected a replica number from 1 to {}, found {number}", self.replicas);
+            issues.add(&path.child("first_leader"), problem);
+        }
     }
 
-    fn machine(&self) -> Arc<dyn MachineSettings> {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         let parameters = Parameters {
             election_min: self.election_timeout,
             election_max: self.election_timeout + self.election_spread,
@@ -131,12 +158,7 @@ impl StoreMode for Raft {
             learners: self.learners,
             snapshot_after: self.snapshot_after,
         };
-        if self.reads == Reads::Lease {
-            let duration = self.election_timeout.scaled(1.0 / self.drift_bound);
-            Arc::new(RaftWithLease::new(parameters, duration))
-        } else {
-            Arc::new(parameters)
-        }
+        self.options().settings(parameters)
     }
 }
 

@@ -3,6 +3,8 @@
 use netsplit_base::params::{choices, declare};
 use netsplit_base::time::Span;
 
+use crate::stores::Durability;
+
 declare! {
     /// Raft consensus: a leader orders the writes and acknowledges each one once a majority has it on disk.
     pub struct Raft {
@@ -38,6 +40,24 @@ declare! {
         learners: bool = true, @fixed;
         /// Log compaction: the number of log entries between snapshots. If the store has more keys than `snapshot_after`, the number of keys is used as the snapshot interval, because larger snapshots cost more. If `snapshot_after` is omitted, Raft takes no snapshots.
         snapshot_after: Option<u32> = None, in 10.0..=1_000_000.0, @fixed;
+        /// When a replica acknowledges a write: after it reaches the disk, or as soon as it is in memory. With `memory`, the disk syncs
+        /// in the background, so a power failure of all replicas loses acknowledged writes.
+        durability: Durability = Durability::Fsync, @fixed;
+        /// Followers refuse votes until they notice the loss of the leader themselves, which they check once per election timeout,
+        /// as in hashicorp/raft (Consul, Nomad, Vault). A failover then takes about twice as long.
+        sticky_followers: bool = false, @fixed;
+        /// The leader tells its followers of each commit at once, as in etcd. Otherwise followers learn of a commit with the next
+        /// write or heartbeat, and serve stale reads until then.
+        announce_commits: bool = false, @fixed;
+        /// A replica ignores vote requests while its leader is alive, as etcd does with check-quorum. A follower that has lost only its
+        /// link to the leader then cannot depose that leader.
+        ignore_candidates: bool = false, @fixed;
+        /// The number of the replica that starts the first election at once, and so normally wins it. Leadership does not return
+        /// to that replica after a failover. If omitted, the seed decides.
+        first_leader: Option<u32> = None, in 1.0..=9.0, @fixed;
+        /// Request forwarding: what a follower does with a request that needs the leader. Unless followers redirect, callers balance
+        /// their requests over all replicas, and need a retry or a health check to avoid one that is down.
+        follower_requests: FollowerRequests = FollowerRequests::Redirect, @fixed;
     }
 }
 
@@ -93,5 +113,18 @@ choices! {
         /// a valid lease falls back to `read-index` reads. Lease reads are linearizable only while clock drift stays within
         /// `drift_bound`.
         Lease = "lease",
+    }
+}
+
+choices! {
+    /// What a Raft follower does with a request that needs the leader.
+    pub enum FollowerRequests {
+        /// The follower redirects the caller to the leader.
+        Redirect = "redirect",
+        /// The follower forwards the request and relays the leader's response, as in Consul.
+        Proxy = "proxy",
+        /// The follower forwards the request, and responds once its own disk has the log up to that request, as in etcd.
+        /// Without a leader, it holds the request for up to 5 s plus two election timeouts.
+        Forward = "forward",
     }
 }

@@ -1,62 +1,15 @@
-//! Validates and resolves the extension keys of the mode `raft`, and detects runs whose results depend on a variant that is not enabled.
-
-use std::sync::Arc;
+//! Detects runs whose results depend on a variant of Raft that is not enabled.
 
 use netsplit_base::internal::SortedMap;
-use netsplit_base::params::{Issues, Path};
 use netsplit_base::time::Span;
-use netsplit_engine::driver::MachineSettings;
 use netsplit_engine::internal::{RaftOptions, first_value, longest_disk_stall};
 use netsplit_engine::plan::{NodeSettings, Plan};
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, ReplicaRole, Verb};
-use netsplit_machines::consensus::raft::{Forwarding, Parameters, ReadMode};
-
-use crate::node_kinds::contract::NodeContext;
-use crate::scenario::Scenario;
-use crate::scenario::extension::{FollowerRequests, NodeKeys};
+use netsplit_machines::consensus::raft::{Parameters, ReadMode};
 
 /// With an election timeout of at least this length, sticky followers add about a second or more to a failover.
 const LONG_TIMEOUT: Span = Span::from_millis(500);
-
-/// Adds a node's Raft variants to the settings of its store, if Raft replicates it.
-pub(crate) fn with_raft_variants(
-    machine: Arc<dyn MachineSettings>,
-    site: NodeContext<'_>,
-) -> Arc<dyn MachineSettings> {
-    let Some((parameters, options)) =
-        machine.as_any().downcast_ref().zip(RaftOptions::of(&*machine))
-    else {
-        return machine;
-    };
-    let NodeKeys { raft: keys, forwarding, .. } = NodeKeys::of(site.scenario, site.name);
-    let options = RaftOptions {
-        ignore_candidates: keys.ignore_candidates,
-        forwarding: match forwarding.follower_requests {
-            FollowerRequests::Redirect => Forwarding::Redirect,
-            FollowerRequests::Proxy => Forwarding::Proxy,
-            FollowerRequests::Forward => Forwarding::Apply,
-        },
-        sticky_followers: keys.sticky_followers,
-        announce_commits: keys.announce_commits,
-        first_leader: keys.first_leader.map(|number| number - 1),
-        ..options
-    };
-    options.settings(*parameters)
-}
-
-/// True if the node's followers pass requests on to the leader.
-pub(crate) fn forwards_requests(scenario: &Scenario, node: &str) -> bool {
-    NodeKeys::of(scenario, node).forwarding.follower_requests != FollowerRequests::Redirect
-}
-
-/// Reports a first leader that is not a replica.
-pub(crate) fn check_first_leader(keys: &NodeKeys, replicas: u32, path: &Path, issues: &mut Issues) {
-    if let Some(number) = keys.raft.first_leader.filter(|number| *number > replicas) {
-        let problem = format!("expected a replica number from 1 to {replicas}, found {number}");
-        issues.add(&path.child("replication").child("first_leader"), problem);
-    }
-}
 
 /// The settings of a Raft store. Returns `None` in a lab, because labs deliberately use the protocol as published.
 fn raft_settings(plan: &Plan, node: usize) -> Option<(&Parameters, RaftOptions)> {

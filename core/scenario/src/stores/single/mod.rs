@@ -47,11 +47,7 @@ impl StoreMode for Single {
         self.idempotency.is_some()
     }
 
-    fn weaknesses(&self) -> Vec<Weakness> {
-        self.durability.weakness().into_iter().collect()
-    }
-
-    fn machine(&self) -> Arc<dyn MachineSettings> {
+    fn machine(&self, _: &[String]) -> Arc<dyn MachineSettings> {
         Arc::new(SingleSettings {
             durable: self.durability == Durability::Fsync,
             idempotency: self.idempotency.clone(),

@@ -33,7 +33,7 @@ pub(in crate::diagnosis::fix) struct Context<'a> {
     pub(crate) advice: OnceCell<Vec<Advice>>,
 }
 
-/// An object of the scenario, with its defaults and extension keys filled in.
+/// An object of the scenario, with its defaults filled in.
 pub(in crate::diagnosis::fix) struct Part<'a> {
     pub(super) context: &'a Context<'a>,
     pub(super) system: &'a System<'a>,

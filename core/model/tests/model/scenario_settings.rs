@@ -1,16 +1,10 @@
-//! Tests that extension keys behave like any other parameter, and that the published `Scenario` type preserves them.
+//! Tests that a declared field is all that a setting needs: parsing, the schema, forms, links and `set` faults follow from it.
 
-use std::borrow::Cow;
-use std::sync::OnceLock;
-
-use netsplit_base::params::{Field, Issues, Path, declare};
+use netsplit_base::params::Field;
 use netsplit_base::time::Span;
-use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::tested::pattern::Segment::{Any, AnyDepth, At, When};
-use netsplit_scenario::internal::{Group, NodeKeys, WholeCall, put, take};
-use netsplit_scenario::scenario::{self, Document, Scenario};
+use netsplit_scenario::scenario::{self, Document, Kind, Scenario};
 use netsplit_scenario::{editing, planner, runner};
-use serde_json::{Map, Value, json};
+use serde_json::json;
 
 const TIMEOUT_PATH: &str = "calls.users->app.connections.connect_timeout";
 const DELAY_PATH: &str = "nodes.app.endpoint_delay";
@@ -39,10 +33,6 @@ fn availability(document: &Document) -> f64 {
     summary.metric("availability").unwrap().value.unwrap()
 }
 
-fn plan(scenario: &Scenario) -> Result<Plan, String> {
-    planner::plan(scenario, &runner::catalogue()).map_err(|issues| issues.to_string())
-}
-
 #[test]
 fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
     let mut document = document(&[(TIMEOUT_PATH, "50ms"), (DELAY_PATH, "4s")]);
@@ -69,10 +59,14 @@ fn invalid_settings_are_refused() {
         ("calls.users->app.connections.hold", json!(true), "expected a service as the caller"),
         ("nodes.users.endpoint_delay", json!("4s"), "unknown key \"endpoint_delay\""),
         ("nodes.app.endpoint-delay", json!("4s"), "did you mean `endpoint_delay`?"),
+        ("nodes.app.rollout", json!({ "max_surge": "1001%" }), "max_surge: expected 0% to 1000%"),
+        ("nodes.app.rollout", json!({ "max_surge": 1001 }), "max_surge: expected 0 to 1000"),
+        ("nodes.app.rollout", json!({ "max_unavailable": "101%" }), "expected 0% to 100%"),
+        ("nodes.app.rollout", json!({ "max_surge": "0%", "max_unavailable": 0 }), "both at 0"),
         (
-            "provenance",
-            json!({ "$setting \"nodes.app.endpoint_delay\" \"2h\"": "declared" }),
-            "provenance: expected",
+            "nodes.app.rollout",
+            json!({ "strategy": "canary", "canary": "0%" }),
+            "expected 0.01% to 100%",
         ),
     ] {
         let mut document = document(&[]);
@@ -116,21 +110,20 @@ fn forms_sliders_and_links_include_a_setting() {
 }
 
 #[test]
-fn a_scenario_keeps_its_settings_without_its_document() {
-    let document = document(&[(DELAY_PATH, "4s"), (TIMEOUT_PATH, "70ms")]);
-    let scenario =
-        Scenario { title: "Edited".to_owned(), ..(*document.scenario().unwrap()).clone() };
+fn a_program_edits_a_setting_as_a_field() {
+    let mut scenario = (*document(&[(TIMEOUT_PATH, "70ms")]).scenario().unwrap()).clone();
+    let Kind::Service(service) = &mut scenario.nodes.get_mut("app").unwrap().kind else {
+        panic!("app is a service");
+    };
     let delay = Span::from_millis(4000);
-    assert_eq!(plan(&scenario).unwrap().settings[0].nodes[0].lifecycle.endpoint_delay, delay);
-    assert_eq!(NodeKeys::of(&scenario, "app").endpoints.endpoint_delay, delay);
-    assert_eq!(NodeKeys::of(&scenario, "ap"), NodeKeys::default());
-    let call = WholeCall::of(&scenario, "users->app");
-    let serialized = scenario.write();
-    assert_eq!(call.extension_paths(), ["connections.connect_timeout"]);
-    assert_eq!(call.write(), serialized["calls"]["users->app"]);
-    assert_eq!(WholeCall::read(&call.write(), &mut Issues::default()), Some(call));
-    assert_eq!((&serialized["v"], &serialized["provenance"]), (&json!(1), &json!({})));
-    assert_eq!(Scenario::read_value(&serialized), Ok(scenario));
+    service.endpoint_delay = delay;
+    let plan = planner::plan(&scenario, &runner::catalogue()).unwrap();
+    assert_eq!(plan.settings[0].nodes[0].lifecycle.endpoint_delay, delay);
+    assert_eq!(
+        scenario,
+        *document(&[(DELAY_PATH, "4s"), (TIMEOUT_PATH, "70ms")]).scenario().unwrap()
+    );
+    assert_eq!(Scenario::read_value(&scenario.write()), Ok(scenario));
 }
 
 #[test]
@@ -139,45 +132,26 @@ fn setting_a_default_leaves_the_scenario_unchanged() {
 }
 
 #[test]
-fn an_edit_that_would_lose_a_setting_is_refused() {
-    let original = document(&[(TIMEOUT_PATH, "10ms")]).scenario().unwrap();
-    let mut without_owner = (*original).clone();
-    let mut without_entries = (*original).clone();
-    without_owner.calls.clear();
-    without_entries.provenance.clear();
-    for (scenario, expected_message) in
-        [(without_owner, TIMEOUT_PATH), (without_entries, "`$setting` entries")]
-    {
-        let error = plan(&scenario).unwrap_err();
-        assert!(error.contains(expected_message), "{error}");
-        assert!(Scenario::read_value(&scenario.write()).is_err());
+fn a_node_kind_lacks_the_keys_that_it_excludes() {
+    let schema = scenario::schema();
+    let kinds = schema["properties"]["nodes"]["additionalProperties"]["oneOf"].as_array().unwrap();
+    for (kind, group, value, key) in [
+        ("database", "replication", json!({ "mode": "quorum" }), "fail_fast"),
+        ("limiter", "limit", json!({ "by": "token-bucket" }), "per_user"),
+    ] {
+        let mut document = document(&[]);
+        document.set("nodes.extra", json!({ "kind": kind, group: value })).unwrap();
+        let scenario = document.scenario().unwrap();
+        let path = format!("nodes.extra.{group}.{key}");
+        let mut params = Vec::new();
+        scenario.list("", &mut params);
+        assert!(params.iter().all(|(listed, _)| *listed != path), "{path}");
+        assert_eq!(scenario.find(&["nodes", "extra", group, key]), None);
+        assert_eq!(scenario.write()["nodes"]["extra"][group].get(key), None);
+        let variant = kinds.iter().find(|variant| variant["properties"]["kind"]["const"] == kind);
+        assert!(!variant.unwrap().to_string().contains(&format!("\"{key}\"")), "{path}");
+        document.set(&path, json!(true)).unwrap();
+        let error = document.scenario().unwrap_err().to_string();
+        assert!(error.starts_with(&format!("{path}: found the unknown key")), "{error}");
     }
-}
-
-declare! {
-    /// A key that only this test declares.
-    struct Extra {
-        /// A count.
-        extra: u32 = 0, in 0.0..=9.0;
-    }
-}
-
-#[test]
-fn faults_and_steps_can_own_keys() {
-    static DEFAULTS: OnceLock<Map<String, Value>> = OnceLock::new();
-    let fault_group =
-        Group::new::<Extra>(&[At("faults"), Any, When("fault", &["crash"])], false, &DEFAULTS);
-    let step_group = Group::new::<Extra>(&[At("nodes"), AnyDepth, At("cached")], false, &DEFAULTS);
-    let groups = [&fault_group, &step_group];
-    let original = json!({
-        "faults": [{ "fault": "pause" }, { "fault": "crash", "extra": 1 }],
-        "nodes": { "app": { "handlers": { "any": [{ "work": "1ms" }, { "try": [{ "cached": { "extra": 2 } }] }] } } },
-    });
-    let mut base_value = Cow::Borrowed(&original);
-    let mut values = take(&groups, &mut base_value, &Path::root(), &mut Issues::default()).unwrap();
-    assert!(!base_value.to_string().contains("extra"));
-    assert_eq!(fault_group.decode::<Extra>(&values, "1").extra, 1);
-    assert_eq!(step_group.decode::<Extra>(&values, "app.handlers.any.1.try.0").extra, 2);
-    put(&groups, base_value.to_mut(), &mut values);
-    assert_eq!((&*base_value, values.len()), (&original, 0));
 }
