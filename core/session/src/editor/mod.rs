@@ -395,8 +395,12 @@ impl DraftDesign {
         node.as_object_mut().map(|node| node.remove("place"));
         design.copy_policies(name, &copy_name);
         for caller in self.callers(name)? {
-            // A caller that supports only one callee keeps calling the original.
-            if !self.has_single_callee(&caller)? {
+            let handlers = &self.value["nodes"][&caller]["handlers"];
+            if references::without(handlers, name) != *handlers {
+                let handlers = &mut design.value["nodes"][&caller]["handlers"];
+                references::repeat_references(handlers, name, &copy_name);
+            } else if !self.has_single_callee(&caller)? {
+                // A caller that supports only one callee keeps calling the original.
                 design = design.connect(&caller, &copy_name)?;
             }
         }

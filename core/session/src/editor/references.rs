@@ -94,6 +94,43 @@ pub(super) fn rename_references(value: &mut Value, old: &str, new: &str) {
     }
 }
 
+/// Makes handlers use `copy` wherever they use the node `name`, so that both serve the same request types and endpoints.
+pub(super) fn repeat_references(value: &mut Value, name: &str, copy: &str) {
+    match value {
+        Value::Object(fields) => {
+            for (key, field) in fields {
+                let names = field.as_array_mut().filter(|_| is_reference(key, false));
+                match names.filter(|names| names.iter().any(|entry| is_name(entry, name))) {
+                    Some(names) => names.push(copy.into()),
+                    None => repeat_references(field, name, copy),
+                }
+            }
+        }
+        Value::Array(steps) => {
+            let repeat = |step| repeated_step(step, name, copy);
+            *steps = std::mem::take(steps).into_iter().flat_map(repeat).collect();
+        }
+        _ => {}
+    }
+}
+
+/// A step, and its twin for `copy`. The twin of a cache or a lock wraps the step, so that the nested steps still run once.
+fn repeated_step(mut step: Value, name: &str, copy: &str) -> Vec<Value> {
+    if !refers_only_to(&step, name) {
+        repeat_references(&mut step, name, copy);
+        return vec![step];
+    }
+    let mut twin = step.clone();
+    rename_references(&mut twin, name, copy);
+    match NESTED_STEP_KEYS.iter().find(|key| step.get(key).is_some()) {
+        Some(key) => {
+            twin[key] = Value::Array(vec![step]);
+            vec![twin]
+        }
+        None => vec![step, twin],
+    }
+}
+
 /// A handler's steps without those that use the node `name`.
 pub(super) fn without(steps: &Value, name: &str) -> Value {
     let mut steps = steps.clone();

@@ -136,6 +136,31 @@ fn nodes_are_duplicated_with_their_callers() {
 }
 
 #[test]
+fn a_duplicate_serves_the_request_types_of_its_original() {
+    let charge = |node: &str| json!({ "call": node, "endpoint": "charge" });
+    let design = |handlers: Value| {
+        json!({
+            "v": 1,
+            "requests": { "browse": {}, "buy": { "does": "write" }, "search": {} },
+            "nodes": {
+                "users": { "kind": "client" },
+                "shop": { "kind": "service", "handlers": handlers },
+                "pay": { "kind": "service", "handlers": { "charge": [{ "work": "1ms" }], "any": [{ "work": "2ms" }] } },
+                "stock": { "kind": "service" },
+            },
+            "workload": { "users": { "loop": "open", "to": "shop", "rate": "9/s", "mix": { "requests": ["browse", "buy", "search"] } } },
+        })
+    };
+    let (stock, pay, copy) =
+        (json!({ "call": "stock" }), json!({ "call": "pay" }), json!({ "call": "pay2" }));
+    let before = json!({ "any": [stock], "buy": [charge("pay"), stock], "search": [{ "parallel": [[pay], [stock]] }] });
+    let after = json!({ "any": [stock], "buy": [charge("pay"), charge("pay2"), stock], "search": [{ "parallel": [[pay, copy], [stock]] }] });
+    let document = Document::from_value(design(before)).unwrap();
+    let edited = edit(&document, &Edit::Duplicate("pay".to_owned())).unwrap().document;
+    assert_eq!(edited.get("nodes.shop.handlers"), Some(&after));
+}
+
+#[test]
 fn invalid_edits_report_their_cause() {
     let with_store = add_node(&blank_document(), "store", Some("service")).document;
     let cases = [
