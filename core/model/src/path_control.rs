@@ -11,8 +11,8 @@ use netsplit_scenario::scenario::{ControlState, Document, Widget, canonical_path
 /// The slider runs from the original value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
-/// The control for the parameter at `path`, or for the part's slider of that name; `None` if there is none. The range depends only on `original`, so it does not change during a
-/// drag.
+/// The control for the parameter at `path`, or for the part's slider of that name; `None` if there is none. The range lies around the value in `original`, so that a drag does not
+/// change it, unless an edit has left that range.
 pub fn path_control(document: &Document, original: &Document, path: &str) -> Option<ControlState> {
     if let Some(slider) = PartSlider::parse(path) {
         return part_controls(&[slider], document, original).pop();
@@ -26,14 +26,18 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
     let mut control =
         siblings.find(|sibling| is_wanted(&sibling.name) && sibling.editor != Widget::Part)?;
     path.clone_into(&mut control.name);
-    if let Widget::Slider { kind, min, max, logarithmic, .. } = &mut control.editor
-        && let Ok(value) = kind.parse(&control.original)
-        && value > 0.0
+    if let Widget::Slider { kind, min, max, logarithmic, magnitude, .. } = &mut control.editor
+        && let Ok(first) = kind.parse(&control.original)
+        && first > 0.0
     {
-        (*min, *max) =
-            (min.max(value / SLIDER_RANGE_FACTOR), max.min(value * SLIDER_RANGE_FACTOR).max(value));
+        let reach = first / SLIDER_RANGE_FACTOR..=first * SLIDER_RANGE_FACTOR;
+        let centre =
+            magnitude.filter(|value| *value > 0.0 && !reach.contains(value)).unwrap_or(first);
+        *min = min.max(centre / SLIDER_RANGE_FACTOR);
+        *max = max.min(centre * SLIDER_RANGE_FACTOR).max(centre);
         if *kind == Kind::Count {
-            (*min, *max) = (min.ceil(), largest_valid(original, path, value, *max));
+            *min = min.ceil();
+            *max = largest_valid(document, path, magnitude.unwrap_or(*min).max(*min), *max);
             *logarithmic &= *max > *min * SLIDER_RANGE_FACTOR;
         }
     }
@@ -106,5 +110,30 @@ mod tests {
         }
         assert_eq!(control("nodes.db.colour"), None);
         assert_eq!(control("nodes.cache.concurrency"), None);
+    }
+
+    #[test]
+    fn a_slider_goes_beyond_the_present_value_whatever_was_edited() {
+        let design = |name: &str, threads: u32, replicas: u32| {
+            let replication = json!({ "mode": "quorum", "replicas": replicas, "read": 3 });
+            Document::from_value(json!({
+                "v": 1,
+                "nodes": { "users": { "kind": "client" }, name: { "kind": "store", "concurrency": threads, "replication": replication } },
+                "workload": { "users": { "loop": "open", "to": name, "rate": "10/s" } },
+            })).unwrap()
+        };
+        let end = |original: &Document, threads, key: &str| {
+            let control =
+                path_control(&design("db", threads, 7), original, &format!("nodes.db.{key}"));
+            let Widget::Slider { max, .. } = control.unwrap().editor else { unreachable!() };
+            max
+        };
+        let (opened, without_node) = (design("db", 4, 3), design("old", 4, 3));
+        assert_eq!(
+            [8, 40, 50].map(|threads| end(&opened, threads, "concurrency")),
+            [40.0, 40.0, 500.0]
+        );
+        assert!(end(&without_node, 8, "concurrency") >= 80.0);
+        assert_eq!(end(&opened, 4, "replication.read"), 7.0);
     }
 }
