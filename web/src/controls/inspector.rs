@@ -11,6 +11,7 @@ use netsplit_session::session::Design;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
+use super::break_it::{BreakIt, FaultDuration, FaultStart};
 use super::parameters::Parameters;
 use super::part::{self, PartSliders};
 use super::product_defaults::{self, ProductDefault};
@@ -48,7 +49,7 @@ type Row = (String, String);
 
 #[component]
 pub(crate) fn Inspector(props: &InspectorProps) -> Html {
-    let duration = use_state(|| part::DEFAULT_DURATION_INDEX);
+    let duration = use_state(FaultDuration::default);
     let node_ref = use_node_ref();
     let fault_options = use_fault_options(props);
     let scroll_dependencies = (node_ref.clone(), props.selection.clone());
@@ -237,12 +238,15 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
 fn fault_injection_buttons(
     props: &InspectorProps,
     fault_options: &QueryResult<Vec<FaultOption>>,
-    duration: &UseStateHandle<usize>,
+    duration: &UseStateHandle<FaultDuration>,
 ) -> Html {
     let on_action = props.dispatch.callback(|action| action);
     let options: Vec<_> = fault_options.value.iter().collect();
-    let buttons = part::fault_buttons(&options, fault_options.is_current, **duration, &on_action);
-    let buttons = html! { <div class="buttons" role="group" aria-labelledby="break">{ buttons }{ part::duration_field(duration) }</div> };
+    let start = FaultStart::Cursor(props.frame.at);
+    let is_enabled = fault_options.is_current;
+    let faults =
+        BreakIt { design: &props.design, start, duration, is_enabled, on_action: &on_action };
+    let buttons = html! { <div class="buttons" role="group" aria-labelledby="break">{ faults.buttons(&options) }{ faults.timing("") }</div> };
     html! {
         <details class="break" open={!props.editing}>
             <summary id="break">{ "Inject a fault at the current time" }</summary>

@@ -1,5 +1,6 @@
 //! The editors of settings: fields, the inspector and faults.
 
+pub(crate) mod break_it;
 pub(crate) mod faults;
 pub(crate) mod field;
 pub(crate) mod hint;

@@ -1,4 +1,4 @@
-//! The controls of one node, instance or link: its two sliders, and the buttons that inject a fault at the cursor.
+//! The two sliders of one node, instance or link.
 
 use netsplit_base::topology::Topology;
 use netsplit_model::scenario::ControlState;
@@ -9,32 +9,13 @@ use yew::prelude::*;
 
 use super::field::Control;
 use crate::store::{Action, Dispatch, FieldInput, part_control};
+use crate::ui::lock;
 use crate::ui::shared::Shared;
-use crate::ui::{lock, select_value};
 use crate::workers::reader::queries::{FaultOption, FaultOptions};
-
-/// The label and scenario value of each fault duration.
-const DURATIONS: [(&str, Option<&str>); 4] = [
-    ("for 1 s", Some("1s")),
-    ("for 5 s", Some("5s")),
-    ("for 20 s", Some("20s")),
-    ("until end", None),
-];
-
-pub(crate) const DEFAULT_DURATION_INDEX: usize = 1;
-
-/// The scenario value of the duration with this index; `None` is the rest of the run.
-pub(crate) fn duration_value(index: usize) -> Option<&'static str> {
-    DURATIONS[index].1
-}
 
 /// The query for the faults and sliders of a part.
 pub(crate) fn options_query(part: &str, design: &Shared<Design>) -> FaultOptions {
-    FaultOptions {
-        part: part.to_owned(),
-        durations: DURATIONS.map(|(_, value)| value.map(str::to_owned)).into(),
-        scenario: design.json(),
-    }
+    FaultOptions { part: part.to_owned(), scenario: design.json() }
 }
 
 /// The latency slider of a part, and its error rate or else its packet loss slider.
@@ -98,31 +79,4 @@ pub(crate) fn PartSliders(props: &PartSlidersProps) -> Html {
 /// The track of a slider without a curve.
 pub(crate) fn bare_track() -> Html {
     html! { <div class="c-curve"><div class="c-track" /></div> }
-}
-
-/// A button for each fault.
-pub(crate) fn fault_buttons(
-    options: &[&FaultOption],
-    is_enabled: bool,
-    duration: usize,
-    on_action: &Callback<Action>,
-) -> Html {
-    let button = |option: &&FaultOption| {
-        let fault = option.faults[duration].clone();
-        let onclick = on_action.reform(move |_| Action::InjectFault(fault.clone()));
-        html! { <button key={option.name.clone()} type="button" disabled={!is_enabled} {onclick}>{ &option.name }</button> }
-    };
-    options.iter().map(button).collect()
-}
-
-/// The choice of a new fault's duration.
-pub(crate) fn duration_field(duration: &UseStateHandle<usize>) -> Html {
-    let setter = duration.setter();
-    let onchange = move |event: Event| {
-        let label = select_value(&event);
-        let index = DURATIONS.iter().position(|(other, _)| *other == label);
-        setter.set(index.unwrap_or(DEFAULT_DURATION_INDEX));
-    };
-    let option = |index: usize| html! { <option selected={index == **duration}>{ DURATIONS[index].0 }</option> };
-    html! { <select class="fault-duration" aria-label="Duration of the new fault" {onchange}>{ for (0..DURATIONS.len()).map(option) }</select> }
 }

@@ -8,9 +8,11 @@ use netsplit_session::session::Design;
 use web_sys::Element;
 use yew::prelude::*;
 
-use super::fault_dock::PartDock;
+use super::dock::PartDock;
 use crate::store::{Action, Dispatch, FieldInput, StateHandle};
 use crate::ui::layer::use_layer;
+use crate::ui::pointer::closest_element;
+use crate::ui::popover;
 use crate::ui::shared::Shared;
 
 /// The part of a figure that the user chose.
@@ -71,10 +73,50 @@ pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> Callback<MenuTarget> 
             }
         };
         let key = target.label.clone();
-        html! { <PartDock {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
+        html! { <FaultMenu {key} {target} {run} {on_resume} on_close={move |()| open_target.set(None)} /> }
     });
     use_layer(dock);
     on_pick
+}
+
+#[derive(Properties, PartialEq)]
+struct FaultMenuProps {
+    target: MenuTarget,
+    run: DisplayedRun,
+    /// Ends the pause that the dock has caused: with true by playing, and with false by leaving playback to the user.
+    on_resume: Callback<bool>,
+    on_close: Callback<()>,
+}
+
+/// Shows the dock until one of its buttons is pressed.
+#[component]
+fn FaultMenu(props: &FaultMenuProps) -> Html {
+    let FaultMenuProps { target, run, .. } = props;
+    let node_ref = use_node_ref();
+    let (dialog, dispatch) = (node_ref.clone(), run.dispatch.clone());
+    let on_resume = props.on_resume.clone();
+    let close = props.on_close.reform(move |(action, resumes): (Option<Action>, bool)| {
+        popover::close(&dialog);
+        if let Some(action) = action {
+            dispatch.dispatch(action);
+        }
+        on_resume.emit(resumes);
+    });
+    let clicked_design = use_memo((), |()| run.design.clone());
+    let on_resume = props.on_resume.clone();
+    use_effect_with(*clicked_design != run.design, move |is_changed| {
+        if *is_changed {
+            on_resume.emit(true);
+        }
+    });
+    let ends = target.message.as_ref().map(|message| message.ends.map(|end| run.process_name(end)));
+    let part = ends.map_or_else(|| target.part.clone(), |ends| ends.join("->"));
+    let message = target.message.clone().map(|message| (message, target.label.clone()));
+    // A press on Play must not find the run playing already.
+    let on_dismiss = close.reform(|event| (None, closest_element(&event, ".c-time").is_none()));
+    html! {
+        <PartDock {part} {message} source={target.source.clone()} run={run.clone()} {node_ref} {on_dismiss} on_action={close.reform(|action| (Some(action), true))} />
+    }
 }
 
 impl DisplayedRun {

@@ -3,8 +3,8 @@
 pub(crate) mod action_bar;
 pub(crate) mod cues;
 pub(crate) mod diagram;
+pub(crate) mod dock;
 mod fault_choices;
-mod fault_dock;
 pub(crate) mod fault_handles;
 pub(crate) mod fault_menu;
 pub(crate) mod figure;

@@ -1,9 +1,7 @@
 //! The workspace for the user's own design: a canvas, its text, and autosave.
 
-mod break_it;
 mod canvas;
 pub(crate) mod designs;
-mod dock;
 mod fields;
 pub(crate) mod guidance;
 pub(crate) mod import;
@@ -11,6 +9,7 @@ mod inline_field;
 mod operations;
 mod palette;
 mod palette_drag;
+mod part_editor;
 mod text;
 pub(crate) mod zones;
 

@@ -2,10 +2,10 @@
 
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
-use serde_json::{Value, json};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
+use crate::controls::break_it::{FaultDuration, outage};
 use crate::store::{Action, Dispatch};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
@@ -76,13 +76,9 @@ pub(crate) struct OutagesProps {
 }
 
 /// Returns the action that crashes the hosts of a zone or region at the current playback time.
-pub(super) fn outage_action(target: &str) -> Action {
-    Action::InjectFault(outage(target).to_string())
-}
-
-/// The fault that crashes the hosts of a zone or region.
-pub(super) fn outage(target: &str) -> Value {
-    json!({ "fault": "crash", "scope": "host", "target": target, "lasts": "10s" })
+pub(super) fn outage_action(target: &str, design: &Design) -> Action {
+    let fault = FaultDuration::default().applied_to(&outage(String::new(), target), design);
+    Action::InjectFault(fault.to_string())
 }
 
 /// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.
@@ -90,9 +86,9 @@ pub(super) fn outage(target: &str) -> Value {
 pub(crate) fn Outages(props: &OutagesProps) -> Html {
     let query = use_query(Some(queries::FaultDomains { scenario: props.design.json() }));
     let button = |target: &String| {
-        let domain = target.clone();
-        let onclick = props.dispatch.callback(move |_| outage_action(&domain));
-        html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
+        let (domain, design) = (target.clone(), props.design.clone());
+        let onclick = props.dispatch.callback(move |_| outage_action(&domain, &design));
+        html! { <button key={target.clone()} type="button" title="Its hosts fail for a third of the run, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
     };
     html! { <div class="buttons">{ for query.value.iter().map(button) }</div> }
 }

@@ -160,8 +160,6 @@ pub struct Listing {
 pub struct FaultOptions {
     /// A node, one of its processes, or a call.
     pub part: String,
-    /// The fault durations to offer, in scenario syntax. `None` means until the end of the run.
-    pub durations: Vec<Option<String>>,
     /// The scenario.
     pub scenario: String,
 }
@@ -187,11 +185,7 @@ impl Query for FaultOptions {
                 "latency" if is_call => "Slow".to_owned(),
                 kind => capitalize(kind),
             },
-            faults: self
-                .durations
-                .iter()
-                .map(|duration| with_duration(&fault, duration.as_deref()))
-                .collect(),
+            fault: fault.to_string(),
         };
         let mut faults = applicable_faults(&document, &self.part);
         if let Some(index) = faults.iter().position(|fault| fault["fault"] == "restart") {
@@ -208,7 +202,7 @@ impl Query for FaultOptions {
 }
 
 /// A kind of fault that can be injected into a node, process or call.
-#[derive(Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FaultOption {
     /// The value of the `fault` key, such as `crash`.
     pub kind: String,
@@ -216,17 +210,8 @@ pub struct FaultOption {
     pub has_slider: bool,
     /// The display name.
     pub name: String,
-    /// The fault with each of the durations, as JSON.
-    pub faults: Vec<String>,
-}
-
-fn with_duration(fault: &Value, duration: Option<&str>) -> String {
-    let mut fault = fault.clone();
-    // Some faults are instantaneous, or get their duration from another field.
-    if let Some(lasts) = fault.get_mut("lasts") {
-        *lasts = json!(duration);
-    }
-    fault.to_string()
+    /// The fault, as JSON.
+    pub fault: String,
 }
 
 /// The policies of a call, as JSON.

@@ -33,16 +33,11 @@ fn parameters_include_their_original_values() {
 }
 
 #[test]
-fn fault_options_cover_each_duration_and_need_a_valid_scenario() {
-    let query_for = |scenario| FaultOptions {
-        part: "app".to_owned(),
-        durations: vec![Some("9s".to_owned()), None],
-        scenario,
-    };
+fn fault_options_need_a_valid_scenario() {
+    let query_for = |scenario| FaultOptions { part: "app".to_owned(), scenario };
     let options = run_query(query_for(with_replicas("3")));
     let crash = options.iter().find(|fault| fault.name == "Crash").unwrap();
-    assert!(crash.faults[0].contains(r#""lasts":"9s""#));
-    assert!(crash.faults[1].contains(r#""lasts":null"#));
+    assert!(crash.fault.contains(r#""target":"app""#) && crash.fault.contains(r#""lasts""#));
     assert!(run_query(query_for("{".to_owned())).is_empty());
 }
 
@@ -51,11 +46,7 @@ fn only_a_store_can_restart_with_an_empty_disk() {
     let scenario = r#"{"v": 1, "nodes": {"users": {"kind": "client"}, "db": {"kind": "store", "replication": {"mode": "leader-follower"}},
         "app": {"kind": "service", "handlers": {"any": [{"call": "db"}]}}}, "workload": {"users": {"loop": "open", "to": "app", "rate": "1/s"}}}"#;
     for (part, is_offered) in [("db/2", true), ("app", false)] {
-        let query = FaultOptions {
-            part: part.to_owned(),
-            durations: vec![None],
-            scenario: scenario.to_owned(),
-        };
+        let query = FaultOptions { part: part.to_owned(), scenario: scenario.to_owned() };
         assert_eq!(
             run_query(query).iter().any(|option| option.name == "Restart with an empty disk"),
             is_offered

@@ -114,7 +114,10 @@ impl Interaction {
             return;
         }
         match targeted_zone(event).filter(|_| view.props.can_fail_zones) {
-            Some(zone) => view.props.dispatch.dispatch(outage_action(&format!("zone:{zone}"))),
+            Some(zone) => view
+                .props
+                .dispatch
+                .dispatch(outage_action(&format!("zone:{zone}"), &view.props.design)),
             None => select(view, event),
         }
     }

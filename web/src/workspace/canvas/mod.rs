@@ -19,8 +19,8 @@ use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use super::dock::{DesignDock, SelectedPart};
 use super::inline_field::InlineField;
+use super::part_editor::{PartEditor, SelectedPart};
 use crate::playback::diagram::{selection_highlight, shown_frame, use_arranged};
 use crate::store::{Action, Dispatch, FieldInput, Selection, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
@@ -213,7 +213,7 @@ fn overlays(handlers: &Handlers) -> Html {
     html! {
         <>
             if let Some(part) = view.props.docked.clone().filter(|_| interaction.renamed.is_none()) {
-                <DesignDock key={part.serial} part={part.clone()} />
+                <PartEditor key={part.serial} part={part.clone()} />
             }
             if let Some((index, offset)) = interaction.dragged.filter(|_| interaction.target.is_none()) {
                 <div class="dragged-card" style={view.overlay_style(index, offset)}>{ view.props.topology.nodes.get(index).map(|node| node.label.clone()) }</div>

@@ -1,6 +1,5 @@
-//! The docked controls of the selected node, call or step: its name and its two sliders, and then its settings and incidents.
+//! The name and the main settings of the selected node, call or step, which the workspace adds to its dock.
 
-use netsplit_base::summary::Summary;
 use netsplit_scenario::internal::{PartSetting, PartSlider};
 use netsplit_session::editor::Edit;
 use netsplit_session::session::Design;
@@ -8,16 +7,15 @@ use wasm_bindgen::JsCast;
 use web_sys::{HtmlElement, HtmlSelectElement};
 use yew::prelude::*;
 
-use super::break_it::{BreakIt, incidents_of};
 use super::fields::Fields;
 use super::inline_field::InlineField;
 use super::operations::Operations;
 use super::zones::ZonePicker;
 use crate::browser;
 use crate::controls::parameters::use_entries;
-use crate::controls::part::{self, PartSliders};
-use crate::store::{Action, Dispatch, DockAction, FieldInput, Selection, StateHandle};
-use crate::ui::dock::Dock;
+use crate::playback::dock::{Editor, PartDock};
+use crate::playback::fault_menu::DisplayedRun;
+use crate::store::{Action, DockAction, Selection, StateHandle};
 use crate::ui::focus::focus_after_render;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::pointer::closest_element;
@@ -39,65 +37,48 @@ pub(super) struct SelectedPart {
     pub serial: u32,
     /// True for a node that was just added, whose name is then ready to type.
     is_automatic: bool,
-    design: Shared<Design>,
     original: Shared<Design>,
-    summary: Shared<Summary>,
-    entries: Shared<Vec<FieldInput>>,
-    dispatch: Dispatch,
+    run: DisplayedRun,
 }
 
 #[derive(Properties, PartialEq)]
-pub(super) struct DesignDockProps {
+pub(super) struct PartEditorProps {
     pub part: SelectedPart,
 }
 
 #[component]
-pub(super) fn DesignDock(DesignDockProps { part }: &DesignDockProps) -> Html {
-    let SelectedPart { selection, design, dispatch, .. } = part;
+pub(super) fn PartEditor(PartEditorProps { part }: &PartEditorProps) -> Html {
+    let SelectedPart { selection, run, .. } = part;
+    let DisplayedRun { design, dispatch, .. } = run;
     let name = selection.node_or_call();
     let query =
         use_query(Some(queries::MainSettings { part: name.to_owned(), scenario: design.json() }));
-    // A drag changes the design, but not the faults that apply.
-    let faults =
-        use_memo(selection.clone(), |selection| part::options_query(selection.name(), design));
-    let faults = use_query(Some((*faults).clone()));
-    let entries = use_entries(&part.entries, query.is_current);
-    let topology = &part.summary.topology;
-    let is_ready = use_mut_ref(|| false);
-    *is_ready.borrow_mut() |= query.is_current && faults.is_current && topology.has(name);
-    let is_ready = *is_ready.borrow();
+    let entries = use_entries(&run.entries, query.is_current);
     let node_ref = use_node_ref();
     let (form, operations) = &*query.value;
-    let label = PartSlider::new(PartSetting::Latency, selection.name()).part_label(topology);
-    let controls = part::sliders_of(selection.name(), &faults.value, design, topology);
-    let incidents = incidents_of(&faults.value, selection.is_call());
     let is_challenge = part.original.locks().is_some();
-    html! {
-        <Dock label={format!("Settings of {}", part.label())} {is_ready} {node_ref} on_dismiss={part.on_dismiss()}>
-            <div class="part-controls design-menu">
-                { part.heading(form.step, label) }
-                if !is_challenge {
-                    <PartSliders {controls} names_part={matches!(selection, Selection::Process(_))} design={design.clone()} entries={part.entries.clone()} dispatch={dispatch.clone()} />
+    let settings = html! {
+        <div class="part-sliders part-form">
+            { Fields { form, part: name, entries: &entries, dispatch }.draw() }
+            if !selection.is_call() {
+                { part.connect_list().unwrap_or_default() }
+                if is_challenge && !(part.is_locked(".zones") && part.is_locked(".zone")) {
+                    <ZonePicker design={design.clone()} node={name.to_owned()} dispatch={dispatch.clone()} />
                 }
-                <div class="part-settings">
-                    <div class="part-sliders part-form">
-                        { Fields { form, part: name, entries: &entries, dispatch }.draw() }
-                        if !selection.is_call() {
-                            { part.connect_list().unwrap_or_default() }
-                            if is_challenge && !(part.is_locked(".zones") && part.is_locked(".zone")) {
-                                <ZonePicker design={design.clone()} node={name.to_owned()} dispatch={dispatch.clone()} />
-                            }
-                        } else if !is_challenge {
-                            <Operations choices={operations.clone()} is_current={query.is_current} dispatch={dispatch.clone()} />
-                        }
-                    </div>
-                    // A client could only be isolated, which its call offers too.
-                    if incidents.len() > 1 && !is_challenge {
-                        <BreakIt {incidents} has_regions={matches!(selection, Selection::Node(_))} design={design.clone()} dispatch={dispatch.clone()} />
-                    }
-                </div>
-            </div>
-        </Dock>
+            } else if !is_challenge {
+                <Operations choices={operations.clone()} is_current={query.is_current} dispatch={dispatch.clone()} />
+            }
+        </div>
+    };
+    let editor = Editor {
+        label: format!("Settings of {}", part.label()),
+        name: part.name_field(form.step),
+        tools: part.tools(form.step),
+        settings,
+        is_ready: query.is_current && run.summary.topology.has(name),
+    };
+    html! {
+        <PartDock part={selection.name().to_owned()} {editor} run={run.clone()} {node_ref} on_action={dispatch.callback(|action| action)} on_dismiss={part.on_dismiss()} />
     }
 }
 
@@ -114,17 +95,14 @@ impl SelectedPart {
             selection: selection.clone(),
             serial: state.inspector.serial(),
             is_automatic,
-            design: state.design().clone(),
             original: state.settings.original().clone(),
-            summary: state.runs.summary()?.clone(),
-            entries: state.edits.field_inputs().clone(),
-            dispatch: state.dispatcher(),
+            run: DisplayedRun::of(state)?,
         })
     }
 
     fn label(&self) -> String {
         let label =
-            |end| self.design.nodes.iter().find(|(name, _)| name == end).map(|node| &*node.1);
+            |end| self.run.design.nodes.iter().find(|(name, _)| name == end).map(|node| &*node.1);
         let ends: Vec<_> = self.selection.node_or_call().split("->").collect();
         let labels: Vec<_> = ends.iter().copied().filter_map(label).collect();
         match (&ends[..], &labels[..]) {
@@ -139,7 +117,7 @@ impl SelectedPart {
 
     /// The part stays selected, so that the palette can add a node there.
     fn on_dismiss(&self) -> Callback<Event> {
-        let dispatch = self.dispatch.clone();
+        let dispatch = self.run.dispatch.clone();
         Callback::from(move |event: Event| {
             let is_key = event.type_() == "keydown";
             if !is_key && closest_element(&event, WORK_AREA).is_some() {
@@ -156,35 +134,41 @@ impl SelectedPart {
         })
     }
 
-    /// `link` names the two replicas of a selected link.
-    fn heading(&self, step: Option<u32>, link: String) -> Html {
+    /// `step` is the node's number among the steps of its orchestrator.
+    fn name_field(&self, step: Option<u32>) -> Html {
+        let is_call = self.selection.is_call();
+        let title = match &self.selection {
+            Selection::Link { name, .. } => {
+                PartSlider::new(PartSetting::Latency, name).part_label(&self.run.summary.topology)
+            }
+            _ => self.label(),
+        };
+        let path = format!("nodes.{}.label", self.selection.node_or_call());
+        html! {
+            <>
+                <h2 class={(!is_call).then_some("unseen")} title={title.clone()}>{ title }</h2>
+                if let Some(step) = step { <b>{ format!("Step {step}:") }</b> }
+                if !is_call { <InlineField label="Name" {path} value={self.label()} is_first={self.is_automatic} dispatch={self.run.dispatch.clone()} /> }
+            </>
+        }
+    }
+
+    fn tools(&self, step: Option<u32>) -> Html {
         let name = self.selection.node_or_call().to_owned();
         let is_call = self.selection.is_call();
         let is_locked = if is_call { self.original.locks().is_some() } else { self.is_locked("") };
         let on_edit = |edit: Edit| {
-            self.dispatch.callback(move |_| {
+            self.run.dispatch.callback(move |_| {
                 focus_after_render(".viewport");
                 Action::Edit(edit.clone())
             })
         };
-        let selection =
-            if is_call { Selection::Call(name.clone()) } else { self.selection.clone() };
-        let show_all = self.dispatch.callback(move |_| {
-            focus_after_render(".inspector button");
-            Action::Select(Some(selection.clone()))
-        });
         let is_between_replicas = name.split_once("->").is_some_and(|(from, to)| from == to);
-        let title =
-            if matches!(self.selection, Selection::Link { .. }) { link } else { self.label() };
         html! {
-            <div class="part-head">
-                <h2 class={(!is_call).then_some("unseen")} title={title.clone()}>{ title }</h2>
-                if let Some(step) = step { <b>{ format!("Step {step}:") }</b> }
-                if !is_call { <InlineField label="Name" path={format!("nodes.{name}.label")} value={self.label()} is_first={self.is_automatic} dispatch={self.dispatch.clone()} /> }
-                <button type="button" class="quiet all-settings" onclick={show_all}>{ "All settings" }</button>
+            <>
                 if !is_call && step.is_none() { { icon_button(Icon::Copy, "Duplicate", is_locked, on_edit(Edit::Duplicate(name.clone()))) } }
                 if !is_between_replicas { { icon_button(Icon::Bin, "Remove", is_locked, on_edit(Edit::Remove(name))) } }
-            </div>
+            </>
         }
     }
 
@@ -194,9 +178,9 @@ impl SelectedPart {
         let is_locked = self.is_locked("")
             && self.is_locked(".handlers.any")
             && lock::is_locked(&self.original, &format!("workload.{node}.to"));
-        let others = self.design.nodes.iter().filter(|(name, _)| *name != node);
+        let others = self.run.design.nodes.iter().filter(|(name, _)| *name != node);
         let from = node.to_owned();
-        let onchange = self.dispatch.callback(move |event: Event| {
+        let onchange = self.run.dispatch.callback(move |event: Event| {
             let to = select_value(&event);
             event.target_unchecked_into::<HtmlSelectElement>().set_selected_index(0);
             Action::Edit(Edit::Connect { from: from.clone(), to })
