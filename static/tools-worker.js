@@ -42,8 +42,8 @@ const call = ({ name, values }) => JSON.parse(tools[name](...values));
 /** @param {{ challenge: string, solution: string }} job */
 const grade = ({ challenge, solution }) => JSON.parse(tools.gradeSolution(challenge, solution, report));
 
-/** @param {{ scenario: string, seed: number }} job */
-const findFixes = ({ scenario, seed }) => JSON.parse(tools.findFixes(scenario, seed, () => report({ ran: true })));
+/** @param {{ scenario: string, seed: number, tile?: string }} job */
+const findFixes = ({ scenario, seed, tile }) => JSON.parse(tools.findFixes(scenario, seed, tile, () => report({ ran: true })));
 
 /** @param {{ request: string }} job */
 const drawPicture = ({ request }) => tools.drawPicture(request, () => report({ ran: true }));

@@ -3,7 +3,7 @@
 //! Arguments and results are JSON.
 
 use js_sys::Function;
-use netsplit_core::experiment;
+use netsplit_core::experiment::{self, Run};
 use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
     self, Assessment, Difference, Failure, FixTrial, Job, Rating, Simulator, advisor,
@@ -11,6 +11,7 @@ use netsplit_core::guidance::{
 use netsplit_core::internal::analysis::{Answer, Diagnosis, Remedy};
 use netsplit_core::internal::scenario::ScenarioText;
 use netsplit_core::internal::scenario::sentence::{Mention, Sentence, TextSpan};
+use netsplit_core::internal::session::checks;
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -37,17 +38,44 @@ fn with_simulator(
     to_json_result(try_measure())
 }
 
+/// The answers for the failed SLOs that `is_wanted` accepts, with one change for all of them.
 fn answers(
     document: &Document,
+    (run, seed): (&Run, u32),
+    is_wanted: &dyn Fn(&Answer) -> bool,
+    on_run: &dyn Fn(),
+) -> Vec<Answer> {
+    let mut diagnosis = Diagnosis::of(run, seed);
+    diagnosis.answers.retain(is_wanted);
+    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).inspect(|_| on_run()).collect();
+    diagnosis.experiment(document, (run, seed), &run_jobs, &|| false);
+    diagnosis.answers
+}
+
+/// The answers for the SLOs of the selected tile, or for all SLOs if those have not failed.
+///
+/// One change may serve all SLOs. If it does not meet the tile's, the search is repeated for those alone.
+fn answers_for_tile(
+    document: &Document,
     seed: u32,
-    sample: Option<u32>,
+    tile: Option<&str>,
     on_run: &dyn Fn(),
 ) -> Result<Vec<Answer>, Issues> {
-    let run = experiment::run_sampled(document, seed, sample)?;
-    let mut diagnosis = Diagnosis::of(&run, seed);
-    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).inspect(|_| on_run()).collect();
-    diagnosis.experiment(document, (&run, seed), &run_jobs, &|| false);
-    Ok(diagnosis.answers)
+    let run = experiment::run(document, seed)?;
+    let checks = checks(&run.summary, &[]);
+    let is_selected = |answer: &Answer| {
+        let mut of_tile = checks.iter().filter(|check| Some(check.subject()) == tile);
+        of_tile.any(|check| answer.slo.as_deref() == Some(check.id))
+    };
+    let all = answers(document, (&run, seed), &|_| true, on_run);
+    let (selected, others): (Vec<_>, Vec<_>) = all.into_iter().partition(is_selected);
+    Ok(if selected.is_empty() {
+        others
+    } else if others.is_empty() || selected.iter().any(|answer| answer.remedy.fix().is_some()) {
+        [selected, others].concat()
+    } else {
+        answers(document, (&run, seed), &is_selected, on_run)
+    })
 }
 
 /// The `diagnosis` of `netsplit run --json`.
@@ -61,22 +89,29 @@ pub fn diagnose(
     seed: u32,
     sample: Option<u32>,
 ) -> Result<String, String> {
-    let answers = ScenarioText { json: scenario.into(), is_lab }
-        .parse()
-        .and_then(|document| answers(&document, seed, sample, &|| {}));
+    let answers = ScenarioText { json: scenario.into(), is_lab }.parse().and_then(|document| {
+        let run = experiment::run_sampled(&document, seed, sample)?;
+        Ok(answers(&document, (&run, seed), &|_| true, &|| {}))
+    });
     to_json_result(answers.map(|answers| json!(answers)))
 }
 
-/// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
+/// Like [`diagnose`], for the page and its selected `tile`. SLOs that fail for one reason share an answer, and `on_run` is called after each rerun.
 /// `fix` is the fix, or else the change that helps most. It lists its name, a statement, the path of the trigger's setting, and then its changes.
 ///
 /// # Errors
 /// If the scenario is invalid.
 #[wasm_bindgen(js_name = findFixes, skip_typescript)]
-pub fn find_fixes(scenario: &str, seed: u32, on_run: &Function) -> Result<String, String> {
+#[expect(clippy::needless_pass_by_value, reason = "wasm-bindgen takes no optional reference")]
+pub fn find_fixes(
+    scenario: &str,
+    seed: u32,
+    tile: Option<String>,
+    on_run: &Function,
+) -> Result<String, String> {
     let on_run = || drop(on_run.call0(&JsValue::NULL));
     let offer = |document: Document| {
-        let mut remaining = answers(&document, seed, None, &on_run)?;
+        let mut remaining = answers_for_tile(&document, seed, tile.as_deref(), &on_run)?;
         let remedies = || remaining.iter().map(|answer| &answer.remedy);
         if let Some(fix) =
             remedies().find_map(Remedy::fix).or_else(|| remedies().find_map(Remedy::mitigation))

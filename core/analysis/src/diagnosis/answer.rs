@@ -107,7 +107,7 @@ impl Diagnosis {
         Self { answers, caveats, profile, review: Review::default() }
     }
 
-    /// Finds the triggers of each failed SLO, and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
+    /// Finds the triggers of each failed SLO in [`Self::answers`], and one fix, by experiment. `run` must be the run of `document` that was diagnosed.
     ///
     /// `run_jobs` executes the reruns. The search also ends once `is_cancelled` returns true.
     pub fn experiment(
@@ -150,7 +150,10 @@ impl Diagnosis {
         is_cancelled: &dyn Fn() -> bool,
     ) {
         let checks = failed_slos(&run.summary).map(|index| Check::of_slo(&run.plan, index));
-        let goal = Goal::passing(checks);
+        let has_answer = |check: &Check| {
+            self.answers.iter().any(|answer| answer.slo.as_ref() == Some(&check.name))
+        };
+        let goal = Goal::passing(checks.filter(has_answer));
         if goal.targets.is_empty() || run.summary.truncated.is_some() || run.recording.sampled > 0 {
             return;
         }
