@@ -37,6 +37,15 @@ class Guidance extends HTMLElement {
     return element("button", { type: "button", className: "do", textContent, onclick: () => this.choose(...scenarios) });
   }
 
+  /** A button that edits the design by the change from one scenario to another. */
+  offerEdit(textContent, ...scenarios) {
+    const apply = () => {
+      this.scenarios = scenarios;
+      this.dispatchEvent(new Event("submit", { bubbles: true }));
+    };
+    return element("button", { type: "button", className: "do", textContent, onclick: apply });
+  }
+
   choose(...scenarios) {
     this.scenarios = scenarios;
     this.dispatchEvent(new Event("change", { bubbles: true }));
@@ -101,7 +110,7 @@ class Advice extends Guidance {
     const said = ({ says, condition, before, after }) => element("li", {}, condition && mended ? this.offer(says, before, after) : says);
     const caution = element("p", { className: "caution" }, element("b", { textContent: mended ? "Caution: " : "Not recommended: " }), `${warning}.`);
     return [
-      element("p", {}, mended ? this.offer(remedy, scenario, mended) : `${remedy}.`),
+      element("p", {}, mended ? this.offerEdit(remedy, scenario, mended) : `${remedy}.`),
       ...(warning ? [caution] : []),
       ...(trials.length ? [element("ul", { className: "remarks worth" }, ...trials.map(said))] : []),
     ];
@@ -130,7 +139,7 @@ class Fixes extends Guidance {
       runs += 1;
       count.textContent = `${runs} ${runs === 1 ? "run" : "runs"} so far`;
     };
-    const job = { method: "findFixes", scenario: this.getAttribute("scenario"), seed: Number(this.getAttribute("seed")) };
+    const job = { method: "findFixes", scenario: this.getAttribute("scenario"), seed: Number(this.getAttribute("seed")), tile: this.getAttribute("tile") ?? undefined };
     const { fix, unfixed } = await fixWorker.request(job, onRun);
     if (fix) this.choose(...fix);
     else this.replaceChildren(element("div", { role: "status" }, ...unfixed.map((answer) => this.#answer(answer))));

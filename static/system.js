@@ -123,6 +123,15 @@ class Analysis extends HTMLElement {
     this.scenarios = scenarios;
     this.dispatchEvent(new Event("change", { bubbles: true }));
   }
+
+  /**
+   * Asks the page to edit the design by the change from one scenario to another.
+   * @param {string[]} scenarios
+   */
+  apply(...scenarios) {
+    this.scenarios = scenarios;
+    this.dispatchEvent(new Event("submit", { bubbles: true }));
+  }
 }
 
 /**
@@ -360,7 +369,7 @@ class StressTest extends Analysis {
     if (fix === null) return [...causes, hint("No fix was found.")];
     const { remedy, passes, warning, effects, design, experiment } = fix;
     const buttons = element("div", { className: "buttons" });
-    if (design) buttons.append(button("Apply the fix", () => this.choose(scenario, design)));
+    if (design) buttons.append(button("Apply the fix", () => this.apply(scenario, design)));
     if (experiment) buttons.append(button("Compare in this run", () => this.choose(broken, experiment)));
     return [
       ...causes,

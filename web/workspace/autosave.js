@@ -6,7 +6,7 @@ import { commit, newVersion, prune } from "./versions.js";
 
 /** @import { Content, Version } from "./versions.js" */
 
-/** @typedef {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, content: Content }} Design */
+/** @typedef {{ opening: number, version: string | null, checkpoints: number, isEditing: boolean, isTrying: boolean, content: Content }} Design */
 
 /** Edits within this time share a version. */
 const VERSION_MS = 60_000;
@@ -58,14 +58,9 @@ function nextVersion(last, content, keepsLast) {
   return { ...last, ...content, revision: last.revision + 1, savedAt: now };
 }
 
-/** @type {Promise<unknown> | undefined} */
-let persistence;
-
 /** @param {Version} version */
 async function store(version) {
   await commit(version);
-  // Otherwise the browser may evict the designs when space is short. It may refuse, and the API needs HTTPS.
-  persistence ??= navigator.storage?.persist?.().catch(() => {});
   if (unsaved.get(version.id) === version) unsaved.delete(version.id);
 }
 
@@ -147,7 +142,8 @@ export class Autosave extends HTMLElement {
     }
     if (unsaved.size) return;
     this.dataset.state = "saved";
-    this.replaceChildren(element("span", { className: "saved", title: "Every edit is saved in this browser, under My designs." }, this.version === this.#deleted ? "Deleted" : "Saved"));
+    const [label, title] = this.#design?.isTrying ? ["Testing", "Your saved design is unchanged."] : ["Saved", "Every edit is saved in this browser, under My designs."];
+    this.replaceChildren(element("span", { className: "saved", title }, this.version === this.#deleted ? "Deleted" : label));
   }
 
   /** @param {unknown} error */

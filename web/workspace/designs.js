@@ -56,13 +56,30 @@ export const downloadContent = (content) => download(JSON.parse(content));
 class Designs extends HTMLElement {
   /** @type {string[]} */
   command = [];
+  /** @type {Promise<boolean> | undefined} */
+  #persistence;
   #status = element("div", { role: "status" });
+  #warning = element("div", { role: "status" });
   #list = element("ul", { className: "designs", tabIndex: -1 });
 
   connectedCallback() {
     const about = "Designs are saved only in this browser, and clearing its site data deletes them. Download a design to keep a copy.";
-    this.replaceChildren(element("p", { className: "hint" }, about), this.#status, this.#list);
+    this.replaceChildren(element("p", { className: "hint" }, about), this.#warning, this.#status, this.#list);
     this.#refresh();
+  }
+
+  /**
+   * Asks the browser to keep the designs. Firefox then shows a prompt, whose reason this dialog gives.
+   * @param {Version[]} heads
+   */
+  async #secure(heads) {
+    // The API needs HTTPS.
+    const isKept = !heads.length || (await (this.#persistence ??= navigator.storage?.persist?.().catch(() => false)));
+    const downloadAll = async () => {
+      for (const head of heads) await download(head);
+    };
+    const warning = "This browser has refused to keep your designs permanently. It may delete them when space is short, or, as Safari does, after a week without a visit. ";
+    this.#warning.replaceChildren(isKept ? "" : element("p", { className: "caution" }, warning, button("Download all", downloadAll, "link")));
   }
 
   async #refresh() {
@@ -72,6 +89,7 @@ class Designs extends HTMLElement {
     this.#list.replaceChildren(...designs.map((versions) => this.#item(versions, distinctName(versions, designs))));
     if (stored && !designs.length) this.#list.append(element("li", {}, "No designs yet. Choose New design, or Edit in any lab."));
     if (hadFocus) this.#list.focus();
+    this.#secure(designs.map(([head]) => head).filter(({ format }) => format === FORMAT));
   }
 
   /** @param {unknown} error */

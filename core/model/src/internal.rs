@@ -8,7 +8,7 @@ pub use crate::link::prefix::take_baseline;
 pub use crate::link::step::{IN_STEP, linked_step};
 pub use crate::link::tracking::{is_tracking_name, without_tracking};
 pub use crate::link::view::is_view_name;
-pub use crate::merge::{Merged, merge};
+pub use crate::merge::{Merged, carry, merge};
 pub use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 pub use crate::subject::{ReadersFault, Subject};
 pub use crate::view::{Pictures, View, ViewStep};

@@ -23,10 +23,31 @@ pub fn merge(
     current: &Document,
     is_shared: &dyn Fn(&str) -> bool,
 ) -> Merged {
+    merge_with(Conflict::KeepFork, [base, fork, current], is_shared)
+}
+
+/// Repeats the changes from `before` to `after` on `design`, also where `design` has another value than `before`.
+pub fn carry(before: &Document, after: &Document, design: &Document) -> Merged {
+    merge_with(Conflict::Overwrite, [before, design, after], &|_| true)
+}
+
+/// What happens to a changed value on which the fork and the base disagree.
+#[derive(Clone, Copy, PartialEq)]
+enum Conflict {
+    KeepFork,
+    Overwrite,
+}
+
+fn merge_with(
+    conflict: Conflict,
+    [base, fork, current]: [&Document; 3],
+    is_shared: &dyn Fn(&str) -> bool,
+) -> Merged {
     let with_defaults = [base, fork]
         .map(|document| document.scenario().map_or(Value::Null, |scenario| scenario.write()));
     let attempt = |is_shared: &dyn Fn(&str) -> bool| {
-        let mut walk = Walk { is_shared, with_defaults: &with_defaults, taken: Vec::new() };
+        let mut walk =
+            Walk { conflict, is_shared, with_defaults: &with_defaults, taken: Vec::new() };
         let value = walk.value("", [base, fork, current].map(Document::value));
         let document = Document::from_value(value).ok();
         (document.filter(|document| document == fork || runner::plan(document).is_ok()), walk.taken)
@@ -48,6 +69,7 @@ pub fn merge(
 }
 
 struct Walk<'a> {
+    conflict: Conflict,
     is_shared: &'a dyn Fn(&str) -> bool,
     /// The base and the fork with all defaults, in which equal values are spelled alike.
     with_defaults: &'a [Value; 2],
@@ -74,7 +96,10 @@ impl Walk<'_> {
         }
         let [base_value, own_value] = self.with_defaults.each_ref().map(|all| value_at(all, path));
         let agrees = fork == base || base_value.is_some() && base_value == own_value;
-        if !(base.is_object() && current.is_object()) && agrees && (self.is_shared)(path) {
+        // A group or a list that the base lacks holds more than the change.
+        let holds_more = fork.is_object() || fork.is_array() && base.is_null();
+        let gives_way = agrees || self.conflict == Conflict::Overwrite && !holds_more;
+        if !(base.is_object() && current.is_object()) && gives_way && (self.is_shared)(path) {
             self.taken.push(path.to_owned());
             current.clone()
         } else if versions.iter().all(|value| value.is_object() || value.is_null()) {
@@ -102,7 +127,9 @@ impl Walk<'_> {
 
     /// Merges the faults by identity, because the designs may list different ones.
     fn faults(&mut self, versions: [&Value; 3]) -> Value {
-        let lists = versions.map(identified_faults);
+        let mut lists = versions.map(identified_faults);
+        let [base, _, current] = &mut lists;
+        identify_retargeted(base, current);
         let [base, fork, current] = &lists;
         let is_added =
             |(id, _): &&(String, &Value)| base.iter().chain(fork).all(|old| old.0 != *id);
@@ -123,6 +150,22 @@ impl Walk<'_> {
         }
         merged.retain(|fault| !fault.is_null());
         if merged.is_empty() && versions[1].is_null() { Value::Null } else { merged.into() }
+    }
+}
+
+/// Gives a fault that has only been aimed at another target, as by a fix, its identity in the base.
+fn identify_retargeted(base: &[(String, &Value)], current: &mut [(String, &Value)]) {
+    let untargeted = |fault: &Value| {
+        let mut fields = fault.as_object().cloned().unwrap_or_default();
+        fields.remove("target");
+        fields
+    };
+    for (index, (id, fault)) in base.iter().enumerate().take(current.len()) {
+        let is_new = base.iter().all(|old| old.0 != current[index].0);
+        let is_gone = current.iter().all(|kept| kept.0 != *id);
+        if is_new && is_gone && untargeted(fault) == untargeted(current[index].1) {
+            current[index].0.clone_from(id);
+        }
     }
 }
 

@@ -21,7 +21,7 @@ pub use crate::race::differences::{Difference, Differences};
 pub use crate::race::fix::PendingFix;
 pub use crate::race::lineup::{Entrant, Fork, Lineup, LineupRequest, SideDefinition, design_of};
 pub use crate::race::numbers::{DOES_NOT_APPLY, is_noticeable, race_metrics};
-pub use crate::race::split::{Choice, Pair, Split, SplitRequest, Trial};
+pub use crate::race::split::{Choice, Pair, Split, SplitRequest};
 pub use crate::race::trade_off::{Contest, TradeOff, TradeOffRequest, limited_metric};
 pub use crate::screen::check_line::Topics;
 pub use crate::screen::cue::story_cue;

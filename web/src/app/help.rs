@@ -37,7 +37,7 @@ pub(crate) fn Help(props: &HelpProps) -> Html {
             <h3>{ "Steps" }</h3>
             <p>
                 { "Each step of a lab asks a question, marks one control or process, and waits for you to change it. \
-                   The lab's name opens all its steps and notes. The last step marks the lab as completed in this browser." }
+                   The lab's name opens all its steps and notes. This browser remembers your place, and marks the lab as completed once you have done every step." }
             </p>
             <h3>{ "Inject a fault" }</h3>
             <p>

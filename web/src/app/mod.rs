@@ -22,14 +22,14 @@ use crate::lesson::challenge;
 use crate::lesson::gallery::Gallery;
 use crate::lesson::glossary::Term;
 use crate::lesson::loading::InitialLink;
-use crate::lesson::story::{self, use_glossary};
+use crate::lesson::story::use_glossary;
 use crate::playback::requests;
 use crate::share::address_bar::use_address;
 use crate::share::dialog::Share;
 use crate::share::drop::use_drop;
 use crate::simple::controls::{use_default_curves, use_path_controls};
 use crate::simple::{self, Slots};
-use crate::store::{Dialog, Dispatch, Follows, StateHandle, use_store};
+use crate::store::{Dialog, Dispatch, Follows, SavedContent, StateHandle, use_store};
 use crate::ui::first_paint::{PaintStage, use_paint_stage};
 use crate::ui::layer::Layer;
 use crate::ui::shared::Shared;
@@ -105,7 +105,7 @@ fn Page(props: &SessionProps) -> Html {
     use_default_curves(&state);
     simple::race::use_race(&state, is_visible);
     use_path_controls(&state);
-    story::use_progress(&state);
+    crate::lesson::progress::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
     let outdated_class = (is_outdated || state.lacks_results()).then_some("outdated");
     let label = pending::outdated_label(is_outdated, progress);
@@ -159,7 +159,7 @@ fn heading(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
 fn page_header(state: &StateHandle, is_narrow: bool) -> Html {
     html! {
         <Header steps={(state.settings.can_undo(), state.settings.can_redo())} theme={state.layout.theme()}
-            changed={(state.settings.is_challenge() || !state.is_user_design()).then(|| state.settings.is_changed())}
+            changed={(state.settings.is_challenge() || !SavedContent::of(&state).is_stored()).then(|| state.settings.is_changed())}
             is_exploring={state.layout.section().is_some()} offers_editing={state.offers_editing(is_narrow)} {is_narrow} compare={simple::race::buttons::compare(state)}
             status={designs::autosave_element(state)} dispatch={state.dispatcher()} />
     }
@@ -181,7 +181,8 @@ fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
             html! { <Guidance design={state.design().clone()} {dispatch} /> }
         }
         Some(Dialog::Fix) => {
-            html! { <Guidance design={state.design().clone()} fix_seed={state.seed()} {dispatch} /> }
+            let tile = state.screen.scorecard.as_ref().and_then(|card| card.selected.clone());
+            html! { <Guidance design={state.design().clone()} fix_seed={state.seed()} {tile} {dispatch} /> }
         }
         Some(Dialog::NewDesign) => html! { <Guidance {dispatch} /> },
         Some(Dialog::Import) => html! { <System key="import" {dispatch} /> },

@@ -1,5 +1,6 @@
 //! Links along the learning paths.
 
+use js_sys::futures::spawn_local;
 use netsplit_model::link::DEFAULT_LAB;
 use netsplit_model::presets::{LearningPath, learning_paths};
 use netsplit_session::internal::SUBJECTS;
@@ -17,21 +18,24 @@ fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {
     })
 }
 
-/// A click handler that opens a lab without reloading the page. Clicks with a modifier key are left to the browser.
+/// A click handler that opens a lab where the reader has left it, without reloading the page. Clicks with a modifier key are left to the browser.
 pub(crate) fn open_lab_on_click(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let query = format!("lab={id}");
-    let dispatch = dispatch.clone();
+    let (id, dispatch) = (id.to_owned(), dispatch.clone());
     Callback::from(move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();
-            loading::fetch_and_open(
-                query.clone(),
-                String::new(),
-                HistoryMode::Push,
-                dispatch.clone(),
-            );
+            spawn_local(open_lab(id.clone(), dispatch.clone()));
         }
     })
+}
+
+async fn open_lab(id: String, dispatch: Dispatch) {
+    let step = progress::last_step(&id);
+    let query = format!("lab={id}{}", if step.is_some() { "&intro=0" } else { "" });
+    loading::open_link(query, String::new(), HistoryMode::Push, &dispatch).await;
+    if let Some(step) = step.filter(|_| dispatch.latest().edits.is_opening()) {
+        dispatch.dispatch(Action::ContinueAt(step));
+    }
 }
 
 pub(super) fn lab_url(id: &str) -> String {

@@ -62,9 +62,31 @@ fn introduction_card(state: &StateHandle) -> Option<StepCard> {
         details: html! {
             <div class="step-details">
                 <button type="button" class="link" data-go="skip" aria-label="Skip the introduction" onclick={go_to_page(state, pages.len())}>{ "Skip" }</button>
+                { continue_button(state) }
             </div>
         },
     })
+}
+
+/// The way back to the step at which the reader has left this lab. A link itself always opens as its sender saw it.
+fn continue_button(state: &StateHandle) -> Html {
+    let is_at_start = state.settings.step_index().is_none() && !state.view.is_embed;
+    let step = state.settings.lab().filter(|_| is_at_start).and_then(super::progress::last_step);
+    let Some(step) =
+        step.filter(|step| (1..state.outline().tries.len()).contains(&(*step as usize)))
+    else {
+        return Html::default();
+    };
+    let (dispatch, question) = (state.dispatcher(), state.settings.pages().len());
+    let is_on_page = state.settings.page().is_some();
+    let onclick = move |_: MouseEvent| {
+        focus_after_render(".step .onward");
+        if is_on_page {
+            dispatch.dispatch(Action::Introduce(question));
+        }
+        dispatch.dispatch(Action::ContinueAt(step));
+    };
+    html! { <button type="button" class="link" data-go="continue" {onclick}>{ format!("Continue at step {}", step + 1) }</button> }
 }
 
 fn go_to_page(state: &StateHandle, page: usize) -> Callback<MouseEvent> {
@@ -171,8 +193,7 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
     }
     let dispatch = state.dispatcher();
     let (name, label, onclick) = if is_waiting {
-        let step = state.settings.lesson_position().step;
-        ("do", "Do it for me", Some(dispatch.callback(move |_| Action::Step(step))))
+        ("do", "Do it for me", Some(dispatch.callback(|_| Action::PerformStep)))
     } else {
         ("next", "Next", next.map(|step| dispatch.callback(move |_| Action::Approach(step))))
     };
@@ -200,6 +221,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
     html! {
         <div class="step-details" key={number}>
             if !answer.is_empty() { { answer_control(state, answer, glossary) } }
+            { continue_button(state) }
             <span class="step-links">{ for shows.iter().filter_map(link) }</span>
         </div>
     }

@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress};
-use crate::store::{Action, Dispatch, State, StateHandle, Step};
+use crate::store::{Action, Dispatch, StateHandle, Step};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 use crate::ui::shared::Shared;
@@ -22,7 +22,7 @@ pub(crate) fn menu(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
         <Popup class="menu story" is_open=false>
             <summary>{ heading }{ Icon::Down.draw() }</summary>
             <div>
-                <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_finished={state.settings.is_lesson_finished()} dispatch={dispatch.clone()} />
+                <Kicker lab={state.settings.lab().map(str::to_owned)} family={story.family.clone()} is_complete={state.settings.lab().is_some_and(progress::is_complete)} dispatch={dispatch.clone()} />
                 <Notes outline={story.clone()} glossary={glossary.clone()} current={state.settings.step_index()} {dispatch} />
             </div>
         </Popup>
@@ -33,25 +33,12 @@ fn about_length(story: &Outline) -> usize {
     [&story.claim, &story.watch, &story.source].map(String::len).iter().sum()
 }
 
-/// Records a finished lab as completed. This happens during rendering, so that the learning path shows the completion in the same render.
-#[hook]
-pub(crate) fn use_progress(state: &State) {
-    use_memo(
-        state
-            .settings
-            .lab()
-            .map(str::to_owned)
-            .filter(|_| state.settings.is_lesson_finished() && !state.view.is_embed),
-        |lab| lab.as_deref().map(progress::mark_complete),
-    );
-}
-
 #[derive(Properties, PartialEq)]
 struct KickerProps {
     lab: Option<String>,
     family: String,
-    /// True on the last step, which completes the lab.
-    is_finished: bool,
+    /// Renders the menu again when the lab is completed.
+    is_complete: bool,
     dispatch: Dispatch,
 }
 

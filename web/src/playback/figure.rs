@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use super::fault_menu::{DisplayedRun, MenuTarget, use_fault_menu};
 use crate::browser;
-use crate::store::{Action, Dispatch, StateHandle, Step};
+use crate::store::{Action, Dispatch, StateHandle};
 use crate::ui::focus::move_focus;
 use crate::ui::pointer;
 use crate::ui::shared::Shared;
@@ -54,10 +54,10 @@ pub(crate) fn shown_beats(state: &StateHandle) -> Beats {
 pub(crate) fn draw_interactive_figure(state: &StateHandle, figure: Shared<Figure>) -> Html {
     let run = DisplayedRun::of(state);
     let step_target = match state.pending_target() {
-        Some(StepTarget::Part(part)) => Some((part, state.settings.lesson_position().step)),
+        Some(StepTarget::Part(part)) => Some(part),
         _ => None,
     };
-    html! { <InteractiveFigure {figure} beats={shown_beats(state)} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} goal_setting={state.clicked_setting()} dispatch={state.dispatcher()} /> }
+    html! { <InteractiveFigure {figure} beats={shown_beats(state)} gesture={state.gesture()} design={state.design().clone()} {run} goal={step_target} dispatch={state.dispatcher()} /> }
 }
 
 #[derive(Properties, PartialEq)]
@@ -67,10 +67,8 @@ struct InteractiveProps {
     design: Shared<Design>,
     gesture: Gesture,
     run: Option<DisplayedRun>,
-    /// The part that the step asks the reader to click, and that step.
-    goal: Option<(String, Step)>,
-    /// The setting that this click applies in place of the whole step.
-    goal_setting: Option<(String, String)>,
+    /// The part that the step asks the reader to click.
+    goal: Option<String>,
     dispatch: Dispatch,
 }
 
@@ -79,12 +77,9 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     let open_menu = use_fault_menu(props.run.clone());
     let dispatch = props.dispatch.clone();
     let on_pick = use_callback(
-        (open_menu, props.goal.clone(), props.goal_setting.clone()),
-        move |target: MenuTarget, (open_menu, goal, setting)| match goal {
-            Some((part, step)) if is_within(&target.part, part) => {
-                let change = setting.clone().map(|setting| Action::Change(vec![setting]));
-                dispatch.dispatch(change.unwrap_or(Action::Step(*step)));
-            }
+        (open_menu, props.goal.clone()),
+        move |target: MenuTarget, (open_menu, goal)| match goal {
+            Some(part) if is_within(&target.part, part) => dispatch.dispatch(Action::PerformStep),
             _ => open_menu.emit(target),
         },
     );
@@ -93,7 +88,7 @@ fn InteractiveFigure(props: &InteractiveProps) -> Html {
     });
     let stepper = super::request_stepper::draw(&props.figure, &props.dispatch);
     // Keep the number of children constant. Otherwise Yew would remount the figure, which would lose the focus.
-    html! { <><FigureView figure={props.figure.clone()} beats={props.beats.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone().map(|(part, _)| part)} {on_pick} {on_close_up} />{ stepper }</> }
+    html! { <><FigureView figure={props.figure.clone()} beats={props.beats.clone()} gesture={props.gesture} design={props.design.clone()} goal={props.goal.clone()} {on_pick} {on_close_up} />{ stepper }</> }
 }
 
 #[derive(Properties, PartialEq)]

@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::address;
 use crate::lesson::loading;
-use crate::store::{DEBOUNCE_MS, HistoryMode, StateHandle};
+use crate::store::{DEBOUNCE_MS, HistoryMode, SavedContent, StateHandle};
 use crate::ui::listener::use_listener;
 use crate::workers::session::SessionClient;
 
@@ -72,7 +72,9 @@ pub(crate) fn use_address(state: &StateHandle) {
         move || {
             let link = state.linked_view().address();
             // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
-            if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
+            if recorded_step.replace(Some(step)) == Some(step)
+                || SavedContent::of(&state).is_stored()
+            {
                 address::replace(&link);
             } else {
                 address::push(&link);

@@ -14,7 +14,7 @@ use super::dialog::ShareProps;
 use super::files::Opener;
 use super::html_file::HtmlFile;
 use crate::browser::{self, address, scripts};
-use crate::store::Action;
+use crate::store::{Action, SavedContent};
 
 /// The export formats with their labels.
 const FORMATS: [(&str, Format); 5] = [
@@ -34,7 +34,7 @@ pub(super) fn draw(props: &ShareProps) -> Html {
             <HtmlFile state={state.clone()} />
             <h3>{ "Scenario file" }</h3>
             <div class="buttons">
-                if props.state.editor_text().is_some() {
+                if SavedContent::of(&props.state).text().is_some() {
                     <button type="button" onclick={save_text_on_click(props)}>{ "Save your text" }</button>
                 }
                 <button type="button" onclick={save_yaml_on_click(props)}>{ "Save as .yaml" }</button>
@@ -65,7 +65,7 @@ fn save_json_on_click(props: &ShareProps) -> Callback<MouseEvent> {
 fn save_yaml_on_click(props: &ShareProps) -> Callback<MouseEvent> {
     let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
     Callback::from(move |_| {
-        let mut content = state.content_json();
+        let mut content = SavedContent::of(&state).json();
         content["draft"].take();
         if !content["text"].as_str().is_some_and(is_yaml) {
             content["text"].take();
@@ -84,7 +84,7 @@ fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
     let state = Rc::clone(&props.state);
     let dispatch = props.dispatch.clone();
     Callback::from(move |_| {
-        let content = state.content_json().to_string();
+        let content = SavedContent::of(&state).json().to_string();
         let dispatch = dispatch.clone();
         let state = Rc::clone(&state);
         spawn_local(async move {
@@ -93,7 +93,7 @@ fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
                 browser::save(
                     "scenario.txt",
                     "text/plain",
-                    state.editor_text().unwrap_or_default().0,
+                    SavedContent::of(&state).text().unwrap_or_default().0,
                 );
                 dispatch.dispatch(Action::Problem(format!(
                     "The file has your text as last typed, without later changes. {problem}"

@@ -37,6 +37,7 @@ impl Opener {
     }
 
     pub(super) async fn open_named(&self, file: &File) {
+        self.dispatch.dispatch(Action::BeginInput);
         if let Err(problem) = self.read_file(file).await {
             report_error(&file.name(), &problem, &self.dispatch);
         }
@@ -44,6 +45,7 @@ impl Opener {
 
     pub(crate) fn open_pasted_text(self, text: String) {
         const NAME: &str = "Clipboard";
+        self.dispatch.dispatch(Action::BeginInput);
         spawn_local(async move {
             if let Err(problem) = self.open(NAME, &JsValue::from(&text), text).await {
                 report_error(NAME, &problem, &self.dispatch);
@@ -135,7 +137,7 @@ pub(crate) async fn to_json(text: &str) -> Result<String, String> {
 
 fn report_error(name: &str, problem: &str, dispatch: &Dispatch) {
     dispatch.dispatch(Action::ShowDialog(None));
-    dispatch.dispatch(Action::Problem(format!("{name}: {problem}")));
+    dispatch.dispatch(Action::InputProblem(format!("{name}: {problem}")));
 }
 
 /// Opens scenario JSON as the user's own design.

@@ -187,7 +187,7 @@ fn Controls(props: &ControlsProps) -> Html {
 #[hook]
 pub(crate) fn use_path_controls(state: &StateHandle) {
     let paths = state.extra_parameter_paths();
-    let should_fetch = !paths.is_empty() && !state.is_sliding();
+    let should_fetch = !paths.is_empty() && !state.sliders.is_sliding(&state.settings);
     let state = state.clone();
     use_effect_with(should_fetch.then(|| (paths, state.design().clone())), move |request| {
         let Some((mut paths, design)) = request.clone() else {

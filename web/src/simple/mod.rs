@@ -13,6 +13,7 @@ mod stage;
 mod statement;
 mod tiles;
 mod timeline;
+mod trial;
 
 use netsplit_session::internal::question;
 use netsplit_session::session::WELCOME;
@@ -53,7 +54,7 @@ pub(crate) fn draw(
             { race::buttons::toolbar(state) }
             <div class="c-card">
                 if !state.race.is_active() { { results::draw(state, statement.clone()) } }
-                <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }</div>
+                <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }{ trial::draw(state) }</div>
                 if state.race.is_active() { { race::draw(state, statement) } }
                 if let Some(editor) = slots.editor {
                     { editor }

@@ -7,7 +7,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{DefaultCurves, Split, Update, WorkspaceEdit};
+use netsplit_session::internal::{DefaultCurves, Update, WorkspaceEdit};
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
@@ -67,6 +67,14 @@ pub enum Action {
     },
     /// Sets several parameters, given as paths and values, in one undo step.
     Change(Vec<(String, String)>),
+    /// Tries the settings of a point of a study's chart, given as paths and values.
+    TryPoint(Vec<(String, String)>),
+    /// Makes the design on the stage the author's design.
+    KeepTrial,
+    /// Returns to the author's design.
+    DiscardTrial,
+    /// Sets the title of the author's design.
+    Rename(String),
     /// Ends a drag or a text edit.
     EndGesture,
     /// A slider is hovered, focused or moved.
@@ -95,6 +103,10 @@ pub enum Action {
     SetOwnership(Ownership),
     /// Goes to a step of the story and applies its settings.
     Step(Step),
+    /// Makes the change that the current step asks for, on top of the reader's settings.
+    PerformStep,
+    /// Like [`Self::Approach`], for the step with this index of the lab that the queued changes lead to.
+    ContinueAt(u32),
     /// Goes to a step of the story, but leaves the step's main change for the user to make.
     Approach(Step),
     /// Shows the page of the lab's introduction with this index, or the question after the last page.
@@ -181,6 +193,10 @@ pub enum Action {
     Study(Option<Topic>),
     /// Shows an error message.
     Problem(String),
+    /// A paste or a file is about to be read. It replaces the messages about the previous input.
+    BeginInput,
+    /// Shows why a paste or a file could not be read.
+    InputProblem(String),
     /// Shows what the reader has left out of an input, once the preceding [`Self::Open`] has finished.
     LeftOut(Vec<String>),
     /// Dismisses all error messages.
@@ -190,20 +206,14 @@ pub enum Action {
 }
 
 impl Action {
-    /// Opens a race of two scenarios, given as JSON. The second becomes the design.
-    pub(crate) fn compare(left: String, right: String) -> Self {
-        Self::Race(RaceCommand::Open(Split::Scenarios([left, right])))
-    }
-
     /// True if the action replaces the design, discarding the user's edits. In a series of undos, only the first undo counts.
     pub(super) fn discards_edits(&self, can_redo: bool) -> bool {
         matches!(
             self,
             Self::Reset
                 | Self::ResetStep
-                | Self::Step(_)
-                | Self::Approach(_)
-                | Self::Race(RaceCommand::Keep(_) | RaceCommand::Open(Split::Scenarios(_)))
+                | Self::KeepTrial
+                | Self::Race(RaceCommand::Keep(_) | RaceCommand::Apply(_))
         ) || matches!(self, Self::Undo) && !can_redo
     }
 
@@ -220,6 +230,7 @@ impl Action {
             Self::Set { .. }
                 | Self::EnterSlider(_)
                 | Self::Step(_)
+                | Self::PerformStep
                 | Self::Approach(_)
                 | Self::InjectFault(_)
                 | Self::Intervene(_)

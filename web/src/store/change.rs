@@ -5,6 +5,7 @@ use netsplit_session::internal::{WorkspaceEdit, preparation_edit};
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::target::has_settings;
+use super::trial::{Intent, Surface};
 use super::{Ownership, Step, Topic};
 use crate::ui::shared::Shared;
 
@@ -12,7 +13,11 @@ use crate::ui::shared::Shared;
 #[derive(Debug)]
 pub(super) enum PendingChange {
     /// A change that the worker applies.
-    Amend(EditCommand, HistoryMode),
+    Amend(EditCommand, HistoryMode, Surface),
+    /// Repeats an edit that was made during a trial on the author's design.
+    Carry(EditCommand),
+    /// Ends the trial, and keeps it as an edit or discards it.
+    EndTrial(Intent),
     Workspace(WorkspaceEdit),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
@@ -52,20 +57,25 @@ pub enum HistoryMode {
 }
 
 impl PendingChange {
-    pub(super) fn open(source: Source, mode: HistoryMode) -> Self {
-        Self::Amend(EditCommand::Open(source), mode)
+    /// One undo step.
+    pub(super) fn of(edit: EditCommand, surface: Surface) -> Self {
+        Self::Amend(edit, HistoryMode::Push, surface)
     }
 
-    pub(super) fn set(name: String, text: String, is_dragging: bool) -> Self {
+    pub(super) fn open(source: Source, mode: HistoryMode) -> Self {
+        Self::Amend(EditCommand::Open(source), mode, Surface::Settings)
+    }
+
+    pub(super) fn set(name: String, text: String, is_dragging: bool, surface: Surface) -> Self {
         let mode = if is_dragging { HistoryMode::Replace } else { HistoryMode::Push };
-        Self::Amend(EditCommand::Set(name, text), mode)
+        Self::Amend(EditCommand::Set(name, text), mode, surface)
     }
 
     /// The change that goes to a step and applies its settings. Only a step with settings needs the worker.
     pub(super) fn go_to_step(step: Step, design: &Design) -> Self {
         match step {
             Step::Try(index) if has_settings(design, step) => {
-                Self::Amend(EditCommand::Try(index), HistoryMode::Push)
+                Self::of(EditCommand::Try(index), Surface::Stage)
             }
             _ => Self::Step(step),
         }
@@ -79,7 +89,7 @@ impl PendingChange {
         {
             return Self::Prepare(step, step_design.into(), intention);
         }
-        Self::Amend(EditCommand::Try(index), HistoryMode::Push)
+        Self::of(EditCommand::Try(index), Surface::Stage)
     }
 
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
@@ -96,21 +106,25 @@ impl PendingChange {
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
-        matches!(self, Self::Amend(EditCommand::Open(_), _) | Self::SetOwnership(_))
+        matches!(self, Self::Amend(EditCommand::Open(_), ..) | Self::SetOwnership(_))
     }
 
     /// The control and the value that this change sets.
     pub(super) fn setting(&self) -> Option<(&str, &str)> {
         match self {
-            Self::Amend(EditCommand::Set(name, text), _) => Some((name, text)),
+            Self::Amend(EditCommand::Set(name, text), ..) => Some((name, text)),
             _ => None,
         }
+    }
+
+    pub(super) fn surface(&self) -> Surface {
+        if let Self::Amend(.., surface) = self { *surface } else { Surface::Settings }
     }
 
     /// Name of the gesture that this change belongs to.
     pub(super) fn gesture_name(&self) -> Option<&str> {
         match self {
-            Self::Amend(EditCommand::Set(name, _), HistoryMode::Replace) => Some(name),
+            Self::Amend(EditCommand::Set(name, _), HistoryMode::Replace, _) => Some(name),
             Self::Write(..) => Some(TYPING_GESTURE),
             _ => None,
         }
@@ -137,8 +151,8 @@ impl NodeRename {
     /// A queued change with the new key; `None` if it names no node.
     pub(super) fn applied_to(&self, change: &PendingChange) -> Option<PendingChange> {
         match change {
-            PendingChange::Amend(command, mode) => {
-                Some(PendingChange::Amend(self.in_command(command.clone()), *mode))
+            PendingChange::Amend(command, mode, surface) => {
+                Some(PendingChange::Amend(self.in_command(command.clone()), *mode, *surface))
             }
             PendingChange::Workspace(edit) => {
                 let mut edit = edit.clone();

@@ -151,6 +151,11 @@ impl Comparison {
         self.pending_reference.as_ref()
     }
 
+    /// True for a pending comparison run, which is stored for the comparison and never drawn.
+    pub(super) fn is_fetching(&self, run: u32, runs: &Runs) -> bool {
+        self.pending_reference.is_some() && run == runs.newest_id()
+    }
+
     /// The run that metrics, dashed lines and the explanation compare with.
     pub(crate) fn reference_run(&self) -> Option<&Shared<Baseline>> {
         self.run_before_gesture.as_ref()

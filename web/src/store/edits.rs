@@ -102,6 +102,7 @@ impl PendingEdits {
             }
             PendingChange::Amend(..)
             | PendingChange::Workspace(_)
+            | PendingChange::Carry(_)
             | PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
@@ -120,7 +121,8 @@ impl PendingEdits {
             PendingChange::SetOwnership(ownership) => {
                 SettingsMessage::SetOwnership(ownership.clone()).into()
             }
-            PendingChange::LeftOut(notes) => ErrorsMessage::ReportAll(notes.clone()).into(),
+            PendingChange::LeftOut(notes) => ErrorsMessage::AboutInput(notes.clone()).into(),
+            PendingChange::EndTrial(intent) => SettingsMessage::EndTrial(*intent).into(),
             PendingChange::EndGesture => SettingsMessage::EndGesture.into(),
             PendingChange::Seed(seed) => {
                 SettingsMessage::Replace(settings.design().clone(), *seed).into()
@@ -147,25 +149,29 @@ impl PendingEdits {
     ) -> Effects {
         match (change, amended) {
             (
-                PendingChange::Workspace(_) | PendingChange::Amend(EditCommand::Edit(_), _),
+                PendingChange::Workspace(_) | PendingChange::Amend(EditCommand::Edit(_), ..),
                 EditResult::Refused(issues),
             ) => {
                 let problems = issues.0.into_iter().map(|issue| issue.problem);
                 effects![WorkspaceMessage::EditRefused(problems.collect())]
             }
-            (PendingChange::Amend(intention, _), EditResult::Refused(issues)) => {
-                self.report_refusal(intention, &issues)
-            }
-            (PendingChange::Amend(_, mode), EditResult::Opened(link)) => {
+            (
+                PendingChange::Amend(intention, ..) | PendingChange::Carry(intention),
+                EditResult::Refused(issues),
+            ) => self.report_refusal(intention, &issues),
+            (PendingChange::Amend(_, mode, _), EditResult::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
             }
             (PendingChange::Amend(..) | PendingChange::Workspace(_), amended) => {
-                let mut effects = effects![SettingsMessage::Touch];
+                let mut effects = Effects::new();
                 if let Some((name, text)) = change.setting() {
                     effects.push(SlidersMessage::Assigned(name.to_owned(), text.to_owned()).into());
                 }
                 effects.extend(self.accept_change(change, amended));
                 effects
+            }
+            (PendingChange::Carry(_), EditResult::Changed(design)) => {
+                effects![SettingsMessage::Carried(design.into())]
             }
             (PendingChange::Write(text, _), EditResult::Changed(design)) => {
                 effects![SettingsMessage::Write(text.clone(), Ok(design.into()))]
@@ -207,6 +213,7 @@ impl PendingEdits {
         let input = EditInput {
             control: change.setting().map(|(name, _)| name.to_owned()),
             gesture: change.gesture_name().map(str::to_owned),
+            surface: change.surface(),
         };
         match (amended, change) {
             (
@@ -220,13 +227,16 @@ impl PendingEdits {
                     WorkspaceMessage::Edited(notes)
                 ];
                 if new.is_some()
-                    || matches!(change, PendingChange::Amend(EditCommand::Edit(Edit::Remove(_)), _))
+                    || matches!(
+                        change,
+                        PendingChange::Amend(EditCommand::Edit(Edit::Remove(_)), ..)
+                    )
                 {
                     effects.push(InspectorMessage::SelectAdded(new).into());
                 }
                 effects
             }
-            (EditResult::Changed(design), PendingChange::Amend(EditCommand::Try(index), _)) => {
+            (EditResult::Changed(design), PendingChange::Amend(EditCommand::Try(index), ..)) => {
                 effects![LessonMessage::Enter(Step::Try(*index), design.into(), None)]
             }
             (EditResult::Changed(design), _) => {
@@ -253,7 +263,8 @@ impl PendingEdits {
                 *change = Shared::new(renamed);
             }
         }
-        let input = EditInput { control: None, gesture: Some(format!("nodes.{old}.label")) };
+        let input =
+            EditInput { gesture: Some(format!("nodes.{old}.label")), ..EditInput::default() };
         effects![SettingsMessage::Edit(design, input), InspectorMessage::Rename(rename)]
     }
 
@@ -263,10 +274,6 @@ impl PendingEdits {
             self.queue.remove(0);
         }
 
-        let report = |prefix: &str| -> Effects {
-            let message = |issue| ErrorsMessage::Report(format!("{prefix}{issue}")).into();
-            issues.0.iter().map(message).collect()
-        };
         match intention {
             EditCommand::Set(name, text) => {
                 self.record_input(name, text, issues.0.first().map(|issue| issue.problem.clone()));
@@ -279,11 +286,17 @@ impl PendingEdits {
                 effects![ErrorsMessage::LoadFailed(LoadError::unreadable(query, fragment, issues))]
             }
             EditCommand::Open(Source::File { name, .. }) => {
-                let mut effects = report(&format!("{name}: "));
-                effects.push(LayoutMessage::ShowDialog(None).into());
-                effects
+                let problems = issues.0.iter().map(|issue| format!("{name}: {issue}"));
+                effects![
+                    ErrorsMessage::AboutInput(problems.collect()),
+                    LayoutMessage::ShowDialog(None)
+                ]
             }
-            _ => report(""),
+            _ => issues
+                .0
+                .iter()
+                .map(|issue| ErrorsMessage::Report(issue.to_string()).into())
+                .collect(),
         }
     }
 
@@ -323,14 +336,16 @@ impl PendingEdits {
             PendingChange::Approach(index) | PendingChange::Resume(index) => {
                 Command::Scenario(EditCommand::Try(*index))
             }
-            PendingChange::Amend(edit, _)
+            PendingChange::Amend(edit, ..)
+            | PendingChange::Carry(edit)
             | PendingChange::Prepare(_, _, edit)
             | PendingChange::CompareWith(edit) => Command::Scenario(edit.clone()),
             _ => return None,
         };
-        let base = &settings.lesson_position().base;
+        let base = settings.story_base();
         let designs = match (change, &command) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => [base, base],
+            (PendingChange::Carry(_), _) => [settings.designs().authored(), settings.original()],
             (_, Command::Scenario(EditCommand::Try(_))) => [settings.design(), base],
             _ => [settings.design(), settings.defaults()],
         };

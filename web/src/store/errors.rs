@@ -32,6 +32,8 @@ impl LoadError {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct Errors {
     problems: Shared<Vec<String>>,
+    /// The problems that are about the last paste or file.
+    about_input: Vec<String>,
     /// The lab that could not be fetched.
     load_error: Option<LoadError>,
 }
@@ -39,7 +41,9 @@ pub(crate) struct Errors {
 pub(super) enum ErrorsMessage {
     /// Shows an error, unless it is shown already.
     Report(String),
-    ReportAll(Vec<String>),
+    /// Shows errors and notes about a paste or a file, until the next one.
+    AboutInput(Vec<String>),
+    ForgetInput,
     Retract(String),
     /// Offers to retry a download. The current lab stays open.
     LoadFailed(LoadError),
@@ -48,14 +52,23 @@ pub(super) enum ErrorsMessage {
 
 impl Errors {
     pub(super) fn for_link(link: &OpenedLink) -> Self {
-        Self { problems: Shared::new(link.problems.clone()), load_error: None }
+        Self {
+            problems: Shared::new(link.problems.clone()),
+            about_input: link.problems.clone(),
+            load_error: None,
+        }
     }
 
     pub(super) fn update(&mut self, message: ErrorsMessage) -> Effects {
         match message {
             ErrorsMessage::Report(problem) if self.problems.contains(&problem) => {}
             ErrorsMessage::Report(problem) => self.problems.change().push(problem),
-            ErrorsMessage::ReportAll(problems) => {
+            ErrorsMessage::ForgetInput => {
+                let outdated = std::mem::take(&mut self.about_input).into_iter();
+                return outdated.map(|text| ErrorsMessage::Retract(text).into()).collect();
+            }
+            ErrorsMessage::AboutInput(problems) => {
+                self.about_input.extend_from_slice(&problems);
                 return problems
                     .into_iter()
                     .map(|text| ErrorsMessage::Report(text).into())

@@ -2,6 +2,7 @@
 
 use netsplit_base::params::{join_names, shorten};
 use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
+use netsplit_replay::internal::drawing::{self, Drawing};
 
 use super::message::{Effects, ErrorsMessage, ViewMessage, effects};
 use super::runs::Runs;
@@ -93,5 +94,9 @@ impl Figures {
     pub(super) fn first_offered<'a>(&'a self, ids: &[&'a str]) -> &'a str {
         let offered = ids.iter().copied().find(|id| self.may_offer(id));
         offered.or(self.names.first().map(|name| name.id.as_str())).unwrap_or(DIAGRAM)
+    }
+
+    pub(super) fn drawing(&self) -> Option<&Drawing> {
+        self.current().map(|figure| drawing::of(figure))
     }
 }

@@ -5,9 +5,10 @@ use std::cell::{Cell, RefCell};
 use netsplit_session::internal::StepScene;
 use netsplit_session::session::Design;
 
-use super::SourceText;
 use super::position::LessonPosition;
 use super::race::RaceSetup;
+use super::trial::{Designs, Intent};
+use super::{SourceText, Step};
 use crate::ui::shared::Shared;
 
 const MAX_UNDO_STEPS: usize = 200;
@@ -28,7 +29,8 @@ pub(crate) struct DesignOrigin {
 /// One entry of the undo history.
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Snapshot {
-    pub(crate) design: Shared<Design>,
+    pub(crate) designs: Designs,
+    /// The text of the author's design.
     pub(crate) source: Option<Shared<SourceText>>,
     pub(crate) seed: u32,
     pub(crate) lesson_position: LessonPosition,
@@ -38,15 +40,43 @@ pub(crate) struct Snapshot {
 }
 
 impl Snapshot {
+    /// The design on the stage.
+    pub(super) fn design(&self) -> &Shared<Design> {
+        self.designs.shown()
+    }
+
+    /// A design that is not saved has nothing to lose, so a trial becomes part of it, unless a race offers the way back.
+    fn with_settled_trial(mut self) -> Self {
+        if !self.origin.is_user_design.get() && !self.race.sets_design_aside() {
+            self.designs.keep_trial();
+        }
+        self
+    }
+
+    /// Goes to a position with its design. Only a return to the start of the question, as by Reset, edits the author's design.
+    pub(super) fn go_to(&mut self, position: LessonPosition, design: Shared<Design>) {
+        let is_question =
+            |position: &LessonPosition| matches!(position.step, Step::Introduction(_));
+        if !is_question(&position) {
+            self.designs.show(design, Intent::Trial);
+        } else if self.origin.is_user_design.get() && !is_question(&self.lesson_position) {
+            self.designs.discard_trial();
+        } else {
+            self.designs.show(design, Intent::Edit);
+        }
+        self.lesson_position = position;
+    }
+
     /// True if `other` is another design, not another version of this one: it was opened separately, or pasted over the text. A single change of
     /// the text counts as such a paste if it replaces most nodes, or both a node and the title.
     pub(super) fn is_other_design(&self, other: &Self) -> bool {
-        let nodes = &self.design.nodes;
-        let other_nodes = &other.design.nodes;
+        let nodes = &self.design().nodes;
+        let other_nodes = &other.design().nodes;
         let replaces_design = || {
             let kept_count = nodes.iter().filter(|node| other_nodes.contains(node)).count();
             2 * kept_count < nodes.len().max(other_nodes.len())
-                || nodes != other_nodes && self.design.outline.title != other.design.outline.title
+                || nodes != other_nodes
+                    && self.design().outline.title != other.design().outline.title
         };
         self.origin != other.origin || self.source != other.source && replaces_design()
     }
@@ -60,7 +90,7 @@ impl Snapshot {
 
     /// Opens the race that the step asks for, unless a link or a block has set another.
     pub(super) fn start_step_race(&mut self) {
-        let scene = StepScene::of_race(&self.design, self.lesson_position.step.step_index());
+        let scene = StepScene::of_race(self.design(), self.lesson_position.step.step_index());
         if let Some(scene) = scene.filter(|_| !self.race.is_active()) {
             self.race = Shared::new(RaceSetup::for_step(scene));
         }
@@ -68,7 +98,7 @@ impl Snapshot {
 
     /// True if both have the same design and seed.
     pub(crate) fn is_same_run(&self, other: &Self) -> bool {
-        *self.design == *other.design && self.seed == other.seed
+        **self.design() == **other.design() && self.seed == other.seed
     }
 }
 
@@ -86,7 +116,7 @@ impl UndoHistory {
     pub(crate) fn new(design: Shared<Design>, seed: u32, origin: DesignOrigin) -> Self {
         Self {
             current: Snapshot {
-                design,
+                designs: Designs::of(design),
                 source: None,
                 race: Shared::default(),
                 seed,
@@ -141,7 +171,12 @@ impl UndoHistory {
         }
         self.gesture = gesture.map(ToOwned::to_owned);
         self.redo_stack.clear();
-        self.current = edit;
+        self.replace(edit);
+    }
+
+    /// Replaces the current snapshot, without an undo step.
+    pub(super) fn replace(&mut self, snapshot: Snapshot) {
+        self.current = snapshot.with_settled_trial();
     }
 
     pub(crate) fn is_dragging(&self) -> bool {

@@ -19,7 +19,8 @@ use super::position::LessonPosition;
 use super::runs::Runs;
 use super::settings::Settings;
 use super::target::has_settings;
-use super::{HistoryMode, Playback, Section, Selection, Step};
+use super::trial::Surface;
+use super::{Playback, Section, Selection, Step};
 use crate::ui::shared::Shared;
 
 /// How the reader opened the scenario.
@@ -53,6 +54,8 @@ pub(super) enum LessonMessage {
     Begin(EntryContext),
     /// Goes to a step, but leaves its main change for the user to make. An embed does so only if that change is a click in the figure.
     Approach(Step),
+    /// Returns to the start of the current step.
+    Restart,
     /// Enters a step with this design. If the step waits for the user's change, the last field is the design after that change.
     Enter(Step, Shared<Design>, Option<Shared<Design>>),
     /// Enters a step that describes the default settings.
@@ -99,19 +102,27 @@ impl Lesson {
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
             LessonMessage::Approach(step) => approach(step, settings.design(), view),
+            LessonMessage::Restart => match settings.lesson_position().step {
+                Step::Introduction(0) if self.is_home && !settings.is_saved() => {
+                    effects![EditsMessage::Enqueue(home_page(settings))]
+                }
+                step => approach(step, settings.design(), view),
+            },
             LessonMessage::Enter(step, design, goal) => {
-                let position = settings.lesson_position().entering(step, &design, goal);
-                self.enter_step(position, design, view)
+                let position =
+                    LessonPosition::entering(step, settings.base_of(step), &design, goal);
+                self.enter_step(position, design, settings, view)
             }
             LessonMessage::Resume(step, step_design) => {
                 let design = settings.design();
                 let has_sender_change = view.shows_change();
-                let mut position = settings.lesson_position().entering(step, &step_design, None);
+                let mut position =
+                    LessonPosition::entering(step, settings.base_of(step), &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
                 let start_design = if has_sender_change { &position.base } else { design };
                 position.prepared =
                     (!view.is_embed && **design != *step_design).then(|| start_design.clone());
-                self.enter_step(position, design.clone(), view)
+                self.enter_step(position, design.clone(), settings, view)
             }
             LessonMessage::EnterDefault(step) => match (settings.lesson_position().step, step) {
                 (Step::Introduction(from), Step::Introduction(to)) if from != to => {
@@ -120,11 +131,7 @@ impl Lesson {
                 (_, Step::Page(_)) | (Step::Page(_), Step::Introduction(_)) => {
                     Self::visit(step, settings, view)
                 }
-                _ => effects![LessonMessage::Enter(
-                    step,
-                    settings.lesson_position().base.clone(),
-                    None
-                )],
+                _ => effects![LessonMessage::Enter(step, settings.base_of(step).clone(), None)],
             },
             LessonMessage::Show(shown) => effects_to_show(shown),
             LessonMessage::Refresh => {
@@ -174,7 +181,7 @@ impl Lesson {
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
             return Some(if entry.step_replaces_settings && view.applied_step().is_some() {
-                PendingChange::Amend(EditCommand::Try(index), HistoryMode::Push)
+                PendingChange::of(EditCommand::Try(index), Surface::Stage)
             } else {
                 PendingChange::Resume(index)
             });
@@ -190,9 +197,7 @@ impl Lesson {
             self.linked_step = Some(Step::Try(0));
             return Some(PendingChange::go_to_step(Step::Try(0), settings.design()));
         }
-        // The home page is the first lab with its first fault disabled, which the reader then causes.
-        let base = settings.lesson_position().base.clone();
-        self.is_home.then(|| PendingChange::Prepare(Step::Introduction(0), base, home_edit()))
+        self.is_home.then(|| home_page(settings))
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
@@ -200,6 +205,7 @@ impl Lesson {
         &mut self,
         position: LessonPosition,
         design: Shared<Design>,
+        settings: &Settings,
         view: &View,
     ) -> Effects {
         let entered_step = position.step;
@@ -209,8 +215,8 @@ impl Lesson {
         let has_no_settings = index.is_some() && !has_settings(&design, position.step);
         let reference_edit =
             preparation_edit(&design, position.step).filter(|_| *design == *position.described);
-        let is_home = index.is_none() && position.prepared.is_some();
-        let mut effects = effects![if is_linked || is_home {
+        let opens_home = index.is_none() && position.prepared.is_some() && !settings.can_undo();
+        let mut effects = effects![if is_linked || opens_home {
             SettingsMessage::OpenAtStep(position, design)
         } else {
             SettingsMessage::EnterStep(position, design)
@@ -291,6 +297,11 @@ impl Lesson {
     pub(super) fn has_linked_step(&self) -> bool {
         self.linked_step.is_some()
     }
+}
+
+/// The home page is the first lab with its first fault disabled, which the reader then causes.
+fn home_page(settings: &Settings) -> PendingChange {
+    PendingChange::Prepare(Step::Introduction(0), settings.story_base().clone(), home_edit())
 }
 
 fn approach(step: Step, design: &Design, view: &View) -> Effects {

@@ -1,7 +1,7 @@
 //! Chooses the sliders of the stage: the link's list or else the defaults, and then the reader's pins.
 
 use netsplit_base::sort;
-use netsplit_model::internal::ViewStep;
+use netsplit_model::internal::{View, ViewStep};
 use netsplit_model::scenario::ControlState;
 use netsplit_scenario::internal::PartSlider;
 use netsplit_session::internal::{
@@ -11,6 +11,7 @@ use netsplit_session::internal::{
 use netsplit_session::session::Design;
 
 use super::State;
+use super::settings::Settings;
 use super::slider_row::sort_part_sliders;
 
 /// The maximum number of the scenario's controls in a default row.
@@ -37,6 +38,25 @@ fn add_unique<'a>(
     }
 }
 
+fn add_named<'a>(
+    row: &mut Vec<&'a ControlState>,
+    design: &'a Design,
+    others: &'a [ControlState],
+    names: &[String],
+) {
+    for name in names.chunks(1) {
+        let mut controls = named_controls(design, name);
+        controls.extend(others.iter().find(|control| control.name == control_name(&name[0])));
+        add_unique(row, controls, usize::MAX);
+    }
+}
+
+/// True in the link's `in-step` or `intro`, where its lists describe the whole stage.
+fn is_in_shared_step(view: &View, settings: &Settings) -> bool {
+    let step = settings.step_index().map(|index| ViewStep { index, is_applied: false });
+    view.step == step && view.page_index() == settings.page_index()
+}
+
 impl State {
     /// The controls that the step, the link, the scenario and the reader choose.
     pub(super) fn own_controls(&self) -> Vec<ControlState> {
@@ -46,14 +66,14 @@ impl State {
         others.extend_from_slice(self.sliders.by_path());
         let mut row: Vec<_> = step_controls.iter().collect();
         if let Some(names) = &options.controls {
-            if self.is_in_shared_step() {
+            if is_in_shared_step(options, &self.settings) {
                 row.retain(|control| names.contains(&control.name));
             }
-            self.add_named(&mut row, &others, names);
+            add_named(&mut row, self.design(), &others, names);
         } else {
             row = self.default_row(row, self.pins.linked_changes(), options.is_embed);
         }
-        self.add_named(&mut row, &others, self.pins.added_sliders());
+        add_named(&mut row, self.design(), &others, self.pins.added_sliders());
         if options.controls.is_none() || !options.is_embed {
             if !options.is_embed {
                 add_unique(&mut row, raised_part_sliders(self.design()), usize::MAX);
@@ -114,7 +134,7 @@ impl State {
                 && !names_node(path)
                 && !self.pins.removed_sliders().contains(path)
         });
-        self.add_named(row, others, suggested.cloned().as_slice());
+        add_named(row, self.design(), others, suggested.cloned().as_slice());
         while let Some(index) = row.iter().rposition(gives_way).filter(|_| row.len() > SLOT_COUNT) {
             row.remove(index);
         }
@@ -122,26 +142,6 @@ impl State {
             let mut spare = Vec::from_iter(&self.design().standard);
             spare.retain(|control| !self.pins.removed_sliders().contains(&control.name));
             *row = self.slots.arrange(row, &spare, self.design());
-        }
-    }
-
-    /// True in the link's `in-step` or `intro`, where its lists describe the whole stage.
-    fn is_in_shared_step(&self) -> bool {
-        let step = self.settings.step_index().map(|index| ViewStep { index, is_applied: false });
-        let options = &self.view;
-        options.step == step && options.page_index() == self.settings.page_index()
-    }
-
-    fn add_named<'a>(
-        &'a self,
-        row: &mut Vec<&'a ControlState>,
-        others: &'a [ControlState],
-        names: &[String],
-    ) {
-        for name in names.chunks(1) {
-            let mut controls = named_controls(self.design(), name);
-            controls.extend(others.iter().find(|control| control.name == control_name(&name[0])));
-            add_unique(row, controls, usize::MAX);
         }
     }
 

@@ -28,19 +28,19 @@ impl LessonPosition {
         }
     }
 
-    /// The position on entering `step` with `design`. If the step waits for the reader's change, `goal` is the design after that change.
+    /// The position on entering `step` from `base` with `design`. If the step waits for the reader's change, `goal` is the design after that change.
     pub(super) fn entering(
-        &self,
         step: Step,
+        base: &Shared<Design>,
         design: &Shared<Design>,
         goal: Option<Shared<Design>>,
     ) -> Self {
-        let step_design = if has_settings(design, step) { design } else { &self.base };
+        let step_design = if has_settings(design, step) { design } else { base };
         Self {
             step,
             prepared: goal.is_some().then(|| design.clone()),
             described: goal.unwrap_or_else(|| step_design.clone()),
-            base: self.base.clone(),
+            base: base.clone(),
         }
     }
 }

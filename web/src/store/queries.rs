@@ -4,14 +4,13 @@ use netsplit_base::params::Issues;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
 use netsplit_replay::internal::{Gesture, Query, drawing};
-use netsplit_session::internal::{Check, Move, PictureView, Target, target_setting};
+use netsplit_session::internal::{Check, Move, PictureView, Target};
 use netsplit_session::session::{Design, EditCommand, Outline};
-use serde_json::{Value, json};
 
 use super::change::PendingChange;
 use super::race::Variant;
 use super::stage::Stage;
-use super::{State, Step, Tab};
+use super::{SavedContent, State, Step, Tab};
 use crate::ui::shared::Shared;
 
 impl State {
@@ -32,8 +31,9 @@ impl State {
 
     /// True if the page, and not an embed, shows a design that is in the workspace or is no lab. A challenge never counts.
     pub(crate) fn shows_own_design(&self) -> bool {
-        let is_own =
-            self.workspace.is_open() || self.is_user_design() || self.settings.lab().is_none();
+        let is_own = self.workspace.is_open()
+            || SavedContent::of(self).is_stored()
+            || self.settings.lab().is_none();
         is_own && !self.view.is_embed && !self.settings.is_challenge()
     }
 
@@ -96,16 +96,17 @@ impl State {
             PendingChange::Approach(_)
             | PendingChange::Resume(_)
             | PendingChange::CompareWith(_)
-            | PendingChange::Amend(EditCommand::Open(_), _) => {
+            | PendingChange::Carry(_)
+            | PendingChange::Amend(EditCommand::Open(_), ..) => {
                 return None;
             }
             PendingChange::Prepare(step, ..) => start_of(*step),
-            PendingChange::Amend(EditCommand::Try(index), _)
+            PendingChange::Amend(EditCommand::Try(index), ..)
                 if !(self.lesson.has_linked_step() && self.view.at.is_some()) =>
             {
                 start_of(Step::Try(*index))
             }
-            PendingChange::Amend(EditCommand::Set(..), _) => playback.result_time(),
+            PendingChange::Amend(EditCommand::Set(..), ..) => playback.result_time(),
             _ => playback.cursor(),
         };
         Some(Move {
@@ -130,17 +131,6 @@ impl State {
             .pending_target()
             .filter(|_| !self.race.is_readers())
             .filter(|_| !self.view.is_embed || self.place().awaits_target_change())
-    }
-
-    /// The setting that a click on the target applies, if entering the whole step would discard the reader's sliders.
-    pub(crate) fn clicked_setting(&self) -> Option<(String, String)> {
-        let place = self.place();
-        (place.has_moved_part_slider() && place.page().is_none()).then(|| {
-            match target_setting(place.described, place.step) {
-                Some((setting, _)) => (setting.name.clone(), setting.value.clone()),
-                None => ("faults.0.enabled".to_owned(), "true".to_owned()),
-            }
-        })
     }
 
     /// True if a quiz shows a time at which the check is not decided yet.
@@ -199,26 +189,6 @@ impl State {
         let main_summary = self.runs.summary().filter(|_| !self.race.is_active());
         let summaries = race_runs.map(|run| &run.summary).chain(main_summary);
         summaries.map(|summary| self.runs.incidents().complete(summary)).collect()
-    }
-
-    /// The last typed text, and whether it is a draft: invalid, or not checked yet.
-    pub(crate) fn editor_text(&self) -> Option<(&str, bool)> {
-        Some(match self.edits.unchecked_text() {
-            Some(text) => (text, true),
-            None => (&self.settings.source()?.text, self.settings.invalid_draft().is_some()),
-        })
-    }
-
-    /// The design as a `Content` of `web/workspace/versions.js`.
-    pub(crate) fn content_json(&self) -> Value {
-        let draft = self.editor_text().and_then(|(text, is_draft)| is_draft.then_some(text));
-        let design = self.race.home_design().unwrap_or_else(|| self.design().clone());
-        json!({ "title": self.outline().title, "scenario": design.json(), "text": self.settings.valid_text(), "draft": draft })
-    }
-
-    /// True if the design belongs in "My designs". Opening a link or moving its sliders saves nothing.
-    pub(crate) fn is_user_design(&self) -> bool {
-        self.settings.origin().is_user_design.get() || self.editor_text().is_some()
     }
 
     /// The errors in the text editor's draft if it is invalid, or else the errors in the settings.

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use netsplit_base::time::Instant;
 use netsplit_model::internal::View;
 use netsplit_replay::internal::Example;
-use netsplit_replay::internal::drawing::{self, Drawing};
+use netsplit_replay::internal::drawing::Drawing;
 use netsplit_session::internal::{Curve, Scorecard, Update, WorkspaceEdit};
 use netsplit_session::session::{EditCommand, Response};
 
@@ -20,7 +20,9 @@ use super::message::{
 use super::panel::PanelContext;
 use super::playback::PlaybackContext;
 use super::race::{RaceCommand, RaceReport};
-use super::{Action, HistoryMode, Intervention, Section, Selection, State};
+use super::trial::{Intent, Surface};
+use super::workspace::Workspace;
+use super::{Action, Intervention, Section, Selection, State};
 use crate::ui::shared::Shared;
 use crate::workers::session::RunResult;
 
@@ -142,7 +144,11 @@ impl State {
             Action::Open(source, mode) => enqueue(PendingChange::open(source, mode)),
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
             Action::Set { name, text, dragging } => self.set(name, text, dragging),
-            Action::Change(settings) => with_new_example(amend(EditCommand::Change(settings))),
+            Action::Change(settings) => with_new_example(change_on(Surface::Settings, settings)),
+            Action::TryPoint(settings) => with_new_example(change_on(Surface::Study, settings)),
+            Action::KeepTrial => enqueue(PendingChange::EndTrial(Intent::Edit)),
+            Action::DiscardTrial => enqueue(PendingChange::EndTrial(Intent::Trial)),
+            Action::Rename(title) => rename(title),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
@@ -150,18 +156,22 @@ impl State {
             Action::PinNumber(id, is_pinned) => self.pin_number(id, is_pinned),
             Action::PinSlider(name, is_pinned) => effects![PinsMessage::Slider(name, is_pinned)],
             Action::Title(title) => effects![ViewMessage::Title(title)],
-            Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
+            Action::Editor(is_open) => toggle_editor(is_open),
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
             Action::WorkspaceEdit(edit) => self.edit_in_workspace(edit),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
-            Action::Step(step) => self.perform_step(step),
+            Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
+            Action::PerformStep => self.perform_step(),
+            Action::ContinueAt(index) => enqueue(PendingChange::Approach(index)),
             Action::Approach(step) => effects![LessonMessage::Approach(step)],
             Action::Introduce(n) => enqueue(PendingChange::Step(self.settings.page_or_question(n))),
             Action::Show(shown) => effects![LessonMessage::Show(shown)],
-            Action::Explore(section) => self.explore(section),
-            Action::InjectFault(fault) => self.inject(fault),
+            Action::Explore(section) => explore(section, &self.workspace),
+            Action::InjectFault(fault) => {
+                self.intervene(Intervention::start_fault(fault, self.playback.cursor()))
+            }
             Action::Intervene(intervention) => self.intervene(intervention),
             Action::RemoveFault(index) => amend(EditCommand::Remove(index)),
             Action::Seed(seed) => enqueue(PendingChange::Seed(seed)),
@@ -183,7 +193,7 @@ impl State {
             Action::GoTo(destination) => effects![PlaybackMessage::GoTo(destination)],
             Action::Play(should_play) => self.playback_effects(should_play),
             Action::Speed(speed) => effects![PlaybackMessage::Speed(speed)],
-            Action::Select(selection) => self.select(selection),
+            Action::Select(selection) => select(selection),
             Action::Dock(action) => effects![InspectorMessage::Dock(action)],
             Action::SelectTile(id) => self.select_tile(id),
             Action::ShowState(node) => effects![InspectorMessage::Select(node)],
@@ -200,6 +210,8 @@ impl State {
             Action::Raced(report) => self.race_report(report),
             Action::Study(topic) => enqueue(PendingChange::Study(topic)),
             Action::Problem(problem) => effects![ErrorsMessage::Report(problem)],
+            Action::BeginInput => effects![ErrorsMessage::ForgetInput],
+            Action::InputProblem(problem) => effects![ErrorsMessage::AboutInput(vec![problem])],
             Action::LeftOut(notes) => enqueue(PendingChange::LeftOut(notes)),
             Action::Dismiss => effects![ErrorsMessage::Dismiss],
             Action::Theme(theme) => effects![LayoutMessage::Theme(theme)],
@@ -218,14 +230,11 @@ impl State {
         }
     }
 
-    fn inject(&self, fault: String) -> Effects {
-        self.intervene(Intervention::start_fault(fault, self.playback.cursor()))
-    }
-
     /// Keeps the example on screen during a `change`, if that `begins` a gesture.
     fn keeping_example(&self, begins: bool, mut change: Effects) -> Effects {
         if begins && !self.workspace.is_open() && self.runs.summary().is_some() {
             let drawn = self
+                .figures
                 .drawing()
                 .filter(|_| self.stage().shows_figure())
                 .and_then(|drawing| drawing.example);
@@ -261,26 +270,6 @@ impl State {
         effects![ViewMessage::Numbers(ids, self.place().step.step_index())]
     }
 
-    /// Opens or closes Explore. Only the workspace can show a selection without it.
-    fn explore(&self, section: Option<Section>) -> Effects {
-        let mut effects = effects![LayoutMessage::Explore(section)];
-        if section.is_none() && !self.workspace.is_open() {
-            effects.push(InspectorMessage::Select(None).into());
-        }
-        effects
-    }
-
-    /// Selects a part, and opens its inspector.
-    fn select(&self, selection: Option<Selection>) -> Effects {
-        let mut effects = match selection {
-            None => Effects::new(),
-
-            Some(_) => self.explore(Some(Section::Settings)),
-        };
-        effects.push(InspectorMessage::Select(selection).into());
-        effects
-    }
-
     /// An introduction leaves out the lab's trouble, and so its trade-off. Compare skips it, unless the reader has changed something.
     fn race_command(&self, command: RaceCommand) -> Effects {
         let mut effects = Effects::new();
@@ -309,51 +298,51 @@ impl State {
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
     fn reset_step(&self) -> Effects {
         if !self.view.is_embed {
-            return effects![LessonMessage::Approach(self.settings.lesson_position().step)];
+            return effects![LessonMessage::Restart];
         }
         let restore_edit = EditCommand::Write(self.settings.step_start().json());
-        with_new_example(enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push)))
+        with_new_example(enqueue_revert(PendingChange::of(restore_edit, Surface::Stage)))
     }
 
     /// Starts or pauses playback. Pausing keeps the figure on its current request.
     fn playback_effects(&self, should_play: bool) -> Effects {
         let mut effects = effects![PlaybackMessage::Play(should_play)];
         if !should_play {
-            let drawn_request = self.drawing().and_then(|drawing| drawing.focus);
+            let drawn_request = self.figures.drawing().and_then(|drawing| drawing.focus);
             effects.push(PlaybackMessage::Follow(drawn_request).into());
         }
         effects
-    }
-
-    fn drawing(&self) -> Option<&Drawing> {
-        self.figures.current().map(|figure| drawing::of(figure))
     }
 
     /// Starts or ends a fault. The figure keeps its current request, unless that request finishes before the fault.
     fn intervene(&self, intervention: Intervention) -> Effects {
         let Intervention { edit, cursor, request_to_trace: request } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
-        let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
+        let drawn_request = request.or_else(|| self.figures.drawing().filter(is_affected)?.focus);
         let reference = self.comparison_run();
         let reference =
             reference.map(|run| PendingReference { design: run.design.clone(), seed: run.seed });
         effects![
             PlaybackMessage::Fault((cursor, drawn_request), reference),
-            EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
+            EditsMessage::Enqueue(PendingChange::of(edit, Surface::Stage))
         ]
     }
 
     /// Makes the change that a step asks for. A page's crash is the reader's own fault, because no text describes its run.
-    fn perform_step(&self, step: super::Step) -> Effects {
+    fn perform_step(&self) -> Effects {
         let place = self.place();
-        match place.pending_crash().filter(|_| place.step == step) {
-            Some((fault, at)) => self.intervene(Intervention::start_fault(fault, at)),
-            None => effects![EditsMessage::Enqueue(PendingChange::go_to_step(step, self.design()))],
+        if let Some((fault, at)) = place.pending_crash() {
+            return self.intervene(Intervention::start_fault(fault, at));
+        }
+        let is_untouched = place.prepared == Some(place.design) && !self.edits.is_busy();
+        match place.target_setting().filter(|_| !is_untouched) {
+            Some(setting) => with_new_example(change_on(Surface::Stage, vec![setting])),
+            None => enqueue(PendingChange::go_to_step(place.step, self.design())),
         }
     }
 
     fn step_to_message(&self, forward: bool) -> Effects {
-        let step = self.drawing().and_then(|drawing| {
+        let step = self.figures.drawing().and_then(|drawing| {
             let mut cursor = self.playback.cursor();
             // Playback loops, so the first message follows the last.
             if self.playback.is_playing() && drawing.step_time(cursor, forward).is_none() {
@@ -372,13 +361,8 @@ impl State {
         step.unwrap_or_else(|| self.playback_effects(false))
     }
 
-    /// True for a pending comparison run, which is stored for the comparison and never drawn.
-    fn is_reference(&self, run: u32) -> bool {
-        self.comparison.pending_reference().is_some() && run == self.runs.newest_id()
-    }
-
     fn messages_for_run(&self, result: RunResult) -> Effects {
-        if self.is_reference(result.run) {
+        if self.comparison.is_fetching(result.run, &self.runs) {
             effects![ComparisonMessage::Fetched(Some(result))]
         } else {
             effects![RunsMessage::Completed(result)]
@@ -394,9 +378,13 @@ impl State {
             effects
         };
         match response {
-            Response::EarlyFrame(early) if self.is_reference(early.run) => Effects::new(),
-            Response::Figure { run, .. } if self.is_reference(run) => Effects::new(),
-            Response::Refused { run, .. } if self.is_reference(run) => {
+            Response::EarlyFrame(early) if self.comparison.is_fetching(early.run, &self.runs) => {
+                Effects::new()
+            }
+            Response::Figure { run, .. } if self.comparison.is_fetching(run, &self.runs) => {
+                Effects::new()
+            }
+            Response::Refused { run, .. } if self.comparison.is_fetching(run, &self.runs) => {
                 effects![ComparisonMessage::Fetched(None)]
             }
             Response::EarlyFrame(early) => effects![RunsMessage::EarlyFrame(early)],
@@ -442,7 +430,43 @@ fn enqueue(change: PendingChange) -> Effects {
 }
 
 fn amend(edit: EditCommand) -> Effects {
-    enqueue(PendingChange::Amend(edit, HistoryMode::Push))
+    enqueue(PendingChange::of(edit, Surface::Settings))
+}
+
+fn change_on(surface: Surface, settings: Vec<(String, String)>) -> Effects {
+    enqueue(PendingChange::of(EditCommand::Change(settings), surface))
+}
+
+/// Opens or closes Explore. Only the workspace can show a selection without it.
+fn explore(section: Option<Section>, workspace: &Workspace) -> Effects {
+    let mut effects = effects![LayoutMessage::Explore(section)];
+    if section.is_none() && !workspace.is_open() {
+        effects.push(InspectorMessage::Select(None).into());
+    }
+    effects
+}
+
+/// Selects a part, and opens its inspector.
+fn select(selection: Option<Selection>) -> Effects {
+    let opening = selection.as_ref().map(|_| LayoutMessage::Explore(Some(Section::Settings)));
+    opening
+        .map(Message::from)
+        .into_iter()
+        .chain([InspectorMessage::Select(selection).into()])
+        .collect()
+}
+
+fn rename(title: String) -> Effects {
+    enqueue(PendingChange::set("title".to_owned(), title, false, Surface::DesignList))
+}
+
+/// The workspace shows the author's design, and not what was being tried on it.
+fn toggle_editor(is_open: bool) -> Effects {
+    let mut effects = effects![WorkspaceMessage::Toggle(is_open)];
+    if is_open {
+        effects.extend(enqueue(PendingChange::EndTrial(Intent::Trial)));
+    }
+    effects
 }
 
 /// Lets the finding after a change choose the example.

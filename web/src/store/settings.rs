@@ -3,9 +3,9 @@
 use netsplit_base::params::Issues;
 use netsplit_model::link::DEFAULT_SEED;
 use netsplit_session::internal::{Lesson, LinkedDesigns, ScenarioText, StepScene, Venue};
-use netsplit_session::session::{Design, LabStep, OpenedLink};
+use netsplit_session::session::{Design, EditCommand, LabStep, OpenedLink};
 
-use super::change::TYPING_GESTURE;
+use super::change::{PendingChange, TYPING_GESTURE};
 use super::history::{DesignOrigin, Snapshot, UndoHistory};
 use super::message::{
     ComparisonMessage, EditsMessage, Effects, InspectorMessage, LessonMessage, PlaybackMessage,
@@ -16,6 +16,7 @@ use super::opening::linked_run;
 use super::position::LessonPosition;
 use super::race::{RaceSetup, Seeded};
 use super::runs::Runs;
+use super::trial::{Designs, Intent, Surface};
 use super::workspace::Workspace;
 use super::{HistoryMode, Ownership, SourceText, Step};
 use crate::ui::shared::Shared;
@@ -32,14 +33,19 @@ pub(super) struct EditInput {
     pub control: Option<String>,
     /// Edits of the same gesture share one undo step.
     pub gesture: Option<String>,
+    pub surface: Surface,
 }
 
 pub(super) enum SettingsMessage {
     Edit(Shared<Design>, EditInput),
+    /// Sets the author's design after the last edit was repeated on it, in that edit's undo step.
+    Carried(Shared<Design>),
+    /// Ends the trial, and keeps it as an edit or discards it.
+    EndTrial(Intent),
     /// Sets the design and the seed.
     Replace(Shared<Design>, u32),
     /// Sets the sides of a race together with the design that they derive from. Only [`HistoryMode::Push`] adds an undo step.
-    Race(Shared<RaceSetup>, Seeded, HistoryMode),
+    Race(Shared<RaceSetup>, Seeded, HistoryMode, Intent),
     /// Changes the definition of a race in a way that keeps its designs.
     AdjustRace(Shared<RaceSetup>),
     /// Goes to a step with its design, as one undo step.
@@ -60,8 +66,6 @@ pub(super) enum SettingsMessage {
     Redo,
     EndGesture,
     SetOwnership(Ownership),
-    /// The worker has accepted an edit. In the workspace, that makes the design the user's own.
-    Touch,
 }
 
 impl Shared<Design> {
@@ -107,28 +111,36 @@ impl Settings {
         let mut input = EditInput::default();
         let mut effects = Effects::new();
         match message {
-            SettingsMessage::Edit(design, cause) => (next.design, input) = (design, cause),
-            SettingsMessage::Replace(design, seed) => (next.design, next.seed) = (design, seed),
-            SettingsMessage::Race(race, run, mode) => return self.set_race(race, run, mode),
+            SettingsMessage::Edit(design, cause) => {
+                effects = self.change_design(&mut next, design, cause.surface, workspace);
+                input = cause;
+            }
+            SettingsMessage::Carried(design) => {
+                self.history.current_mut().designs.edit_behind_trial(design);
+                return effects;
+            }
+            SettingsMessage::EndTrial(intent) => return self.end_trial(intent),
+            SettingsMessage::Replace(design, seed) => {
+                let intent = if next.designs.is_trying() { Intent::Trial } else { Intent::Edit };
+                next.designs.show(design, intent);
+                next.seed = seed;
+            }
+            SettingsMessage::Race(race, (design, seed), mode, intent) => {
+                next.designs.show(design, intent);
+                return self.set_race(Snapshot { seed, race, ..next }, mode);
+            }
             SettingsMessage::AdjustRace(race) => {
                 self.history.current_mut().race = race;
                 return effects![RaceMessage::Sync];
             }
             SettingsMessage::EnterStep(position, design) => {
                 next.end_race();
-                (next.lesson_position, next.design) = (position, design);
+                next.go_to(position, design);
                 next.start_step_race();
             }
-            SettingsMessage::OpenAtStep(position, design) => {
-                let current = self.history.current_mut();
-                current.race.change().open_with(&design);
-                (current.lesson_position, current.design) = (position, design);
-                current.start_step_race();
-                return self.effects_since(&next, None, true);
-            }
+            SettingsMessage::OpenAtStep(position, design) => return self.open_at(position, design),
             SettingsMessage::Write(text, validation) => {
-                let is_valid = validation.is_ok();
-                effects.push(WorkspaceMessage::Typed { is_valid }.into());
+                effects.push(WorkspaceMessage::Typed { is_valid: validation.is_ok() }.into());
                 next = self.snapshot_for_text(text, validation);
                 input.gesture = Some(TYPING_GESTURE.to_owned());
             }
@@ -139,8 +151,8 @@ impl Settings {
             }
             SettingsMessage::Reset => {
                 next.end_race();
-                next.design = self.original().clone();
-                next.lesson_position = LessonPosition::start(&next.design);
+                next.designs = Designs::of(self.original().clone());
+                next.lesson_position = LessonPosition::start(self.original());
                 effects.push(LessonMessage::Refresh.into());
             }
             SettingsMessage::TurnPage(step) => {
@@ -154,39 +166,97 @@ impl Settings {
                 return effects;
             }
             SettingsMessage::SetOwnership(ownership) => return self.set_ownership(ownership),
-            SettingsMessage::Touch => {
-                if workspace.is_open() {
-                    self.origin().is_user_design.set(true);
-                }
-                return effects;
-            }
         }
         // An author's steps must start from the edited design, or Next would discard it.
-        if workspace.is_open()
-            && (self.lab().is_none() || next.design.outline.tries != self.original().outline.tries)
-        {
-            next.lesson_position = LessonPosition::start(&next.design);
+        let has_own_steps =
+            self.lab().is_none() || next.design().outline.tries != self.original().outline.tries;
+        if workspace.is_open() && has_own_steps {
+            next.lesson_position = LessonPosition::start(next.designs.authored());
         }
         effects.extend(self.record_snapshot(next, input));
         effects
     }
 
+    fn intent_of(&self, surface: Surface, workspace: &Workspace) -> Intent {
+        let race = self.race();
+        let is_trial = match surface {
+            Surface::DesignList => false,
+            Surface::Study => true,
+            _ if race.is_readers() && !race.shows_home() => true,
+            _ if workspace.is_open() => false,
+            _ if race.is_readers() => surface == Surface::Stage,
+            Surface::Settings | Surface::Stage => self.designs().is_trying(),
+        };
+        if is_trial { Intent::Trial } else { Intent::Edit }
+    }
+
+    /// Puts a changed design on the stage. An edit in the workspace makes the design the user's own.
+    fn change_design(
+        &self,
+        next: &mut Snapshot,
+        design: Shared<Design>,
+        surface: Surface,
+        workspace: &Workspace,
+    ) -> Effects {
+        let intent = self.intent_of(surface, workspace);
+        if intent == Intent::Edit && workspace.is_open() {
+            self.origin().is_user_design.set(true);
+        }
+        if intent == Intent::Trial || !next.designs.is_trying() {
+            next.designs.show(design, intent);
+            return Effects::new();
+        }
+        let carry = EditCommand::Carry([self.design().json(), design.json()]);
+        next.designs.show(design, Intent::Trial);
+        effects![EditsMessage::Prepend(PendingChange::Carry(carry))]
+    }
+
+    /// The other side of a comparison stays on the stage, because the reader has chosen to edit it.
+    fn end_trial(&mut self, intent: Intent) -> Effects {
+        let mut next = self.history.current().clone();
+        if !next.designs.is_trying() || next.race.shows_rival() {
+            return Effects::new();
+        }
+        if !next.race.shows_home() {
+            next.end_race();
+        }
+        match intent {
+            Intent::Edit => next.designs.keep_trial(),
+            Intent::Trial => next.designs.discard_trial(),
+        }
+        if !matches!(next.lesson_position.step, Step::Introduction(_)) {
+            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
+        }
+        let mut effects = self.record_snapshot(next, EditInput::default());
+        effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
+        effects
+    }
+
+    fn open_at(&mut self, position: LessonPosition, design: Shared<Design>) -> Effects {
+        let before = self.history.current().clone();
+        let mut next = before.clone();
+        next.race.change().open_with(&design);
+        next.go_to(position, design);
+        next.start_step_race();
+        self.history.replace(next);
+        self.effects_since(&before, None, true)
+    }
+
     fn start_at(&mut self, position: LessonPosition, design: Shared<Design>) -> Effects {
-        let current = self.history.current_mut();
-        current.lesson_position = position;
-        current.design = design;
+        let mut next = self.history.current().clone();
+        next.go_to(position, design);
+        self.history.replace(next);
         effects![LessonMessage::Refresh]
     }
 
     /// Adds an undo step only if it discards a change by the reader.
     fn visit(&mut self, position: LessonPosition) -> Effects {
         let before = self.history.current().clone();
-        let design = position.described.clone();
-        let mut next =
-            Snapshot { design, seed: DEFAULT_SEED, lesson_position: position, ..before.clone() };
+        let mut next = Snapshot { seed: DEFAULT_SEED, ..before.clone() };
+        next.go_to(position.clone(), position.described);
         next.end_race();
         if self.has_step_settings() && next.seed == before.seed && next.race == before.race {
-            *self.history.current_mut() = next;
+            self.history.replace(next);
         } else {
             self.history.record_edit(next, None);
         }
@@ -195,26 +265,24 @@ impl Settings {
         effects
     }
 
-    fn set_race(
-        &mut self,
-        race: Shared<RaceSetup>,
-        (design, seed): Seeded,
-        mode: HistoryMode,
-    ) -> Effects {
+    fn set_race(&mut self, mut next: Snapshot, mode: HistoryMode) -> Effects {
+        // An experiment may lack the story.
+        if next.race.is_experiment() {
+            next.lesson_position = LessonPosition::start(&next.lesson_position.base);
+        }
         let before = self.history.current().clone();
-        let next = Snapshot { design, seed, race, ..before.clone() };
         if mode == HistoryMode::Push {
             self.history.record_edit(next, None);
         } else {
             self.history.end_gesture();
-            *self.history.current_mut() = next;
+            self.history.replace(next);
         }
         let mut effects = effects![ComparisonMessage::ForgetEarlier];
         effects.extend(self.effects_since(&before, None, true));
         effects
     }
 
-    /// Adds a snapshot to the history, unless it changes nothing.
+    /// Makes a snapshot the current one. It adds an undo step only if it changes something.
     fn record_snapshot(&mut self, mut next: Snapshot, input: EditInput) -> Effects {
         let before = self.history.current().clone();
         let has_left_steps = next.lesson_position.step.step_index().is_none();
@@ -223,12 +291,15 @@ impl Settings {
         }
         let is_new_gesture = !self.is_dragging();
         if !next.is_same_run(&before)
+            || **next.designs.authored() != **before.designs.authored()
             || next.lesson_position.step != before.lesson_position.step
             || next.lesson_position.prepared.is_some() != before.lesson_position.prepared.is_some()
             || next.source != before.source
             || next.race != before.race
         {
             self.history.record_edit(next, input.gesture.as_deref());
+        } else if next.designs.is_trying() != before.designs.is_trying() {
+            self.history.replace(Snapshot { designs: next.designs, ..before.clone() });
         }
         self.effects_since(&before, input.control, is_new_gesture)
     }
@@ -284,7 +355,7 @@ impl Settings {
         let is_changed = !current.is_same_run(before);
         let mut effects = Effects::new();
         if is_changed {
-            let gesture_start = is_new_gesture.then(|| (before.design.clone(), before.seed));
+            let gesture_start = is_new_gesture.then(|| (before.design().clone(), before.seed));
             effects = effects![
                 ComparisonMessage::SettingsChanged { gesture_start },
                 EditsMessage::ClearInputs,
@@ -330,13 +401,19 @@ impl Settings {
         self.origin().is_user_design.set(true);
         let (design, issues, last_valid) = match validation {
             Ok(design) => (design, Issues::default(), Some(text.clone())),
-            Err(issues) => (self.design().clone(), issues, self.valid_text().map(str::to_owned)),
+            Err(issues) => {
+                (self.designs().authored().clone(), issues, self.valid_text().map(str::to_owned))
+            }
         };
-        Snapshot {
-            design,
+        let mut next = Snapshot {
+            designs: Designs::of(design),
             source: Some(Shared::new(SourceText { text, issues, last_valid })),
             ..self.history.current().clone()
+        };
+        if next.race.is_readers() && !next.race.shows_home() {
+            next.end_race();
         }
+        next
     }
 
     fn set_ownership(&mut self, ownership: Ownership) -> Effects {
@@ -349,11 +426,37 @@ impl Settings {
         current.source = ownership.text.map(source).map(Shared::new);
         current.origin.is_user_design.set(true);
         current.origin.version.replace(ownership.version);
+        // A reload can return to a step of the author's own story.
+        if current.origin.lab.is_none() && current.lesson_position.step.step_index().is_some() {
+            current.designs.show(current.design().clone(), Intent::Trial);
+        }
         Effects::from_iter(ownership.opens_workspace.then(|| WorkspaceMessage::Toggle(true).into()))
     }
 
     pub(super) fn design(&self) -> &Shared<Design> {
-        &self.history.current().design
+        self.history.current().design()
+    }
+
+    pub(crate) fn designs(&self) -> &Designs {
+        &self.history.current().designs
+    }
+
+    /// True once the design is in "My designs".
+    pub(crate) fn is_saved(&self) -> bool {
+        self.origin().is_user_design.get()
+    }
+
+    /// The design from which the steps start. The steps of a lab describe that lab, whatever the reader has made of it.
+    pub(super) fn story_base(&self) -> &Shared<Design> {
+        let is_own_story = self.is_saved() && self.lab().is_none();
+        if is_own_story { self.designs().authored() } else { &self.lesson_position().base }
+    }
+
+    /// The design from which a step starts. Reset takes back the drags at the question.
+    pub(super) fn base_of(&self, step: Step) -> &Shared<Design> {
+        let position = self.lesson_position();
+        let stays_at_question = step.step_index().or(position.step.step_index()).is_none();
+        if stays_at_question { &position.base } else { self.story_base() }
     }
 
     pub(super) fn seed(&self) -> u32 {
@@ -376,7 +479,7 @@ impl Settings {
                 original = None;
                 break;
             }
-            versions.push(&snapshot.design);
+            versions.push(snapshot.design());
             newer = snapshot;
         }
         versions.into_iter().chain(unseen).chain(original).map(Shared::scenario).collect()
@@ -385,7 +488,7 @@ impl Settings {
     /// The seed before the last change, if that change was a new seed.
     pub(crate) fn replaced_seed(&self) -> Option<u32> {
         let before = self.history.earlier().find(|old| !old.is_same_run(self.history.current()))?;
-        (*before.design == **self.design()).then_some(before.seed)
+        (**before.design() == **self.design()).then_some(before.seed)
     }
 
     pub(crate) fn origin(&self) -> &DesignOrigin {
@@ -404,7 +507,7 @@ impl Settings {
 
     /// The design with which the current step was entered.
     pub(super) fn step_start(&self) -> &Shared<Design> {
-        &self.history.step_start().design
+        self.history.step_start().design()
     }
 
     /// Length of the run in seconds, as the scenario says.
@@ -461,7 +564,7 @@ impl Settings {
             prepared: position.prepared.as_deref().filter(|_| !has_left),
             has_story_seed: self.seed() == story_seed,
             lab: self.lab().map(|_| &**self.original()),
-            is_readers: self.origin().is_user_design.get(),
+            is_readers: self.is_saved(),
             venue: Venue::Lesson,
         }
     }
@@ -483,13 +586,6 @@ impl Settings {
     /// True if the current design is the one that the step describes.
     pub(crate) fn has_step_settings(&self) -> bool {
         **self.design() == *self.lesson_position().described
-    }
-
-    /// True once the reader has done the last step.
-    pub(crate) fn is_lesson_finished(&self) -> bool {
-        let step_count = self.design().outline.tries.len();
-        self.step_index().is_some_and(|index| index as usize + 1 == step_count)
-            && !self.place(self.seed()).awaits_target_change()
     }
 
     /// The last typed text that the worker has checked.

@@ -8,6 +8,7 @@ use netsplit_session::internal::{all_controls, control_name, has_part_slider, sl
 
 use super::change::PendingChange;
 use super::message::{EditsMessage, Effects, PinsMessage, RaceMessage};
+use super::trial::Surface;
 use super::{State, part_control};
 use crate::ui::lock::is_locked;
 use crate::ui::setting_name::setting_name;
@@ -74,13 +75,16 @@ impl State {
         let is_authors = self.view.is_embed && listed.any(|other| control_name(other) == name);
         let joining = PartSlider::parse(&name).filter(|_| !is_authors);
         let mut effects = Effects::new();
+        let mut surface = Surface::Settings;
         if self.race.is_active() {
             let is_in_row = self.own_controls().iter().any(|control| control.name == name);
-            let is_trial = !self.workspace.is_open() && (is_in_row || joining.is_some());
-            effects.push(RaceMessage::Trial(control_name(&name), is_trial).into());
+            if is_in_row || joining.is_some() {
+                surface = Surface::Stage;
+            }
             effects.push(RaceMessage::Scope(name.clone(), is_in_row).into());
         }
-        effects.push(EditsMessage::Enqueue(PendingChange::set(name, text, is_dragging)).into());
+        let change = PendingChange::set(name, text, is_dragging, surface);
+        effects.push(EditsMessage::Enqueue(change).into());
         effects.extend(joining.map(|slider| PinsMessage::Slider(slider.name(), true).into()));
         effects
     }

@@ -65,11 +65,6 @@ impl SliderSlots {
 }
 
 impl State {
-    /// True while a control is dragged. Typing in the text editor is a gesture too, but may change any setting.
-    pub(crate) fn is_sliding(&self) -> bool {
-        self.settings.is_dragging() && self.sliders.last_moved().is_some()
-    }
-
     /// The slots after an action. The fourth slider is chosen again only if an edit has removed its setting.
     pub(super) fn next_slots(&self) -> SliderSlots {
         let place = self.place();
@@ -81,7 +76,10 @@ impl State {
             return slots;
         }
         let exists = |path: &String| !self.sliders.lacks_path(path, self.design());
-        let offered = self.findings.offered_setting(&place).filter(|_| !self.is_sliding());
+        let offered = self
+            .findings
+            .offered_setting(&place)
+            .filter(|_| !self.sliders.is_sliding(&self.settings));
         slots.fourth = slots.fourth.filter(exists).or_else(|| offered.cloned().filter(exists));
         let names: Vec<_> = self.own_controls().into_iter().map(|control| control.name).collect();
         if slots.fourth.as_ref().is_some_and(|path| names.contains(path)) {

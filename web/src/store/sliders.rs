@@ -169,6 +169,11 @@ impl Sliders {
         self.last_moved.as_ref().map(|(name, _)| name.as_str())
     }
 
+    /// True while a control is dragged. Typing in the text editor is a gesture too, but may change any setting.
+    pub(crate) fn is_sliding(&self, settings: &Settings) -> bool {
+        settings.is_dragging() && self.last_moved.is_some()
+    }
+
     pub(crate) fn point(&self, control: &str, text: &str) -> Option<&Point> {
         self.curves.iter().find(|curve| curve.control == control)?.at(text)
     }

@@ -102,7 +102,7 @@ fn Heatmap(props: &HeatmapProps) -> Html {
         if let Some((x_value, y_value)) = pair.split_once('|') {
             let [x_name, y_name] = names.clone();
             let settings = vec![(x_name, x_value.to_owned()), (y_name, y_value.to_owned())];
-            dispatch.dispatch(Action::Change(settings));
+            dispatch.dispatch(Action::TryPoint(settings));
         }
     });
     let slo_names =

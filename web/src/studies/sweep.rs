@@ -269,8 +269,7 @@ fn SweepChart(props: &SweepChartProps) -> Html {
     let dispatch = props.dispatch.clone();
     let name = props.swept.control.name.clone();
     let (onclick, onkeydown) = selection_handlers(move |text| {
-        let name = name.clone();
-        dispatch.dispatch(Action::Set { name, text, dragging: false });
+        dispatch.dispatch(Action::TryPoint(vec![(name.clone(), text)]));
     });
     html! {
         <>

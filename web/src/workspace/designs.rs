@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, HistoryMode, Ownership, State, StateHandle};
+use crate::store::{Action, Dispatch, HistoryMode, Ownership, SavedContent, State, StateHandle};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 
@@ -21,10 +21,10 @@ pub(crate) fn autosave_element(state: &State) -> Html {
     let origin = state.settings.origin();
     // Opening a design takes several steps, so do not save it until they have all finished.
     let is_loaded = !state.edits.is_opening();
-    let design = (is_loaded && state.is_user_design()).then(|| {
+    let design = (is_loaded && SavedContent::of(&state).is_stored()).then(|| {
         let version = origin.version.borrow().clone();
         let checkpoints = state.workspace.checkpoint_count();
-        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content_json() }).to_string()
+        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "isTrying": state.settings.designs().differ(), "content": SavedContent::of(&state).json() }).to_string()
     });
     html! { if design.is_some() || state.workspace.is_open() { <Autosave {design} /> } }
 }
@@ -55,7 +55,7 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
     let state = state.clone();
     use_effect_with(number, move |_| {
         let entry = address::entry_state();
-        if !is_enabled || state.is_user_design() || !entry.is_object() {
+        if !is_enabled || SavedContent::of(&state).is_stored() || !entry.is_object() {
             return;
         }
         // After an undo, the history entry refers to a design that is no longer open.
@@ -70,7 +70,7 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
             // The user may have opened or edited something during the download.
             let state = latest_state.borrow().clone();
             let is_untouched = state.settings.origin().serial_number == number
-                && !state.is_user_design()
+                && !SavedContent::of(&state).is_stored()
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
                 let is_already_open = state.design().json() == saved.scenario.trim_end();
@@ -152,11 +152,7 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
                         saved.open(Some(HistoryMode::Push), &dispatch);
                     }
                 }
-                [_, title] => dispatch.dispatch(Action::Set {
-                    name: "title".to_owned(),
-                    text: title.clone(),
-                    dragging: false,
-                }),
+                [_, title] => dispatch.dispatch(Action::Rename(title.clone())),
                 _ => {}
             }
         });

@@ -20,6 +20,9 @@ pub(crate) struct GuidanceProps {
     /// The seed on which to search for a fix of `design`, instead of advising on it.
     #[prop_or_default]
     pub fix_seed: Option<u32>,
+    /// The metric or verdict of the selected tile, whose SLOs the fix is for.
+    #[prop_or_default]
+    pub tile: Option<String>,
     pub dispatch: Dispatch,
 }
 
@@ -57,9 +60,9 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some((design, seed)) = props.design.as_ref().zip(props.fix_seed) {
-                <netsplit-fix scenario={design.json()} seed={seed.to_string()} onchange={show_fix} />
+                <netsplit-fix scenario={design.json()} seed={seed.to_string()} tile={props.tile.clone()} onchange={show_fix} />
             } else if let Some(design) = &props.design {
-                <netsplit-advice lab={design.scenario().is_lab.then_some("")} scenario={design.json()} onchange={choose} />
+                <netsplit-advice lab={design.scenario().is_lab.then_some("")} scenario={design.json()} onchange={choose} onsubmit={apply_on_submit(&props.dispatch)} />
             } else {
                 { crate::workspace::import::import_prompt(&props.dispatch) }
                 <p><button type="button" class="do" onclick={open_blank}>{ "Start with a blank diagram" }</button>{ ". The diagram starts with one client and one service; add more nodes in the workspace." }</p>
@@ -69,14 +72,25 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     }
 }
 
-/// Handles the dialog's result: opens a single scenario, or compares a pair of scenarios.
+/// Handles a dialog's request to apply the change from one scenario to another.
+pub(super) fn apply_on_submit(dispatch: &Dispatch) -> Callback<SubmitEvent> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |event: SubmitEvent| {
+        if let Ok(change) = scripts::texts_of(&event, "scenarios").try_into() {
+            dispatch.dispatch(Action::Race(RaceCommand::Apply(change)));
+        }
+    })
+}
+
+/// Handles the dialog's result: opens a single scenario, or shows a pair of scenarios as an experiment.
 fn open_chosen(event: &Event, dispatch: &Dispatch) {
     let texts = scripts::texts_of(event, "scenarios");
     match texts.as_slice() {
         [design] => {
             files::open_own_design("New design", design, Ownership::in_workspace(), dispatch);
         }
-        [before, after] => dispatch.dispatch(Action::compare(before.clone(), after.clone())),
+        [before, after] => dispatch
+            .dispatch(Action::Race(RaceCommand::Experiment([before.clone(), after.clone()]))),
         _ => {}
     }
 }

@@ -6,6 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::share::prompt::CopyPrompt;
+use crate::store::race::RaceCommand;
 use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
@@ -30,7 +31,7 @@ pub(crate) fn System(props: &SystemProps) -> Html {
             if has_failed {
                 <LoadFailure feature="This dialog" />
             } else if let Some(design) = &props.design {
-                <netsplit-stress scenario={design.json()} {onchange} />
+                <netsplit-stress scenario={design.json()} {onchange} onsubmit={super::guidance::apply_on_submit(&props.dispatch)} />
             } else {
                 <netsplit-system {onchange} />
             }
@@ -38,7 +39,7 @@ pub(crate) fn System(props: &SystemProps) -> Html {
     }
 }
 
-/// Handles the dialog's result: opens a single imported scenario, or compares a pair of scenarios on the stress test's seed.
+/// Handles the dialog's result: opens a single imported scenario, or shows a pair of scenarios as an experiment on the stress test's seed.
 fn open_chosen(event: &Event, dispatch: &Dispatch) {
     match scripts::texts_of(event, "scenarios").as_slice() {
         [model] => {
@@ -49,7 +50,8 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
         }
         [before, after] => {
             dispatch.dispatch(Action::Seed(DEFAULT_SEED));
-            dispatch.dispatch(Action::compare(before.clone(), after.clone()));
+            dispatch
+                .dispatch(Action::Race(RaceCommand::Experiment([before.clone(), after.clone()])));
         }
         _ => {}
     }

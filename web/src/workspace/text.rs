@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
 use crate::share::files::Opener;
-use crate::store::{Action, StateHandle};
+use crate::store::{Action, SavedContent, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
 #[derive(Properties, PartialEq)]
@@ -18,7 +18,7 @@ pub(super) struct TextPaneProps {
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let issues = state.issues().0.iter();
-    let mut design = state.content_json();
+    let mut design = SavedContent::of(&state).json();
     design["issues"] = issues.map(|issue| json!([issue.path, issue_text(issue)])).collect();
     // Recreate the editor for each design, so that its undo history never restores another design's text.
     let key = state.settings.origin().serial_number;
@@ -45,8 +45,11 @@ fn TextPane(props: &TextPaneProps) -> Html {
     let onsubmit = move |event: SubmitEvent| {
         opener.clone().open_pasted_text(scripts::texts_of(&event, "typed").concat());
     };
-    let ontoggle =
-        props.dispatch.callback(|event: Event| Action::LeftOut(scripts::texts_of(&event, "typed")));
+    let dispatch = props.dispatch.clone();
+    let ontoggle = move |event: Event| {
+        dispatch.dispatch(Action::BeginInput);
+        dispatch.dispatch(Action::LeftOut(scripts::texts_of(&event, "typed")));
+    };
     let onfocusout = props.dispatch.callback(|_| Action::EndGesture);
     html! {
         if has_failed || *lacks_tools {

@@ -28,15 +28,6 @@ pub(super) fn is_set_by(names: &[String], document: &Document, path: &str) -> bo
     })
 }
 
-/// True if a control or parameter sets something below the path.
-pub(super) fn sets_below(name: &str, document: &Document, path: &str) -> bool {
-    let Ok(scenario) = document.scenario() else { return false };
-    match scenario.controls.iter().find(|control| control.name == name) {
-        Some(control) => control_paths(control).any(|target| is_within(target, path)),
-        None => is_within(&canonical_path(document.value(), name), path),
-    }
-}
-
 /// True if a canonical path describes what a design faces: latency, load, faults, the run's length or its SLOs.
 pub(super) fn is_condition(scenario: &Scenario, path: &str) -> bool {
     let keys: Vec<_> = path.split('.').collect();

@@ -9,12 +9,12 @@ use netsplit_model::internal::merge;
 use netsplit_scenario::internal::{ScenarioText, input_text};
 use netsplit_scenario::scenario::{Document, Widget, controls};
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::conditions::{is_condition, is_design_control, is_set_by, sets, sets_below};
+use super::conditions::{is_condition, is_design_control, sets};
 use super::differences::Differences;
 use super::fix::PendingFix;
 use super::lineup::design_of;
+use crate::session::edit_command::carried;
 use crate::session::{Design, Documents, EditCommand};
 
 /// More choices would not fit on one line.
@@ -30,28 +30,12 @@ pub enum Split {
     PreviousRun(Vec<ScenarioText>),
     /// The current design, and that design with a fix.
     Fix(PendingFix),
-    /// The designs with which the race of a fix ends, without the trials.
-    WithoutTrials {
-        /// The reader's own design, which goes to the left.
-        home: ScenarioText,
-        /// The sliders that the reader has only tried.
-        trials: Vec<Trial>,
-        /// The fix to apply to the current design, which goes to the right.
-        fix: Option<PendingFix>,
-    },
+    /// The current design, and that design with the change from one scenario to another, given as JSON.
+    Carried([String; 2]),
     /// The current design with each of two sets of overrides.
     Overrides([Vec<(String, String)>; 2]),
     /// Two whole scenarios, as JSON.
     Scenarios([String; 2]),
-}
-
-/// A slider that the reader has moved to test a fix.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Trial {
-    /// The name of its control.
-    pub control: String,
-    /// The design before its first move.
-    pub before: ScenarioText,
 }
 
 /// Requests the designs of a [`Split`].
@@ -97,14 +81,7 @@ impl SplitRequest {
             Split::Overrides([a, b]) => [overridden(&current, a)?, overridden(&current, b)?],
             Split::PreviousRun(versions) => [previous_run(versions, &current, documents), current],
             Split::Fix(fix) => [current.clone(), fix.apply(&current, documents)?],
-            Split::WithoutTrials { home, trials, fix } => {
-                let home = Arc::unwrap_or_clone(documents.parse(home)?);
-                let mut kept = without_trials(current, trials, documents)?;
-                if let Some(fix) = fix {
-                    kept = fix.apply(&kept, documents)?;
-                }
-                [without_trials(home, trials, documents)?, kept]
-            }
+            Split::Carried(change) => [current.clone(), carried(change, &current)?],
             Split::LastChange(versions) => {
                 let mut earlier = versions.iter().filter_map(|text| documents.parse(text).ok());
                 if let Some(before) = earlier.find_map(|old| earlier_design(&old, &current)) {
@@ -125,29 +102,6 @@ impl SplitRequest {
         });
         Ok(Pair { designs: [left?, right?], choices })
     }
-}
-
-/// Returns each tried slider to its earlier value, unless a later edit depends on the new one.
-fn without_trials(
-    mut design: Document,
-    trials: &[Trial],
-    documents: &Documents,
-) -> Result<Document, Issues> {
-    for Trial { control, before } in trials.iter().rev() {
-        let before = documents.parse(before)?;
-        let is_kept = |path: &str| {
-            // The merge looks into a group that the slider has added, if it does not take it whole.
-            let is_group =
-                design.get(path).is_some_and(Value::is_object) && before.get(path).is_none();
-            !(is_set_by(std::slice::from_ref(control), &design, path)
-                || is_group && sets_below(control, &design, path))
-        };
-        let merged = merge(&before, &before, &design, &is_kept);
-        if merged.skipped.is_empty() {
-            design = merged.document;
-        }
-    }
-    Ok(design)
 }
 
 fn overridden(document: &Document, settings: &[(String, String)]) -> Result<Document, Issues> {

@@ -4,7 +4,7 @@ use netsplit_model::internal::View;
 
 use super::task::StepText;
 use super::{Lesson, Statement};
-use crate::session::simple_view::all_controls;
+use crate::session::simple_view::{all_controls, raised_part_sliders};
 
 /// The text above the results.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -57,8 +57,8 @@ impl Heading {
 
 impl Lesson<'_> {
     fn has_changed_control(&self) -> bool {
-        self.has_moved_part_slider()
-            || all_controls(self.design).iter().any(|control| control.is_changed())
+        let controls = [raised_part_sliders(self.design), all_controls(self.design)].concat();
+        controls.iter().any(|control| control.is_changed())
     }
 
     /// True if the run is not the one that the scenario's question asks about.

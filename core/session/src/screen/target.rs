@@ -5,7 +5,6 @@ use netsplit_scenario::scenario::{ControlState, Widget, read_json};
 use serde_json::{Value, json};
 
 use super::{Lesson, Step};
-use crate::session::simple_view::raised_part_sliders;
 use crate::session::steps::StepScene;
 use crate::session::{Design, EditCommand, TrySetting};
 
@@ -112,9 +111,32 @@ impl Lesson<'_> {
         value(self.design) == value(other)
     }
 
-    /// True if the reader has moved the slider of a part.
-    pub fn has_moved_part_slider(&self) -> bool {
-        raised_part_sliders(self.design).iter().any(|control| control.is_changed())
+    /// The setting by which the reader reaches the target of a step or of the home page.
+    pub fn target_setting(&self) -> Option<(String, String)> {
+        if matches!(self.step, Step::Introduction(_)) {
+            return self.prepared.map(|_| ("faults.0.enabled".to_owned(), "true".to_owned()));
+        }
+        let (setting, _) = target_setting(self.described, self.step)?;
+        // The reader's own faults may have taken the index of a fault that the step adds.
+        let index = setting.name.strip_prefix("faults.").and_then(|key| key.parse::<u32>().ok());
+        let name = match index.zip(self.prepared) {
+            Some((index, prepared)) if index >= prepared.faults => {
+                format!("faults.{}", self.design.faults)
+            }
+            _ => setting.name.clone(),
+        };
+        Some((name, setting.value.clone()))
+    }
+
+    /// True if the fault that the step describes on `part` is on screen, whatever else the reader has broken.
+    fn has_asked_fault(&self, part: &str) -> bool {
+        let count = |design| {
+            let hits = |fault: &&Value| {
+                fault["enabled"] != false && (fault["target"] == part || fault["from"][0] == part)
+            };
+            scripted_faults(design).iter().filter(hits).count()
+        };
+        count(self.design) >= count(self.described)
     }
 
     /// The target, until the reader has made that change.
@@ -123,10 +145,8 @@ impl Lesson<'_> {
             Target::Part(_) if self.page().is_some() => {
                 scripted_faults(self.described) == scripted_faults(self.design)
             }
-            Target::Part(_) if self.has_moved_part_slider() => {
-                self.prepared.map(scripted_faults) == Some(scripted_faults(self.design))
-            }
-            _ => !self.agrees_on(target, self.described),
+            Target::Part(part) => !self.has_asked_fault(part),
+            Target::Control(_) => !self.agrees_on(target, self.described),
         })
     }
 

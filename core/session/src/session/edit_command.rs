@@ -7,7 +7,7 @@ use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
-use netsplit_model::internal::linked_step;
+use netsplit_model::internal::{carry, linked_step};
 use netsplit_model::link::Link;
 use netsplit_scenario::editing::{change, changed};
 use netsplit_scenario::internal::{ScenarioText, inherit_lab, is_lab};
@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::design::parse_runnable;
+use super::followers::{bounded_controls, with_followers};
 use super::introduction::{implied_page, is_respelling};
 use super::{Design, Documents, OpenedLink, Source, settings};
 use crate::editor::workspace_edit::WorkspaceEdit;
@@ -43,6 +44,8 @@ pub enum EditCommand {
     Intervene(String, f64),
     /// Removes the fault with this index.
     Remove(u32),
+    /// Makes the change from one scenario to another, given as JSON.
+    Carry([String; 2]),
     /// Compares two scenarios, given as JSON.
     Compare(String, String),
 }
@@ -128,26 +131,49 @@ impl EditRequest {
             EditCommand::Try(index) => {
                 (step_document(&*current()?, &*documents.parse(&self.original)?, *index)?, None)
             }
+            EditCommand::Carry(change) => (carried(change, &*current()?)?, None),
             EditCommand::Write(text) => {
                 let document = Document::parse(text)?;
                 let plan = experiment::plan(&document)?;
                 (document, Some(plan.into()))
             }
+            EditCommand::Set(name, text) => self.set((name, text), &*current()?, store)?,
             setting => (setting.apply_for_seed(&*current()?, self.seed, store)?, None),
         };
         design_of(document, plan).map(EditResult::Changed)
+    }
+
+    /// Sets one value, and plans the result unless it is invalid.
+    fn set(
+        &self,
+        (name, text): (&str, &str),
+        before: &Document,
+        store: &RunStore,
+    ) -> Result<(Document, Option<Arc<Plan>>), Issues> {
+        let command = EditCommand::Set(name.to_owned(), text.to_owned());
+        let document = command.apply_for_seed(before, self.seed, store)?;
+        Ok(match experiment::plan(&document) {
+            Ok(plan) => (document, Some(plan.into())),
+            Err(issues) => match with_followers(before, (name, text), issues)? {
+                Some(mut followed) => {
+                    message_fault::update(before, &mut followed, self.seed, store)?;
+                    (followed, None)
+                }
+                None => (document, None),
+            },
+        })
     }
 
     /// Validates and caches the edited document.
     fn design_of(
         &self,
         mut document: Document,
-        plan: Option<Arc<Plan>>,
+        mut plan: Option<Arc<Plan>>,
         documents: &Documents,
     ) -> Result<Arc<Design>, Issues> {
         let original = documents.parse(&self.original)?;
         if self.is_setting() && is_respelling(&document, &original) {
-            document = Document::clone(&original);
+            (document, plan) = (Document::clone(&original), None);
         }
         let was_lab = is_lab(&document);
         inherit_lab(&original, &mut document);
@@ -178,8 +204,10 @@ impl EditCommand {
     pub(crate) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
         edited_copy(before, |document| match self {
             Self::Set(name, text) => {
-                settings::apply_setting(document, name, text)?;
-                settings::drop_defaults(before, document, &[name]);
+                let followers = bounded_controls(before, name, text);
+                let names: Vec<_> = followers.iter().chain([name]).map(String::as_str).collect();
+                names.iter().try_for_each(|name| settings::apply_setting(document, name, text))?;
+                settings::drop_defaults(before, document, &names);
                 Ok(())
             }
             Self::Change(assignments) => {
@@ -190,11 +218,28 @@ impl EditCommand {
             }
             Self::Intervene(fault, at) => inject_fault(document, fault, *at),
             Self::Remove(index) => remove_fault(document, *index),
-            Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Compare(..) => {
-                Ok(())
-            }
+            Self::Open(_)
+            | Self::Edit(_)
+            | Self::Write(_)
+            | Self::Try(_)
+            | Self::Carry(_)
+            | Self::Compare(..) => Ok(()),
         })
     }
+}
+
+/// Repeats the change from `before` to `after` on `design`. Nothing else that tells `before` from `design` comes along.
+pub(crate) fn carried(
+    [before, after]: &[String; 2],
+    design: &Document,
+) -> Result<Document, Issues> {
+    let merged = carry(&Document::parse(before)?, &Document::parse(after)?, design);
+    if !merged.skipped.is_empty() {
+        let problem =
+            "The change was not saved, because it fits only the design that is being tested.";
+        return Err(Issue::whole(problem).into());
+    }
+    Ok(merged.document)
 }
 
 fn edited_copy(

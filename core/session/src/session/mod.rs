@@ -15,6 +15,7 @@ mod documents;
 pub(crate) mod edit_command;
 pub(crate) mod explainer;
 pub(crate) mod fault_title;
+mod followers;
 pub(crate) mod introduction;
 pub(crate) mod message;
 pub(crate) mod metric_groups;

@@ -234,8 +234,7 @@ fn a_click_crashes_the_server_of_a_page_and_playback_starts_there() {
         let Some(server) = pages.last().and_then(|page| page.crash.clone()) else { continue };
         let opened = visit(&format!("lab={}&intro={}", preset.id, pages.len()));
         assert_eq!(opened.pending_target(), Some(Target::Part(server)));
-        let step = opened.place().step;
-        let clicked = settle(opened.after(Action::Step(step)));
+        let clicked = settle(opened.after(Action::PerformStep));
         assert_eq!((clicked.pending_target(), &clicked.screen.heading), (None, &Heading::Fault));
         let crash = clicked.runs.summary().unwrap().faults.last().unwrap();
         assert!((clicked.playback.cursor() - crash.from).abs() < 1e-3, "{}", preset.id);

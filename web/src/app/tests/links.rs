@@ -53,7 +53,7 @@ fn a_shared_link_includes_the_run_before_the_change() {
             let recipient = open_as_recipient(&sender);
             assert!(recipient.layout.section().is_none() && recipient.layout.has_acted());
             assert!(recipient.comparison.reference_run().is_some());
-            assert!(!sender.is_user_design(), "using a link saves no design");
+            assert!(!SavedContent::of(&sender).is_stored(), "using a link saves no design");
         }
     }
 }

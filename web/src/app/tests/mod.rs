@@ -5,6 +5,7 @@ mod introduction;
 mod links;
 mod playground;
 mod race;
+mod reader_settings;
 mod scorecard;
 mod sequences;
 mod sliders;
@@ -14,6 +15,7 @@ mod step_screens;
 mod steps;
 mod studies;
 mod time_range;
+mod trials;
 mod worker;
 
 use std::rc::Rc;
@@ -31,8 +33,8 @@ use serde_json::json;
 
 use crate::store::race::{RaceCommand, RaceReport};
 use crate::store::{
-    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, Section, Selection, State,
-    Step, Tab, Topic, Window,
+    Action, EvidenceAction, FieldInput, HistoryMode, OpenVerdict, Range, SavedContent, Section,
+    Selection, State, Step, Tab, Topic, Window,
 };
 use crate::studies::state::Sweep;
 use crate::workers::reader::queries::Query;

@@ -82,8 +82,8 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
 fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
     let state = with_figure("").after(Action::Editor(true));
     let state = state.after(set_control("rate", "200/s", false)).after(Action::Editor(false));
-    let state = state.after(set_control("rate", "300/s", false));
-    assert_eq!(control_text(&state.after(Action::Step(Step::Try(0))), "rate"), "200/s");
+    let state = state.after(Action::Step(Step::Try(0))).after(set_control("rate", "300/s", false));
+    assert_eq!(control_text(&state.after(Action::Step(Step::Try(1))), "rate"), "200/s");
 }
 
 fn run_with_slo(run: u32, want: &str) -> Action {

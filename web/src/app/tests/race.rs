@@ -148,7 +148,8 @@ fn the_previous_run_may_differ_in_a_condition_or_the_seed() {
 #[test]
 fn two_scenarios_keep_their_own_conditions() {
     let scenario = |rate| Link::open(&format!("lab=start&rate={rate}/s"), "").document.text();
-    let state = visit("?lab=start").after(Action::compare(scenario(200), scenario(300)));
+    let state =
+        visit("?lab=start").after(Action::Race(RaceCommand::Experiment([200, 300].map(scenario))));
     assert_eq!(values(&state, "rate"), ["200/s", "300/s"]);
     assert_eq!(control_text(&state, "rate"), "300/s");
 }

@@ -17,7 +17,7 @@ const ACTIONS_PER_SEQUENCE: usize = 10;
 
 const RETRY: &str = "calls.api->db.retry.attempts";
 
-fn shop() -> Rc<State> {
+pub(super) fn shop() -> Rc<State> {
     let design = json!({
         "v": 1, "duration": "2s",
         "nodes": {
@@ -32,7 +32,7 @@ fn shop() -> Rc<State> {
     Rc::new(open(&Link::to(Document::from_value(design).unwrap())))
 }
 
-fn find_fix() -> Action {
+pub(super) fn find_fix() -> Action {
     Action::Race(RaceCommand::Fix(FoundFix {
         changes: vec![format!("{RETRY}=3"), "faults.1.target=api/1".to_owned()],
         name: "Retry".to_owned(),
@@ -41,12 +41,12 @@ fn find_fix() -> Action {
     }))
 }
 
-fn apply_fix(state: Rc<State>) -> Rc<State> {
+pub(super) fn apply_fix(state: Rc<State>) -> Rc<State> {
     let side = state.race.fix_side().unwrap();
     state.after(Action::Race(RaceCommand::Keep(side)))
 }
 
-fn value_of(state: &State) -> Value {
+pub(super) fn value_of(state: &State) -> Value {
     document_of(state.design()).value().clone()
 }
 
@@ -103,7 +103,7 @@ fn the_slider_of_a_replaced_call_leaves_the_row() {
     assert!(has_slider(&cached.after(Action::Undo)));
 }
 
-fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
+pub(super) fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Action {
     let nodes = &state.design().nodes;
     let [node, other] = [(); 2].map(|()| nodes[choose(nodes.len())].0.clone());
     let design = value_of(state);
@@ -143,7 +143,7 @@ fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usize) -> Actio
 
 /// The design without what the fix sets and what a slider may have tried.
 fn edits_of(state: &State) -> Value {
-    let mut design = value_of(state);
+    let mut design = document_of(state.settings.designs().authored()).value().clone();
     let faults = design["faults"].as_array().into_iter().flatten();
     let faults = faults.filter(|fault| PartSlider::of_fault(fault).is_none());
     let faults: Value = faults.map(|fault| fault.to_string().replace("api/1", "api")).collect();
@@ -168,14 +168,19 @@ fn assert_shareable(state: &Rc<State>, trail: &[String]) {
     assert!(resolved.is_ok(), "{resolved:?}: {trail:#?}");
 }
 
+/// Draws a number below its argument.
+pub(super) fn chooser(seed: impl Hash) -> impl FnMut(usize) -> usize {
+    let mut hasher = DefaultHasher::new();
+    move |count| {
+        seed.hash(&mut hasher);
+        (hasher.finish() % count as u64) as usize
+    }
+}
+
 fn no_edit_is_lost_and_the_link_opens(sample: Sample) {
     let mut applied_count = 0;
     for seed in sample.campaign(0..1000) {
-        let mut hasher = DefaultHasher::new();
-        let mut choose = |count: usize| {
-            seed.hash(&mut hasher);
-            (hasher.finish() % count as u64) as usize
-        };
+        let mut choose = chooser(seed);
         let (mut state, mut trail) = (shop().after(Action::Editor(true)), Vec::new());
         for _ in 0..ACTIONS_PER_SEQUENCE {
             let action = random_action(&state, &mut choose);

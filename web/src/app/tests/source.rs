@@ -14,8 +14,11 @@ fn an_error_keeps_the_last_valid_text() {
         .after(edit_source(&valid_text))
         .after(edit_source("{"))
         .after(edit_source("{{"));
-    assert_eq!(state.content_json()["text"], valid_text);
-    assert_eq!(state.after(Action::Undo).editor_text(), Some((valid_text.as_str(), false)));
+    assert_eq!(SavedContent::of(&state).json()["text"], valid_text);
+    assert_eq!(
+        SavedContent::of(&state.after(Action::Undo)).text(),
+        Some((valid_text.as_str(), false))
+    );
 }
 
 #[test]
@@ -24,15 +27,15 @@ fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
         .reduce(edit_source("{"))
         .after(Action::EndGesture)
         .after(set_control("rate", "20/s", false));
-    assert_eq!(state.editor_text(), Some(("{", true)));
+    assert_eq!(SavedContent::of(&state).text(), Some(("{", true)));
     assert!(state.is_stale() && !state.settings.is_changed() && state.errors.problems().len() == 1);
     let after_undo = state.after(Action::Undo);
-    assert!(after_undo.editor_text().is_none() && !after_undo.is_stale());
+    assert!(SavedContent::of(&after_undo).text().is_none() && !after_undo.is_stale());
     let state = after_undo.after(Action::Redo);
-    assert_eq!(state.editor_text(), Some(("{", true)));
+    assert_eq!(SavedContent::of(&state).text(), Some(("{", true)));
     let fixed_text = format!("// Mine\n{}", state.design().text().replace("150/s", "20/s"));
     let state = state.after(edit_source(&fixed_text)).after(Action::EndGesture);
-    assert_eq!(state.editor_text(), Some((fixed_text.as_str(), false)));
+    assert_eq!(SavedContent::of(&state).text(), Some((fixed_text.as_str(), false)));
     assert!(control_text(&state, "rate") == "20/s" && state.errors.problems().is_empty());
 }
 
@@ -40,15 +43,17 @@ fn an_invalid_draft_survives_leaving_the_editor_sliders_and_undo() {
 fn the_latest_text_is_saved_before_the_worker_has_checked_it() {
     let syntax_error = Action::Write("v: [".to_owned(), Err("line 1".to_owned()));
     let state = start_lab().reduce(edit_source("{")).reduce(edit_source("{}")).reduce(syntax_error);
-    assert!(state.is_user_design() && state.content_json()["draft"] == "v: [");
+    assert!(
+        SavedContent::of(&state).is_stored() && SavedContent::of(&state).json()["draft"] == "v: ["
+    );
     assert_eq!(state.process_requests().issues().to_string(), "line 1");
 }
 
 #[test]
 fn a_lab_is_saved_only_after_an_edit_in_the_workspace() {
     let state = start_lab().after(set_control("rate", "20/s", false)).after(Action::Editor(true));
-    assert!(!state.is_user_design());
-    assert!(state.after(set_control("rate", "30/s", false)).is_user_design());
+    assert!(!SavedContent::of(&state).is_stored());
+    assert!(SavedContent::of(&state.after(set_control("rate", "30/s", false))).is_stored());
 }
 
 #[test]
@@ -57,5 +62,8 @@ fn a_refused_file_does_not_become_the_text_of_the_open_design() {
     let text = "{}".to_owned();
     let ownership = Ownership { text: Some(text.clone()), ..Ownership::default() };
     let open = Action::Open(Source::File { name, text }, HistoryMode::Push);
-    assert!(!start_lab().reduce(open).after(Action::SetOwnership(ownership)).is_user_design());
+    assert!(
+        !SavedContent::of(&start_lab().reduce(open).after(Action::SetOwnership(ownership)))
+            .is_stored()
+    );
 }

@@ -124,7 +124,7 @@ pub(crate) fn side_switch(state: &StateHandle) -> Html {
                 { own_settings(state, edited) }
                 <div class="side-name">
                     <NameField name={variants[edited].name.clone()} {side} dispatch={state.dispatcher()} />
-                    <button type="button" onclick={send(state, RaceCommand::Keep(side))}>{ "Keep only this side" }</button>
+                    if !state.race.is_experiment() { <button type="button" onclick={send(state, RaceCommand::Keep(side))}>{ "Keep only this side" }</button> }
                 </div>
             }
         </div>

@@ -1,19 +1,18 @@
 //! The reader's commands to a race. They wait until the designs of all sides are up to date.
 
 use netsplit_model::figures::DIAGRAM;
-use netsplit_session::internal::{
-    Choice, Pair, PendingFix, SideDefinition, Split, SplitRequest, Trial,
-};
+use netsplit_session::internal::{Choice, Pair, PendingFix, SideDefinition, Split, SplitRequest};
 use netsplit_session::session::Design;
 
 use super::Race;
-use super::setup::{RaceSetup, Seeded, SideId, Trigger, side_name};
+use super::setup::{Home, RaceSetup, Seeded, SideId, Trigger, side_name};
 use crate::store::comparison::{Comparison, PendingReference};
 use crate::store::message::{
     ComparisonMessage, Effects, ErrorsMessage, InspectorMessage, LayoutMessage, PinsMessage,
     SettingsMessage, ViewMessage, WorkspaceMessage, effects,
 };
 use crate::store::settings::Settings;
+use crate::store::trial::Intent;
 use crate::store::{HistoryMode, Section};
 use crate::ui::shared::Shared;
 
@@ -49,8 +48,10 @@ pub enum RaceCommand {
     Toggle,
     /// Compares with the run before the last change, even if that changed only a condition or the seed.
     PreviousRun,
-    /// Opens a race of two designs.
-    Open(Split),
+    /// Shows two scenarios, given as JSON, and leaves the author's design as it is.
+    Experiment([String; 2]),
+    /// Edits the author's design by the change from one scenario to another, given as JSON, and compares it with its earlier self.
+    Apply([String; 2]),
     /// Shows the design beside its fix.
     Fix(FoundFix),
     /// Compares with another of the lab's choices.
@@ -76,9 +77,11 @@ pub(crate) struct Opening {
 enum Purpose {
     /// A comparison, which keeps offering these choices of the lab.
     Compare(Vec<Choice>),
+    Experiment,
+    /// A comparison with an edit.
+    Apply,
     ShowFix(FoundFix),
-    /// Ends the race of a fix with this side.
-    EndFix(SideId),
+    ApplyFix,
 }
 
 impl Race {
@@ -91,22 +94,21 @@ impl Race {
         let mut setup = (*self.setup).clone();
         let mut run = (settings.design().clone(), settings.seed());
         let mut mode = HistoryMode::Replace;
-        let remaining_side = setup.home.or(setup.is_of_step.then_some(SideId(1)));
+        let authored = settings.designs().authored();
         let versions =
             || settings.earlier_versions(comparison.reference_run().map(|run| &run.design));
-        match (command, remaining_side) {
-            (RaceCommand::Toggle, Some(side)) | (RaceCommand::Keep(side), _) => {
-                if self.fix_side().is_some() {
-                    return self.leave_fix(side, settings);
-                }
-                run = self.run_of(side).unwrap_or(run);
-                setup = RaceSetup::default();
-                mode = HistoryMode::Push;
+        match command {
+            RaceCommand::Keep(side) if self.fix_side() == Some(side) => {
+                return self.apply_fix(side, settings);
             }
-            (RaceCommand::Toggle, None) => {
+            RaceCommand::Keep(side) if self.fix_side().is_none() && !self.is_experiment() => {
+                return self.end(self.run_of(side).unwrap_or(run), Intent::Edit);
+            }
+            RaceCommand::Toggle if !setup.is_readers() && !setup.is_of_step => {
                 return self.open(Split::LastChange(versions()), settings);
             }
-            (RaceCommand::PreviousRun, _) => {
+            RaceCommand::Toggle | RaceCommand::Keep(_) => return self.stop(settings),
+            RaceCommand::PreviousRun => {
                 let Some(seed) = settings.replaced_seed() else {
                     return self.open(Split::PreviousRun(versions()), settings);
                 };
@@ -114,67 +116,79 @@ impl Race {
                     RaceSetup::of_pair(&[(run.0.clone(), seed), run.clone()], ["", ""], SideId(1));
                 mode = HistoryMode::Push;
             }
-            (RaceCommand::Open(split), _) => return self.open(split, settings),
-            (RaceCommand::Fix(fix), _) => {
+            RaceCommand::Experiment(pair) => {
+                return self.open_from(
+                    &run.0,
+                    Split::Scenarios(pair),
+                    Purpose::Experiment,
+                    settings,
+                );
+            }
+            RaceCommand::Apply(change) => {
+                return self.open_from(authored, Split::Carried(change), Purpose::Apply, settings);
+            }
+            RaceCommand::Fix(fix) => {
                 let split = Split::Fix(fix.for_design(&run.0));
                 return self.open_from(&run.0, split, Purpose::ShowFix(fix), settings);
             }
-            (RaceCommand::Choose(choice), _) => {
+            RaceCommand::Choose(choice) => {
                 let split = Split::Overrides([Vec::new(), vec![choice.setting]]);
-                let home = self.home_design().unwrap_or(run.0);
+                let (home, _) = self.home_run().unwrap_or(run);
                 return self.open_from(&home, split, Purpose::Compare(setup.choices), settings);
             }
-            (RaceCommand::Edit(side), _) => {
+            RaceCommand::Edit(side) => {
                 let switches = setup.edited.is_some_and(|edited| edited != side);
                 let Some(runs) = self.runs().filter(|_| switches) else { return Effects::new() };
                 setup.fork_from(side, &runs);
                 run = self.run_of(side).unwrap_or(run);
             }
-            (RaceCommand::Name(id, name), _) => {
+            RaceCommand::Name(id, name) => {
                 for side in setup.sides.iter_mut().filter(|side| side.id == id) {
                     side.name = side_name(&name);
                 }
             }
-            (RaceCommand::Swap, _) => setup.sides.reverse(),
+            RaceCommand::Swap => setup.sides.reverse(),
         }
-        effects![SettingsMessage::Race(Shared::new(setup), run, mode)]
+        effects![SettingsMessage::Race(Shared::new(setup), run, mode, Intent::Trial)]
     }
 
-    /// Asks for the design of the side that remains, without the trials.
-    fn leave_fix(&mut self, side: SideId, settings: &Settings) -> Effects {
-        let home = self.home_design().unwrap_or_else(|| settings.design().clone());
-        let definition = self.setup.sides.iter().find(|other| other.id == side);
-        let fix = definition.and_then(|side| side.definition.fix.clone());
-        let design = match self.run_of(side) {
-            Some((design, _)) if fix.is_none() => design,
-            _ => settings.design().clone(),
-        };
-        let skips_edits = self.variant(side).is_some_and(|variant| variant.skipped_count > 0);
-        if skips_edits && self.fix_follows_edits() {
-            return effects![ErrorsMessage::Report(OUTDATED_FIX.to_owned())];
-        }
-        let trials = self.setup.trials.clone();
-        let split = Split::WithoutTrials { home: home.scenario(), trials, fix };
-        self.open_from(&design, split, Purpose::EndFix(side), settings)
+    fn home_run(&self) -> Option<Seeded> {
+        self.run_of(self.setup.home_side()?)
     }
 
-    /// Records whether the control that is about to change only tests the fix.
-    pub(super) fn note_trial(
-        &self,
-        control: String,
-        is_trial: bool,
-        settings: &Settings,
-    ) -> Effects {
-        let is_listed = self.setup.trials.iter().any(|trial| trial.control == control);
-        if self.fix_side().is_none() || is_listed == is_trial {
+    /// Stops comparing. A reader keeps the sliders that they have moved, unless those were only a test.
+    fn stop(&self, settings: &Settings) -> Effects {
+        let shown = (settings.design().clone(), settings.seed());
+        if self.is_of_step() {
+            return self.end(shown, Intent::Trial);
+        }
+        let (design, seed) = self.home_run().unwrap_or(shown);
+        let was_test = settings.is_saved() || self.fix_side().is_some() || self.is_experiment();
+        let design = if was_test { settings.designs().authored().clone() } else { design };
+        self.end((design, seed), Intent::Edit)
+    }
+
+    fn end(&self, run: Seeded, intent: Intent) -> Effects {
+        let mut effects =
+            effects![SettingsMessage::Race(Shared::default(), run, HistoryMode::Push, intent)];
+        effects.extend(self.setup.returns_to_editor.then(|| WorkspaceMessage::Toggle(true).into()));
+        effects
+    }
+
+    /// Asks for the author's design with the difference between the sides, which lacks the tests that they share.
+    fn apply_fix(&mut self, side: SideId, settings: &Settings) -> Effects {
+        let (Some((home, _)), Some(variant)) = (self.home_run(), self.variant(side)) else {
             return Effects::new();
-        }
-        let mut setup = (*self.setup).clone();
-        setup.trials.retain(|trial| trial.control != control);
-        setup
-            .trials
-            .extend(is_trial.then(|| Trial { control, before: settings.design().scenario() }));
-        effects![SettingsMessage::AdjustRace(Shared::new(setup))]
+        };
+        let fixed = match &variant.wanted {
+            Err(problem) => return effects![ErrorsMessage::Report(problem.clone())],
+            Ok(_) if variant.skipped_count > 0 && self.fix_follows_edits() => {
+                return effects![ErrorsMessage::Report(OUTDATED_FIX.to_owned())];
+            }
+            Ok((design, _)) => design.json(),
+        };
+        let split = Split::Carried([home.json(), fixed]);
+        self.open_from(settings.designs().authored(), split, Purpose::ApplyFix, settings)
     }
 
     fn open(&mut self, split: Split, settings: &Settings) -> Effects {
@@ -215,23 +229,33 @@ impl Race {
         };
         let runs: [Seeded; 2] = designs.map(|design| (design.into(), settings.seed()));
         effects.extend(match &opening.purpose {
-            Purpose::Compare(offered) => start_comparison(&runs, [&choices[..], offered].concat()),
+            Purpose::Compare(offered) => {
+                let choices = [&choices[..], offered].concat();
+                // A lab's choice is only an offer, so the reader's design stays the page's.
+                let edited = SideId(u8::from(choices.is_empty()));
+                let setup = RaceSetup { choices, ..RaceSetup::of_pair(&runs, ["", ""], edited) };
+                start_comparison(&runs, setup, Intent::Trial)
+            }
+            Purpose::Experiment => {
+                let setup = RaceSetup::of_pair(&runs, ["", ""], SideId(1));
+                let setup = RaceSetup { home: Some(Home::OffStage), ..setup };
+                start_comparison(&runs, setup, Intent::Trial)
+            }
+            Purpose::Apply => start_comparison(
+                &runs,
+                RaceSetup::of_pair(&runs, ["", ""], SideId(1)),
+                Intent::Edit,
+            ),
             Purpose::ShowFix(fix) => start_fix(&runs, fix, is_editing),
-            Purpose::EndFix(side) => self.end_fix(*side, runs),
+            Purpose::ApplyFix => {
+                // An applied fix is compared with the author's design, and not with a test of the trigger.
+                let [(design, seed), fixed] = runs;
+                let mut effects = self.end(fixed, Intent::Edit);
+                effects
+                    .insert(1, ComparisonMessage::Fetch(PendingReference { design, seed }).into());
+                effects
+            }
         });
-        effects
-    }
-
-    /// An applied fix is compared with the reader's design, and not with a trial of the trigger.
-    fn end_fix(&self, side: SideId, [(design, seed), run]: [Seeded; 2]) -> Effects {
-        let mut effects =
-            effects![SettingsMessage::Race(Shared::default(), run, HistoryMode::Push)];
-        effects.push(if self.fix_side() == Some(side) {
-            ComparisonMessage::Fetch(PendingReference { design, seed }).into()
-        } else {
-            ComparisonMessage::ForgetEarlier.into()
-        });
-        effects.extend(self.setup.returns_to_editor.then(|| WorkspaceMessage::Toggle(true).into()));
         effects
     }
 
@@ -256,17 +280,14 @@ impl Race {
     }
 }
 
-fn start_comparison(runs: &[Seeded; 2], choices: Vec<Choice>) -> Effects {
-    // A lab's choice is only an offer, so the reader's design stays the page's.
-    let edited = SideId(u8::from(choices.is_empty()));
-    let setup = RaceSetup { choices, ..RaceSetup::of_pair(runs, ["", ""], edited) };
-    let mut effects = if *runs[0].0 == *runs[1].0 {
+fn start_comparison(runs: &[Seeded; 2], setup: RaceSetup, intent: Intent) -> Effects {
+    let mut effects = if *runs[0].0 == *runs[1].0 && !setup.is_experiment() {
         effects![LayoutMessage::Explore(Some(Section::Settings))]
     } else {
         effects![WorkspaceMessage::Leave]
     };
-    let run = runs[usize::from(edited.0)].clone();
-    effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push).into());
+    let run = runs[usize::from(setup.edited == Some(SideId(1)))].clone();
+    effects.push(SettingsMessage::Race(Shared::new(setup), run, HistoryMode::Push, intent).into());
     effects
 }
 
@@ -288,6 +309,11 @@ fn start_fix(runs: &[Seeded; 2], fix: &FoundFix, is_editing: bool) -> Effects {
         InspectorMessage::Select(None),
         LayoutMessage::Explore(None),
         ViewMessage::Figure(Some(DIAGRAM.to_owned())),
-        SettingsMessage::Race(Shared::new(setup), runs[0].clone(), HistoryMode::Push)
+        SettingsMessage::Race(
+            Shared::new(setup),
+            runs[0].clone(),
+            HistoryMode::Push,
+            Intent::Trial
+        )
     ]
 }

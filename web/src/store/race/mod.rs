@@ -110,8 +110,6 @@ pub(super) enum RaceMessage {
     Proceed,
     /// This control is about to change, in the slider row (true) or elsewhere.
     Scope(String, bool),
-    /// This control is about to change, as a test of a fix (true) or as an edit.
-    Trial(String, bool),
     /// The settings hold another setup.
     Sync,
     /// The settings have changed. The field names the control, if only one has moved.
@@ -156,7 +154,6 @@ impl Race {
                 return self.execute(command, settings, comparison);
             }
             RaceMessage::Scope(name, is_shared) => return self.scope(name, is_shared),
-            RaceMessage::Trial(name, is_trial) => return self.note_trial(name, is_trial, settings),
             RaceMessage::Sync if settings.race().is_active() => {
                 self.setup = settings.race().clone();
             }
@@ -318,20 +315,19 @@ impl Race {
         Some(self.run_of(self.rival()?.id)?.0)
     }
 
-    /// The reader's own design, while the other side is being edited.
-    pub(super) fn home_design(&self) -> Option<Shared<Design>> {
-        let home = self.setup.home.filter(|home| self.setup.edited != Some(*home))?;
-        Some(self.run_of(home)?.0)
-    }
-
     /// The side of the fix, if the reader's own design faces one.
     pub(crate) fn fix_side(&self) -> Option<SideId> {
-        self.setup.fix.as_ref().filter(|_| self.setup.home == Some(SideId(0))).map(|_| SideId(1))
+        self.setup.fix_side()
     }
 
     /// True while the reader edits their own design beside a fix.
     pub(crate) fn fix_follows_edits(&self) -> bool {
-        self.fix_side().is_some() && self.setup.edited == self.setup.home
+        self.fix_side().is_some() && self.setup.shows_home()
+    }
+
+    /// True if neither side can become the author's design.
+    pub(crate) fn is_experiment(&self) -> bool {
+        self.setup.is_experiment()
     }
 
     /// False if the offered change only helps: its side passes no SLO that the reader's design fails.

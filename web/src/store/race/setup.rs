@@ -2,7 +2,7 @@
 
 use netsplit_model::internal::View;
 use netsplit_model::link::LONGEST_NAME;
-use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene, Trial};
+use netsplit_session::internal::{Choice, Fork, ScenarioText, SideDefinition, StepScene};
 use netsplit_session::session::{Design, OpenedLink};
 use serde_json::Value;
 
@@ -31,14 +31,22 @@ pub(crate) struct Trigger {
     pub value: Option<String>,
 }
 
+/// The place of the author's design in a race that the reader has opened.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Home {
+    Side(SideId),
+    /// Both sides belong to an experiment.
+    OffStage,
+}
+
 /// The sides of a race; there are none without a race.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct RaceSetup {
     pub(super) sides: Vec<SideSetup>,
     /// The side that is the page's design. A block has none: all its sides override that design.
     pub(super) edited: Option<SideId>,
-    /// The side that remains when the reader stops comparing; `None` in the race of an embed or a step.
-    pub(super) home: Option<SideId>,
+    /// The design that remains when the reader stops comparing; `None` in the race of an embed or a step.
+    pub(super) home: Option<Home>,
     /// The controls that have been moved in the slider row, and so act on both sides.
     pub(super) shared: Vec<String>,
     /// True if a lesson step has set the race, which ends with that step.
@@ -49,8 +57,6 @@ pub(crate) struct RaceSetup {
     pub(super) choices: Vec<Choice>,
     /// The statement of a fix, and the runs of which it is true.
     pub(super) fix: Option<(String, [Seeded; 2])>,
-    /// The sliders that the reader has moved to test the fix. Neither Apply nor Discard keeps their values.
-    pub(super) trials: Vec<Trial>,
     pub(super) trigger: Option<Trigger>,
     /// True if the search for the fix began in the workspace.
     pub(super) returns_to_editor: bool,
@@ -69,7 +75,7 @@ impl RaceSetup {
             definition: SideDefinition::default(),
         };
         let sides = (0..).zip(names).map(side).collect();
-        let mut setup = Self { sides, home: Some(edited), ..Self::default() };
+        let mut setup = Self { sides, home: Some(Home::Side(edited)), ..Self::default() };
         setup.fork_from(edited, runs);
         setup
     }
@@ -171,5 +177,33 @@ impl RaceSetup {
     /// True for a race that the reader has opened.
     pub(crate) fn is_readers(&self) -> bool {
         self.home.is_some()
+    }
+
+    pub(super) fn home_side(&self) -> Option<SideId> {
+        if let Some(Home::Side(side)) = self.home { Some(side) } else { None }
+    }
+
+    /// True if the page's design is the side of the author's design.
+    pub(crate) fn shows_home(&self) -> bool {
+        self.home_side().is_some_and(|home| self.edited == Some(home))
+    }
+
+    /// True if the page's design is the side that faces the author's design.
+    pub(crate) fn shows_rival(&self) -> bool {
+        self.home_side().is_some() && !self.shows_home()
+    }
+
+    pub(crate) fn is_experiment(&self) -> bool {
+        self.home == Some(Home::OffStage)
+    }
+
+    /// The side of the fix, if the reader's own design faces one.
+    pub(super) fn fix_side(&self) -> Option<SideId> {
+        self.fix.as_ref().filter(|_| self.home_side() == Some(SideId(0))).map(|_| SideId(1))
+    }
+
+    /// True if the race can end with the design as it was before, whether or not that is saved.
+    pub(crate) fn sets_design_aside(&self) -> bool {
+        self.is_experiment() || self.fix_side().is_some() || self.shows_rival()
     }
 }

@@ -1,0 +1,19 @@
+//! The way out of a trial that neither a race nor a story ends.
+
+use yew::prelude::*;
+
+use crate::store::{Action, StateHandle};
+
+pub(super) fn draw(state: &StateHandle) -> Html {
+    let is_in_story = state.settings.step_index().or(state.settings.page_index()).is_some();
+    let dispatch = state.dispatcher();
+    html! {
+        if state.settings.designs().is_trying() && !state.race.is_active() && !is_in_story {
+            <p class="c-trial" role="status">
+                <span>{ "Only a test: your design is unchanged." }</span>
+                <button type="button" class="quiet" onclick={dispatch.callback(|_| Action::DiscardTrial)}>{ "Discard" }</button>
+                <button type="button" onclick={dispatch.callback(|_| Action::KeepTrial)}>{ "Apply" }</button>
+            </p>
+        }
+    }
+}
