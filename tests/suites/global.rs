@@ -157,7 +157,7 @@ fn load_that_cannot_apply_is_refused_or_reported() {
 fn links_name_only_settings_that_are_not_neutral() {
     let mut link =
         Link::follow("?lab=quorum&global.load=2&embed=1&controls=global.load").expect("it opens");
-    assert!(link.address().starts_with("?lab=quorum&global.load=2&e"), "{}", link.address());
+    assert!(link.address().starts_with("?lab=quorum&v=2&global.load=2&e"), "{}", link.address());
     assert_eq!(link.document.get("global"), Some(&json!({ "load": 2.0 })));
     apply(&mut link.document, "global.load", "1").expect("it is allowed");
     assert_eq!(link.document, link.original);
@@ -186,7 +186,7 @@ fn a_standard_slider_with_its_own_range_keeps_its_name() {
     for (text, expected_max) in [("5ms", 0.04), ("1s", 1.0)] {
         let address = format!("?lab=paxos&global.latency={text}");
         let link = Link::follow(&address).expect("it opens");
-        assert!(link.address().starts_with(&format!("{address}&e=")));
+        assert!(link.address().starts_with(&format!("{address}&e=").replacen('&', "&v=2&", 1)));
         let sliders = standard_controls(&link.document, &link.original);
         assert_eq!(sliders.len(), 4);
         assert_eq!(sliders[0].name, "global.latency");
@@ -267,6 +267,6 @@ fn a_disabled_fault_has_no_effect() {
         );
     }
     let link = Link::follow("?lab=start&faults.crash.enabled=false").expect("it opens");
-    assert!(link.address().starts_with("?lab=start&faults.crash.enabled=false&e"));
+    assert!(link.address().starts_with("?lab=start&v=2&faults.crash.enabled=false&e"));
     assert_eq!(with_setting(link.document, "faults.0.enabled", "true"), link.original);
 }

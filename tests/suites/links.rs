@@ -44,7 +44,7 @@ fn a_fault_is_set_by_its_name_and_by_its_number() {
     assert_eq!(by_name.document.get("faults.1.offset"), Some(&json!("50ms")));
     assert_eq!(by_name.document.scenario(), by_number.document.scenario());
     assert_eq!(by_name.document.scenario(), by_control.document.scenario());
-    assert!(by_number.address().starts_with("?lab=quorum&clock=50ms"));
+    assert!(by_number.address().starts_with("?lab=quorum&v=2&clock=50ms"));
 }
 
 /// Changing a fault's kind removes the fields of the old kind, even if the fault is named after that kind.

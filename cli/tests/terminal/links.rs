@@ -14,7 +14,7 @@ fn lab_json(id: &str) -> Value {
 fn a_lab_link_contains_only_changed_settings() {
     let output = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    assert!(output.stdout.starts_with("?lab=start&rate=300/s&seed=7&e="), "{}", output.stdout);
+    assert!(output.stdout.starts_with("?lab=start&v=2&rate=300/s&seed=7&e="), "{}", output.stdout);
     let with_base = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
     assert!(
         with_base.stdout.starts_with("https://example.org/n/?lab=start&e="),

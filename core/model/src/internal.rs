@@ -2,6 +2,7 @@
 
 pub use crate::link::baseline::{CHANGED_FROM, reference_run, relative_run, with_short_baseline};
 pub use crate::link::changes::{Changes, with_sorted_sliders, without_faults};
+pub use crate::link::completeness::{check_complete, is_boundary_name};
 pub use crate::link::focus::FOLLOW;
 pub use crate::link::introduction::{INTRO, numbered_page, starting_design};
 pub use crate::link::prefix::take_baseline;
@@ -11,4 +12,4 @@ pub use crate::link::view::is_view_name;
 pub use crate::merge::{Merged, carry, merge};
 pub use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 pub use crate::subject::{ReadersFault, Subject};
-pub use crate::view::{Pictures, View, ViewStep};
+pub use crate::view::{Pictures, View, ViewStep, read_list, write_list};

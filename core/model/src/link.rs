@@ -1,12 +1,14 @@
 //! Shareable links: a lab id with readable overrides, or a whole compressed scenario.
 //!
 //! `?lab=start&rate=200/s&seed=7` names a lab and its overrides. `#s1=...` holds a scenario as JSON, deflated
-//! and in base64url. Opening a broken link reports its problems and loads its valid parts.
+//! and in base64url. Opening a broken link reports its problems and loads its valid parts. Nothing is loaded of a link that was cut off.
 
 pub(crate) mod baseline;
 pub(crate) mod changes;
+pub(crate) mod completeness;
 pub(crate) mod focus;
 pub(crate) mod introduction;
+mod merge_patch;
 mod origin;
 mod packed;
 pub(crate) mod prefix;
@@ -73,6 +75,9 @@ impl Link {
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
     ) -> Self {
+        if let Err(issue) = completeness::check_complete(query, fragment) {
+            return Self { problems: vec![issue], ..Self::open_unchecked("", "", find) };
+        }
         let mut link = Self::open_unchecked(query, fragment, |id| find(id).map(as_lab));
         link.check_view();
         link
@@ -164,6 +169,7 @@ impl Link {
         let (query, fragment) = Self::parts(text);
         let has_lab = query.split('&').any(|pair| pair.starts_with("lab="));
         if !has_lab && !fragment.starts_with("s1=") {
+            completeness::check_complete(query, fragment)?;
             let problem =
                 "expected a link with ?lab=... or #s1=..., found no scenario in this link";
             return Err(Issue { path: shorten(text), problem: problem.to_owned() }.into());
@@ -301,10 +307,14 @@ fn size_issue(query: &str) -> Option<Issue> {
     })
 }
 
-/// The parameters of a query, without the tracking parameters that are not among `controls`.
+/// The parameters of a query, without the tracking and boundary parameters that are not among `controls`.
 fn query_pairs(query: &str, controls: &[&str]) -> Vec<(String, String)> {
     let query = without_tracking(query, controls);
-    form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned().collect()
+    let pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned();
+    let is_kept = |(name, value): &(String, String)| {
+        !completeness::is_boundary(name, value) || controls.contains(&name.as_str())
+    };
+    pairs.filter(is_kept).collect()
 }
 
 /// The first value of a query parameter.
@@ -430,7 +440,7 @@ mod tests {
         let text = "https://example.org/?lab=elsewhere&rate=300/s";
         let link = Link::follow_with(text, find_custom_lab).unwrap();
         assert_eq!(link.lab.as_deref(), Some("elsewhere"));
-        assert!(link.address().starts_with("?lab=elsewhere&rate=300/s"));
+        assert!(link.address().starts_with("?lab=elsewhere&v=2&rate=300/s"));
         let (query, fragment) = Link::parts(text);
         let fallback_link = Link::open_with(query, fragment, |_| Err("found none".to_owned()));
         assert_eq!(fallback_link.lab.as_deref(), Some(DEFAULT_LAB));
@@ -447,7 +457,7 @@ mod tests {
         let address = link.address();
         assert_eq!(
             address,
-            format!("?lab=start&rate=300/s&latency=5ms&seed=7&t=12.43s&e={ENGINE}")
+            format!("?lab=start&v=2&rate=300/s&latency=5ms&seed=7&t=12.43s&e={ENGINE}&end")
         );
         let decoded_link = round_trip(&link);
         assert_eq!(decoded_link.document.scenario(), link.document.scenario());
@@ -473,7 +483,7 @@ mod tests {
         apply(&mut link.document, "nodes.db.concurrency", "2").unwrap();
         apply(&mut link.document, "calls.app->db.breaker.open", "2s").unwrap();
         let settings = "nodes.db.concurrency=2&calls.app-%3Edb.breaker=default&calls.app-%3Edb.breaker.open=2s";
-        assert_eq!(link.address(), format!("?lab=start&{settings}&e={ENGINE}"));
+        assert_eq!(link.address(), format!("?lab=start&v=2&{settings}&e={ENGINE}&end"));
         assert_eq!(round_trip(&link).document.scenario(), link.document.scenario());
     }
 

@@ -57,7 +57,7 @@ pub fn with_slider_names<'a>(document: &Document, names: impl Iterator<Item = &'
             listed.push(name);
         }
     }
-    listed.join(",")
+    crate::view::write_list(&listed)
 }
 
 /// The error for the name of a part's slider whose part does not exist or does not have that slider. One that [`with_slider_names`] leaves out has none.

@@ -2,7 +2,7 @@
 
 use netsplit_base::time::Span;
 use netsplit_replay::internal::{Example, Focus};
-use netsplit_scenario::internal::PartSlider;
+use netsplit_scenario::internal::{DIAGRAM, PartSlider};
 use netsplit_scenario::scenario::Tab;
 
 use crate::link::DEFAULT_SEED;
@@ -109,7 +109,36 @@ impl Pictures {
     }
 }
 
+/// The items of a parameter such as `tiles`. Commas separate them; `\,` is a comma within an item, and `\\` a backslash.
+pub fn read_list(text: &str) -> Vec<String> {
+    let (mut items, mut item) = (Vec::new(), String::new());
+    let mut letters = text.chars().peekable();
+    while let Some(letter) = letters.next() {
+        match letter {
+            ',' => items.push(std::mem::take(&mut item)),
+            '\\' => item.push(letters.next_if(|next| matches!(next, ',' | '\\')).unwrap_or(letter)),
+            _ => item.push(letter),
+        }
+    }
+    items.push(item);
+    items.retain(|item| !item.is_empty());
+    items
+}
+
+/// The inverse of [`read_list`].
+pub fn write_list(items: &[String]) -> String {
+    let escaped = items.iter().map(|item| item.replace('\\', r"\\").replace(',', r"\,"));
+    escaped.collect::<Vec<_>>().join(",")
+}
+
 impl View {
+    /// The view that a link with these parameters and this time opens. A selected part implies the architecture diagram.
+    pub fn opened(parameters: &[(String, String)], at: Option<f64>) -> Self {
+        let view = Self::read(parameters);
+        let figure = view.figure.clone().or(view.select.as_ref().map(|_| DIAGRAM.to_owned()));
+        Self { figure, at, ..view }
+    }
+
     /// Reads the view parameters of an opened link. They do not include its design, seed and time.
     pub fn read(parameters: &[(String, String)]) -> Self {
         let value = |name: &str| {
@@ -118,11 +147,9 @@ impl View {
         let text = |name| value(name).map(str::to_owned);
         let time = |name| value(name)?.parse().ok();
         let list = |name| {
-            let items = value(name)?.split(',').filter(|item| !item.is_empty());
-            let canonical = |item: &str| {
-                PartSlider::parse(item).map_or_else(|| item.to_owned(), |slider| slider.name())
-            };
-            Some(items.map(canonical).collect())
+            let canonical =
+                |item: String| PartSlider::parse(&item).map_or(item, |slider| slider.name());
+            Some(read_list(value(name)?).into_iter().map(canonical).collect())
         };
         let step = |name, is_applied| {
             Some(ViewStep { index: value(name)?.parse::<u32>().ok()?.checked_sub(1)?, is_applied })
@@ -179,9 +206,9 @@ impl View {
             ("stretch", self.stretch.map(range)),
             ("chart", self.chart.clone()),
             ("figure", self.figure.clone()),
-            ("tiles", self.tiles.as_ref().map(|ids| ids.join(","))),
+            ("tiles", self.tiles.as_deref().map(write_list)),
             ("tile", self.tile.clone()),
-            ("controls", self.controls.as_ref().map(|names| names.join(","))),
+            ("controls", self.controls.as_deref().map(write_list)),
             (step_name, self.step.map(|step| (step.index + 1).to_string())),
             (INTRO, self.intro.map(|number| number.to_string())),
             ("name-a", self.names[0].clone()),
@@ -239,6 +266,13 @@ impl View {
 mod tests {
     use super::*;
     use crate::link::Link;
+
+    #[test]
+    fn an_item_of_a_list_may_have_commas_and_backslashes() {
+        let items = ["p99 of search, filtered", r"a\", r"\,", "p50"].map(str::to_owned);
+        assert_eq!(read_list(&write_list(&items)), items);
+        assert_eq!(read_list(r"p99,,p50 of a\b,"), ["p99", r"p50 of a\b"]);
+    }
 
     #[test]
     fn every_parameter_round_trips_and_defaults_are_omitted() {

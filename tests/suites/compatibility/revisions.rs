@@ -90,7 +90,7 @@ fn a_packed_scenario_ignores_revisions() {
 
 #[test]
 fn a_link_to_a_revision_is_shared_with_its_engine() {
-    assert_eq!(open_revised_lab("older=50/s").address(), "?lab=start&older=50/s&e=1");
+    assert_eq!(open_revised_lab("older=50/s").address(), "?lab=start&v=2&older=50/s&e=1&end");
 }
 
 #[test]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use netsplit_base::internal::{logged_keys, nearest_key, with_key_log};
 use netsplit_base::params::{self, Field, Issue, Issues, Path, declare, nearest, shorten};
 use netsplit_base::time::Span;
+use netsplit_model::internal::read_list;
 use netsplit_scenario::scenario::{Scenario, StepTarget};
 use serde_json::{Map, Value};
 
@@ -192,8 +193,8 @@ fn expand_short_forms(keys: &mut Map<String, Value>) {
     for (key, value) in keys {
         *value = match (key.as_str(), value.take()) {
             ("controls" | "sliders" | "tiles" | "hide", Value::String(names)) => {
-                let names = names.split(',').map(str::trim);
-                names.filter(|name| !name.is_empty()).collect()
+                let names = read_list(&names);
+                names.iter().map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
             }
             ("autoplay", flag) if flag == 0 || flag == 1 => (flag == 1).into(),
             (_, other) => other,

@@ -8,7 +8,7 @@
 //!
 //! let block = Block::parse("lab: start\nset: { attempts: 2 }").unwrap();
 //! let resolved = block.resolve(netsplit_model::presets::first().text).unwrap();
-//! assert!(resolved.link.address().starts_with("?lab=start&attempts=2"));
+//! assert!(resolved.link.address().starts_with("?lab=start&v=2&attempts=2"));
 //! ```
 
 mod edits;

@@ -4,7 +4,9 @@ use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, names_verdict};
 use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
-use netsplit_model::internal::{Changes, INTRO, numbered_page, path_control, with_slider_names};
+use netsplit_model::internal::{
+    Changes, INTRO, numbered_page, path_control, with_slider_names, write_list,
+};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_replay::figures;
 use netsplit_scenario::editing::change;
@@ -346,7 +348,7 @@ fn build_link(
                 with_slider_names(&link.document, names.iter().map(String::as_str))
             }),
         ),
-        ("tiles", keys.tiles.as_ref().map(|names| names.join(","))),
+        ("tiles", keys.tiles.as_deref().map(write_list)),
         ("from", keys.from.map(|time| time.to_string())),
         ("to", keys.to.map(|time| time.to_string())),
         ("figure", keys.figure.clone()),

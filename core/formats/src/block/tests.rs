@@ -16,7 +16,7 @@ fn a_lab_without_steps_has_a_readable_link() {
     let engine = netsplit_engine::ENGINE;
     assert_eq!(
         block.link.address(),
-        format!("?lab=start&attempts=2&e={engine}&controls=attempts,rate&autoplay=1")
+        format!("?lab=start&v=2&attempts=2&e={engine}&controls=attempts,rate&autoplay=1&end")
     );
     assert_eq!(block.steps, 0);
 }
@@ -94,12 +94,12 @@ fn a_written_block_runs_the_design_of_its_link() {
         .document
         .intervene(serde_json::json!({ "fault": "crash", "at": "2s", "target": "db" }));
     let inline_link = Link::to(lab.document.clone());
-    for (link, steps) in [(&lab, false), (&link_with_crash, false), (&inline_link, true)] {
+    for link in [&lab, &link_with_crash, &inline_link] {
         let block = resolve(&write::block_text(link));
-        for path in ["nodes", "calls", "workload", "faults"] {
+        for path in ["nodes", "calls", "workload", "faults", "story.tries"] {
             assert_eq!(block.link.document.get(path), link.document.get(path), "{path}");
         }
-        assert_eq!((block.link.seed, block.steps > 0), (link.seed, steps));
+        assert_eq!((block.link.seed, block.steps), (link.seed, 0));
     }
     let comparison = resolve(&write::block_text(&lab.clone().compared_with(&lab.original, 7)));
     let setting_counts =

@@ -3,7 +3,7 @@
 use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
 use netsplit_model::internal::{
-    Changes, View, reference_run, relative_run, starting_design, with_sorted_sliders,
+    Changes, View, read_list, reference_run, relative_run, starting_design, with_sorted_sliders,
 };
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_scenario::scenario::Document;
@@ -31,12 +31,13 @@ pub fn block_text(link: &Link) -> String {
         let title = title.map(|title| entry("title", title)).unwrap_or_default();
         [entry("lab", id.as_str()), entry("e", engine), title, changes_yaml(changes)].concat()
     } else {
-        let (mut scenario, mut steps) = split_scenario(shared, link.lab.is_some());
+        let mut scenario = scenario_keys(shared, link.lab.is_some());
         scenario.extend(title.map(|title| ("title".to_owned(), title.into())));
-        steps = steps.filter(|_| baseline.is_none());
+        let has_steps = scenario.get("story").is_some_and(|story| story.get("tries").is_some());
         view.intro = None;
-        view.step = view.step.filter(|_| steps.is_some());
-        print_map(&scenario.into()) + &steps.map(|steps| entry("steps", steps)).unwrap_or_default()
+        view.step = view.step.filter(|_| has_steps);
+        // A walkthrough would open on another screen, and fold the answers of its steps.
+        print_map(&scenario.into()) + &has_steps.then(|| entry("steps", false)).unwrap_or_default()
     };
     if let Some((first, seed)) = &baseline {
         text +=
@@ -48,8 +49,7 @@ pub fn block_text(link: &Link) -> String {
     text.extend(link.at.map(|at| entry("t", Span::from_secs(at).to_string())));
     // The link of a block need not name the lab, so the earlier run cannot refer to it.
     let earlier = reference_run(link).filter(|_| baseline.is_none());
-    view.earlier =
-        earlier.and_then(|(document, seed)| relative_run(&link.document, &document, seed));
+    view.earlier = earlier.map(|(document, seed)| relative_run(&link.document, &document, seed));
     text + &view_yaml(&view, if lab.is_some() { "controls" } else { "sliders" })
 }
 
@@ -57,7 +57,7 @@ fn view_yaml(view: &View, controls_key: &str) -> String {
     let mut text = String::new();
     let mut screen = Map::new();
     for (name, value) in view.parameters() {
-        let list = || value.split(',').filter(|item| !item.is_empty()).collect::<Value>();
+        let list = || Value::from(read_list(&value));
         match name.as_str() {
             "embed" | "explore" | "baseline" | "name-a" | "name-b" => {}
             "controls" => text += &print_line(controls_key, &list()),
@@ -111,7 +111,7 @@ fn compare_yaml(
         let changes =
             settings_for(&with_sorted_sliders(document)).or_else(|| settings_for(document));
         let mut side = changes.as_ref().map_or_else(
-            || json!({ "scenario": split_scenario(document, link.lab.is_some()).0 }),
+            || json!({ "scenario": scenario_keys(document, link.lab.is_some()) }),
             |changes| set_map(&changes.settings),
         );
         if let Some(controls) = &mut view.controls {
@@ -146,35 +146,17 @@ fn parse_scalar(text: &str) -> Value {
     integer.map(Value::from).or(flag.map(Value::from)).unwrap_or_else(|| text.into())
 }
 
-/// Splits a scenario into its keys and the steps of a block. A lab's prose is omitted, because it describes the lab's own runs.
-fn split_scenario(document: &Document, is_lab: bool) -> (Map<String, Value>, Option<Value>) {
+/// The keys of an inline scenario. A lab's prose is omitted, because it describes the lab's own runs.
+fn scenario_keys(document: &Document, is_lab: bool) -> Map<String, Value> {
+    const LAB_PROSE: [&str; 6] = ["id", "family", "claims", "introduction", "opening", "question"];
+    const STORY_LAYOUT: [&str; 4] = ["figure", "tiles", "embed_controls", "opens_at"];
     let mut keys = document.value().as_object().cloned().unwrap_or_default();
-    let mut story =
-        keys.remove("story").and_then(|story| story.as_object().cloned()).unwrap_or_default();
     if is_lab {
-        keys.retain(|key, _| {
-            !["id", "family", "claims", "introduction", "opening", "question"]
-                .contains(&key.as_str())
-        });
-        story.retain(|key, _| {
-            ["figure", "tiles", "embed_controls", "opens_at"].contains(&key.as_str())
-        });
+        keys.retain(|key, _| !LAB_PROSE.contains(&key.as_str()));
+        if let Some(Value::Object(mut story)) = keys.remove("story") {
+            story.retain(|key, _| STORY_LAYOUT.contains(&key.as_str()));
+            keys.extend((!story.is_empty()).then(|| ("story".to_owned(), story.into())));
+        }
     }
-    // The steps of a block cannot express these keys, so such steps stay in the story.
-    let is_plain = |step: &Value| {
-        ["moment", "beats", "callout", "versus"].iter().all(|key| step.get(key).is_none())
-    };
-    let tries = story.get("tries").and_then(Value::as_array);
-    let moved = tries.is_none_or(|steps| steps.iter().all(is_plain)).then(|| story.remove("tries"));
-    let mut steps = moved.flatten().and_then(|tries| tries.as_array().cloned()).unwrap_or_default();
-    for step in steps.iter_mut().filter_map(Value::as_object_mut) {
-        let text = step.remove("says").unwrap_or_default();
-        step.insert("text".to_owned(), text);
-        // The steps of a block lack these keys: an embed applies all their settings, and picks the request to draw.
-        step.retain(|key, _| !["control", "from", "cause", "follow"].contains(&key.as_str()));
-    }
-    if !story.is_empty() {
-        keys.insert("story".to_owned(), story.into());
-    }
-    (keys, (!steps.is_empty()).then(|| steps.into()))
+    keys
 }

@@ -8,7 +8,8 @@ use netsplit_scenario::scenario::Document;
 
 use super::changes::{Changes, with_sorted_sliders};
 use super::introduction::starting_design;
-use super::packed::pack_scenario;
+use super::merge_patch::{apply_patch, patch_between};
+use super::packed::{pack, pack_scenario, unpack};
 use super::prefix::readable;
 use super::{DEFAULT_SEED, Link, preset_document, query_parameter};
 
@@ -27,18 +28,36 @@ pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
 /// Starts a nested link whose overrides apply to the link's own run, and not to its lab.
 const RELATIVE_MARK: char = '.';
 
+/// The leading parameter of a relative run whose scenario no settings can express: a packed JSON Merge Patch.
+const PATCH_PARAMETER: &str = "json.patch";
+
 /// Encodes a run as its difference from `base`, for `baseline` or [`CHANGED_FROM`].
-pub fn relative_run(base: &Document, document: &Document, seed: u32) -> Option<String> {
-    let document = with_sorted_sliders(document);
-    let changes = Changes::between(&with_sorted_sliders(base), &document)?;
-    let mut query = form_urlencoded::Serializer::new(String::new());
+pub fn relative_run(base: &Document, document: &Document, seed: u32) -> String {
+    let (base, document) = (with_sorted_sliders(base), with_sorted_sliders(document));
+    let mut parameters = Changes::between(&base, &document).map_or_else(
+        || vec![(PATCH_PARAMETER.to_owned(), pack(&patch_between(base.value(), document.value())))],
+        |changes| changes.into_parameters(&document),
+    );
     // Chat apps drop a full stop at the end of a link.
-    let needs_seed = seed != DEFAULT_SEED || changes == Changes::default();
-    query.extend_pairs(changes.into_parameters(&document));
-    if needs_seed {
-        query.append_pair("seed", &seed.to_string());
+    if seed != DEFAULT_SEED || parameters.is_empty() {
+        parameters.push(("seed".to_owned(), seed.to_string()));
     }
-    Some(format!("{RELATIVE_MARK}{}", readable(query.finish())))
+    let query = form_urlencoded::Serializer::new(String::new()).extend_pairs(parameters).finish();
+    format!("{RELATIVE_MARK}{}", readable(query))
+}
+
+/// The scenario to which the settings of a relative run apply, and those settings.
+fn relative_base<'a>(base: &Document, settings: &'a str) -> Result<(Document, &'a str), Issues> {
+    let base = with_sorted_sliders(base);
+    let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
+    let Some(packed) = query_parameter(first_pair, PATCH_PARAMETER) else {
+        return Ok((base, settings));
+    };
+    let mut value = base.value().clone();
+    apply_patch(&mut value, unpack(&packed)?);
+    let document = Document::from_value(value)?;
+    document.scenario()?;
+    Ok((document, rest))
 }
 
 /// Like [`Link::compared_with`], without repeating the changes that both runs have. The link's scenario must not change afterwards.
@@ -48,10 +67,11 @@ pub fn with_short_baseline(link: Link, document: &Document, seed: u32) -> Link {
     let mut link = link.compared_with(document, seed);
     if let Some((_, encoded)) = link.view.last_mut()
         && encoded.len() > SHORT
-        && let Some(relative) = relative_run(&link.document, document, seed)
-        && relative.len() < encoded.len()
     {
-        *encoded = relative;
+        let relative = relative_run(&link.document, document, seed);
+        if relative.len() < encoded.len() {
+            *encoded = relative;
+        }
     }
     link
 }
@@ -101,7 +121,7 @@ impl Link {
                 packed_and_seed.split_once('&').unwrap_or((packed_and_seed, ""));
             Self::open_unchecked(seed_query, &format!("s1={packed}"), preset_document)
         } else if let Some(settings) = settings.strip_prefix(RELATIVE_MARK) {
-            let base = with_sorted_sliders(&self.document);
+            let (base, settings) = relative_base(&self.document, settings)?;
             Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(base))
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
@@ -172,6 +192,35 @@ mod tests {
         document.set("nodes.extra", json!({ "kind": "store" })).unwrap();
         let opened = round_trip(&Link::to(document).compared_with(&before, 1));
         assert_eq!(opened.baseline(), Some((before, 1)));
+    }
+
+    #[test]
+    fn any_earlier_version_is_encoded_as_its_difference() {
+        let mut before = Link::open("lab=start", "").document;
+        before.set("provenance", json!({ "calls": "assumed", "workload": "assumed" })).unwrap();
+        let edits: [fn(&mut Document); 4] = [
+            |after| netsplit_scenario::editing::apply(after, "attempts", "3").unwrap(),
+            |after| netsplit_scenario::editing::apply(after, "rate", "20/s").unwrap(),
+            |after| after.set("calls.lb->app.timeout", json!("77ms")).unwrap(),
+            |after| after.set("nodes.extra", json!({ "kind": "store" })).unwrap(),
+        ];
+        for edit in edits {
+            let mut after = before.clone();
+            edit(&mut after);
+            let opened = round_trip(&with_short_baseline(Link::to(after), &before, 4));
+            let encoded = opened.shown("baseline").unwrap();
+            assert!(encoded.len() < 250, "{encoded}");
+            let (document, seed) = opened.baseline().unwrap();
+            assert!((document.scenario(), seed) == (before.scenario(), 4), "{encoded}");
+        }
+    }
+
+    #[test]
+    fn an_invalid_patch_is_reported_and_dropped() {
+        for packed in ["AAAA".to_owned(), pack(&json!(7)), pack(&json!({ "nodes": 7 }))] {
+            let link = Link::open(&format!("lab=start&baseline=.json.patch%3D{packed}"), "");
+            assert_eq!((link.problems.len(), link.baseline()), (1, None), "{packed}");
+        }
     }
 
     #[test]

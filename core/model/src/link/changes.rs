@@ -59,7 +59,13 @@ impl Changes {
         for fault in &added {
             rebuilt.intervene(fault.clone());
         }
-        settings.extend(differences(&rebuilt, document)?);
+        let assignments = differences(&rebuilt, document)?;
+        // A setting also marks its value as declared, which `document` may not do.
+        if document.has_provenance() {
+            change(&mut rebuilt, &assignments).ok()?;
+            (rebuilt.scenario().ok()? == document.scenario().ok()?).then_some(())?;
+        }
+        settings.extend(assignments);
         Some(Self { removed: Vec::new(), settings, added })
     }
 

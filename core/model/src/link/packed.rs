@@ -15,8 +15,30 @@ use serde_json::Value;
 /// The maximum decompressed size of a scenario, in bytes.
 const MAX_UNPACKED_BYTES: usize = 1_000_000;
 
-const DAMAGED_LINK: &str =
-    "this part of the link is damaged or truncated; copy the whole link again";
+/// The reason why packed data cannot be decoded.
+enum UnpackError {
+    Damaged,
+    /// This many bytes follow the data.
+    ExtraBytes(usize),
+    TooLarge,
+}
+
+impl From<UnpackError> for Issue {
+    fn from(error: UnpackError) -> Self {
+        Self::whole(match error {
+            UnpackError::Damaged => {
+                "this part of the link is damaged or truncated; copy the whole link again"
+                    .to_owned()
+            }
+            UnpackError::ExtraBytes(count) => format!(
+                "expected the link to end after its data, found extra bytes ({count}); copy the link again"
+            ),
+            UnpackError::TooLarge => format!(
+                "expected a link that decompresses to at most {MAX_UNPACKED_BYTES} bytes, found a larger one"
+            ),
+        })
+    }
+}
 
 /// Marks data that is compressed with [`FAULT_DICTIONARY`]. It is no character of base64url.
 const DICTIONARY_MARK: char = '.';
@@ -70,25 +92,33 @@ fn pack_text(text: &str) -> String {
 /// # Errors
 /// If the text is truncated or corrupt, or decompresses beyond the size limit.
 pub fn unpack(packed: &str) -> Result<Value, Issues> {
-    read_json(&unpack_bytes(packed)?)
+    read_json(&unpack_bytes(packed).map_err(Issue::from)?)
 }
 
 /// Decodes the output of [`pack_scenario`].
 pub(super) fn unpack_scenario(packed: &str) -> Result<Document, Issues> {
-    let text = String::from_utf8(unpack_bytes(packed)?).map_err(|_| Issue::whole(DAMAGED_LINK))?;
+    let bytes = unpack_bytes(packed).map_err(Issue::from)?;
+    let text = String::from_utf8(bytes).map_err(|_| Issue::from(UnpackError::Damaged))?;
     ScenarioText::from_released(&text).parse()
 }
 
-fn unpack_bytes(packed: &str) -> Result<Vec<u8>, Issue> {
+/// Checks that packed data is whole, whatever it holds.
+pub(super) fn check_not_truncated(packed: &str) -> Result<(), Issue> {
+    match unpack_bytes(packed) {
+        Err(UnpackError::Damaged) => Err(UnpackError::Damaged.into()),
+        _ => Ok(()),
+    }
+}
+
+fn unpack_bytes(packed: &str) -> Result<Vec<u8>, UnpackError> {
     let (dictionary, packed) =
         packed.strip_prefix(DICTIONARY_MARK).map_or(("", packed), |rest| (FAULT_DICTIONARY, rest));
-    let bytes =
-        BASE64.decode(packed.trim_end_matches('=')).map_err(|_| Issue::whole(DAMAGED_LINK))?;
-    inflate_bounded(&bytes, dictionary.as_bytes()).map_err(Issue::whole)
+    let bytes = BASE64.decode(packed.trim_end_matches('=')).map_err(|_| UnpackError::Damaged)?;
+    inflate_bounded(&bytes, dictionary.as_bytes())
 }
 
 /// Decompresses the data, rejecting truncated input and trailing bytes.
-fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, String> {
+fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, UnpackError> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut inflater = Box::<DecompressorOxide>::default();
     let mut text = dictionary.to_vec();
@@ -102,10 +132,7 @@ fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, String> {
         (bytes_read, bytes_written) = (bytes_read + consumed, bytes_written + produced);
         match status {
             TINFLStatus::Done if bytes_read < bytes.len() => {
-                let extra_bytes = bytes.len() - bytes_read;
-                return Err(format!(
-                    "expected the link to end after its data, found extra bytes ({extra_bytes}); copy the link again"
-                ));
+                return Err(UnpackError::ExtraBytes(bytes.len() - bytes_read));
             }
             TINFLStatus::Done => {
                 text.truncate(bytes_written);
@@ -114,12 +141,8 @@ fn inflate_bounded(bytes: &[u8], dictionary: &[u8]) -> Result<Vec<u8>, String> {
             TINFLStatus::HasMoreOutput if text.len() < MAX_UNPACKED_BYTES => {
                 text.resize(text.len().saturating_mul(2).min(MAX_UNPACKED_BYTES), 0);
             }
-            TINFLStatus::HasMoreOutput => {
-                return Err(format!(
-                    "expected a link that decompresses to at most {MAX_UNPACKED_BYTES} bytes, found a larger one"
-                ));
-            }
-            _ => return Err(DAMAGED_LINK.to_owned()),
+            TINFLStatus::HasMoreOutput => return Err(UnpackError::TooLarge),
+            _ => return Err(UnpackError::Damaged),
         }
     }
 }

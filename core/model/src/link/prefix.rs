@@ -4,6 +4,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::ENGINE;
 use serde::{Deserialize, Serialize};
 
+use super::completeness::{END, START};
 use super::introduction::INTRO;
 use super::packed::pack_scenario;
 use super::{DEFAULT_SEED, Link};
@@ -48,23 +49,25 @@ pub fn take_baseline(stem: &mut LinkPrefix) -> Option<String> {
 impl LinkPrefix {
     /// Formats the link as `?...` or `?...#s1=...`, with a seed, a playback position in seconds and extra view settings.
     pub fn address(&self, seed: u32, at: Option<f64>, view: &[(String, String)]) -> String {
+        let pair = |name: &str, value: String| (name.to_owned(), value);
+        let mut pairs = self.settings.clone();
+        pairs.extend((seed != DEFAULT_SEED).then(|| pair("seed", seed.to_string())));
+        pairs.extend(at.map(|at| pair("t", Span::from_secs(at).to_string())));
+        let engine = self.revision.map_or_else(|| ENGINE.to_owned(), |engine| engine.to_string());
+        let is_lab = self.fragment.is_empty();
+        // The order lets a reader notice a cut; see `completeness`.
+        pairs.insert(if is_lab { pairs.len() } else { 0 }, pair("e", engine));
+        // A whole scenario already has the settings of its page.
+        let view = view.iter().chain(&self.view).filter(|(name, _)| name != INTRO || is_lab);
+        pairs.extend(view.cloned());
+        let needs_end = is_lab && pairs.iter().any(|(name, _)| name != "lab" && name != "e");
+        if needs_end {
+            pairs.insert(1, pair(START.0, START.1.to_owned()));
+        }
         let mut query = form_urlencoded::Serializer::new(String::new());
-        query.extend_pairs(&self.settings);
-        if seed != DEFAULT_SEED {
-            query.append_pair("seed", &seed.to_string());
-        }
-        if let Some(at) = at {
-            query.append_pair("t", &Span::from_secs(at).to_string());
-        }
-        match self.revision {
-            Some(engine) => query.append_pair("e", &engine.to_string()),
-            None => query.append_pair("e", ENGINE),
-        };
-        for (name, value) in view.iter().chain(&self.view) {
-            // A whole scenario already has the settings of its page.
-            if name != INTRO || self.fragment.is_empty() {
-                query.append_pair(name, value);
-            }
+        query.extend_pairs(pairs);
+        if needs_end {
+            query.append_key_only(END);
         }
         format!("?{}{}", readable(query.finish()), self.fragment)
     }

@@ -14,7 +14,7 @@ use super::step::IN_STEP;
 use super::{Link, is_reserved};
 use crate::path_control::{part_slider_problem, path_control, with_slider_names};
 use crate::story::figure_list_if_unknown;
-use crate::view::View;
+use crate::view::{View, read_list};
 
 /// The maximum length, in characters, of the names (`name-a`, `name-b`) that a link gives to the two runs of a comparison.
 pub const LONGEST_NAME: usize = 40;
@@ -56,7 +56,11 @@ impl Link {
             let is_kept = |name: &&str| {
                 self.lab.is_some() || part_slider_problem(&self.document, name).is_none()
             };
-            *names = with_slider_names(&self.document, names.split(',').filter(is_kept));
+            let listed = read_list(names);
+            *names = with_slider_names(
+                &self.document,
+                listed.iter().map(String::as_str).filter(is_kept),
+            );
         }
         view.retain(|(name, value)| {
             let allowed = self.expected_if_invalid(name, value);
@@ -150,15 +154,16 @@ impl Link {
 
     fn validate_controls(&self, names: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
+        let names = read_list(names);
         if let Some(problem) =
-            names.split(',').find_map(|name| part_slider_problem(&self.document, name))
+            names.iter().find_map(|name| part_slider_problem(&self.document, name))
         {
             return Some(format!("sliders of the scenario's parts ({problem})"));
         }
         let known_names = control_names(&scenario.controls);
-        let mut requested_names = names.split(',').filter(|name| !name.is_empty());
-        let is_path = |name| path_control(&self.document, &self.document, name).is_some();
-        let are_known = requested_names
+        let is_path = |name: &str| path_control(&self.document, &self.document, name).is_some();
+        let are_known = names
+            .iter()
             .all(|name| known_names.iter().any(|control| control == name) || is_path(name));
         (!are_known).then(|| {
             format!("a list of {} or parameter paths, or an empty value", known_names.join(", "))

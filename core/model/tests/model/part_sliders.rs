@@ -151,9 +151,9 @@ fn the_released_path_of_a_slider_resolves() {
 fn a_last_change_names_its_slider() {
     let [before, after] =
         ["5%", "9%"].map(|text| chain(&[("errors@app/2", text), ("loss@db", "1%")]));
-    assert_eq!(relative_run(&after, &before, 1).unwrap(), ".errors@app/2=5%25");
+    assert_eq!(relative_run(&after, &before, 1), ".errors@app/2=5%25");
     let without = chain(&[("loss@db", "1%")]);
-    assert_eq!(relative_run(&after, &without, 1).unwrap(), ".errors@app/2=0%25");
+    assert_eq!(relative_run(&after, &without, 1), ".errors@app/2=0%25");
 }
 
 #[test]

@@ -5,7 +5,7 @@ use std::sync::{Arc, OnceLock};
 use netsplit_analysis::experiment;
 use netsplit_analysis::internal::distinct;
 use netsplit_base::params::Issues;
-use netsplit_model::internal::View;
+use netsplit_model::internal::{View, check_complete};
 use netsplit_model::link::Link;
 use netsplit_replay::internal::{Blueprint, opening_figure};
 use netsplit_scenario::internal::{
@@ -290,8 +290,13 @@ impl Source {
 /// The link behind [`Source::open`].
 ///
 /// # Errors
-/// Every validation error in the file or the lab.
+/// Every validation error in the file or the lab, or that the link was cut off.
 pub fn source_link(source: &Source) -> Result<Link, Issues> {
+    if let Source::Link { query, fragment, .. }
+    | Source::LinkWithRevisions { query, fragment, .. } = source
+    {
+        check_complete(query, fragment)?;
+    }
     let link = match source {
         Source::Link { query, fragment, lab } => match lab {
             None => Link::open(query, fragment),

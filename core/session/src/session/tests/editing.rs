@@ -104,7 +104,7 @@ fn positions_change_no_result_and_need_no_simulation() {
 fn links_carry_positions() {
     let mut link = Link::open("lab=start", "");
     apply(&mut link.document, "positions", r#"{"app":[-3,4]}"#).unwrap();
-    assert!(link.address().starts_with("?lab=start&positions="));
+    assert!(link.address().starts_with("?lab=start&v=2&positions="));
     for address in [link.address(), Link::to(link.document.clone()).address()] {
         assert_eq!(Link::follow(&address).unwrap().document, link.document);
     }
