@@ -16,7 +16,7 @@ use netsplit_scenario::scenario::Document;
 use netsplit_session::internal::{Callout, Clip};
 
 use crate::chart::{self, ChartOptions};
-use crate::diagram::{Diagram, Marks};
+use crate::diagram::{Diagram, Marks, describe_drawn};
 use crate::figure;
 use crate::geometry::Point;
 use crate::layout::{Direction, Sheet};
@@ -145,6 +145,10 @@ impl<'a> Renderer<'a> {
             callout.is_hidden(clip, Some(&snapshot), snapshot.at, is_playing)
         }) {
             scene.elements.retain(|layer| layer.class != "f-callout");
+        }
+        // The page's description also has the labels for which there is no room.
+        if drawing::of(&snapshot).design.is_some() {
+            scene.label = describe_drawn(&scene, drawing::of(&snapshot));
         }
         Ok(scene)
     }

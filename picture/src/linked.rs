@@ -113,7 +113,7 @@ impl LinkedScreen {
         kind: RaceKind,
         venue: Venue,
     ) -> Result<Self, Issues> {
-        let view = View { at: link.at, ..View::read(&link.view) };
+        let view = View::opened(&link.view, link.at);
         let designs = Designs::of(link, &view)?;
         let lesson = designs.lesson(venue);
         let main = sides[sides.len() - 1];

@@ -68,7 +68,7 @@ impl Poster {
 
     /// What the poster shows.
     pub fn screen(&self) -> &Screen {
-        &self.stage.linked.screen
+        self.stage.screen()
     }
 
     /// The text above the figure.

@@ -94,6 +94,11 @@ impl LabelPlacer {
         Self { rows, left, right }
     }
 
+    /// The number of rows that have a label.
+    pub(crate) fn used_rows(&self) -> usize {
+        self.rows.iter().filter(|(_, occupied_ranges)| !occupied_ranges.is_empty()).count()
+    }
+
     /// Places a label at `x`, unless no row has room for it.
     pub(crate) fn try_place(&mut self, class: &'static str, x: f64, text: &str) -> Option<Element> {
         let width = Face::Notice.width(text);

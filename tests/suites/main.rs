@@ -72,6 +72,8 @@ mod outcomes;
 mod own_designs;
 mod pairs;
 #[cfg(not(target_arch = "wasm32"))]
+mod picture_privacy;
+#[cfg(not(target_arch = "wasm32"))]
 mod planted_bugs;
 #[cfg(not(target_arch = "wasm32"))]
 mod pods;

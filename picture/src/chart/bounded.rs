@@ -12,9 +12,12 @@ use crate::spans::{self, LabelPlacer};
 use crate::time_axis::TimeAxis;
 use crate::typography::{Face, display_text};
 
-const HEIGHT: f64 = 116.0;
+const PLOT_HEIGHT: f64 = 70.0;
 
-/// The room for the names above the plot, and for the times below it.
+/// The most rows of names above the plot.
+const MAX_NAME_ROWS: u32 = 8;
+
+/// The room for one row of names above the plot, and for the times below it.
 const CAPTION_HEIGHT: f64 = 24.0;
 const AXIS_HEIGHT: f64 = 22.0;
 
@@ -22,7 +25,7 @@ const AXIS_HEIGHT: f64 = 22.0;
 const LEFT_MARGIN: f64 = 72.0;
 const RIGHT_MARGIN: f64 = 8.0;
 
-/// The height of a line of the SLO's label, in pixels.
+/// The height of a line of labels, in pixels.
 const LABEL_HEIGHT: f64 = 17.0;
 
 /// The SLO's label has this many equal steps between the plot's ends.
@@ -118,13 +121,13 @@ pub(crate) fn draw(
 ) -> Vec<Scene> {
     let Some(lines) = PlottedLines::of(plot, summary, earlier) else { return Vec::new() };
     let axis = TimeAxis::between(width - RIGHT_MARGIN, LEFT_MARGIN, 0.0, summary.duration);
-    let height = HEIGHT - CAPTION_HEIGHT - AXIS_HEIGHT;
-    let area = Rect::new(axis.left, CAPTION_HEIGHT, axis.right - axis.left, height);
-    let mut scene = Scene::new("p-chart", width, HEIGHT);
+    let (names, top) = names(plot, summary, &axis);
+    let area = Rect::new(axis.left, top, axis.right - axis.left, PLOT_HEIGHT);
+    let mut scene = Scene::new("p-chart", width, area.bottom() + AXIS_HEIGHT);
     scene.label = format!("{} over time", display_text(&plot.title, 80));
     let faults = &summary.faults;
     scene.elements = spans::draw_fault_shading("p-incident", &axis, faults, area.y, area.bottom());
-    scene.elements.extend(names(plot, summary, &axis));
+    scene.elements.extend(names);
     scene.elements.extend(axis.draw_tick_labels(area.bottom() + 16.0));
     let corner = Point::new(area.x, area.bottom());
     scene.push(Element::line("p-axis", corner, corner.shifted(area.width, 0.0)));
@@ -135,24 +138,29 @@ pub(crate) fn draw(
     scene.elements.extend(traces(plot, &lines, area));
     let frame = |at: &f64| {
         let (mut frame, foot) = (scene.clone(), Point::new(axis.x(*at), area.bottom()));
-        frame.push(Element::line("p-cursor", foot.shifted(0.0, -height - 3.0), foot));
+        frame.push(Element::line("p-cursor", foot.shifted(0.0, -PLOT_HEIGHT - 3.0), foot));
         frame.push(Element::circle("p-live", foot, 3.5));
         frame
     };
     instants.iter().map(frame).collect()
 }
 
-/// The chart's name, and that of each incident that has room above its window.
-fn names(plot: &Plot, summary: &Summary, axis: &TimeAxis) -> Vec<Element> {
-    let mut labels = LabelPlacer::new(&[CAPTION_HEIGHT - 8.0], axis.left, axis.right);
+/// The chart's name and that of each incident above its window, and the height of their rows.
+fn names(plot: &Plot, summary: &Summary, axis: &TimeAxis) -> (Vec<Element>, f64) {
+    let rows = (0..MAX_NAME_ROWS).map(|row| CAPTION_HEIGHT - 8.0 + f64::from(row) * LABEL_HEIGHT);
+    let mut labels = LabelPlacer::new(&rows.collect::<Vec<_>>(), axis.left, axis.right);
     let title = display_text(&plot.title, 60);
-    let title_end = axis.left + Face::Notice.width(&title) + 20.0;
     let mut names = Vec::from_iter(labels.try_place("p-detail", axis.left, &title));
-    for fault in summary.faults.iter().filter(|fault| fault.is_ever_active()) {
-        let (x, text) = (axis.x(fault.from).max(title_end), display_text(&fault.label, 60));
-        names.extend(labels.try_place("f-text-busy", x, &text));
+    let incidents: Vec<_> = summary.faults.iter().filter(|fault| fault.is_ever_active()).collect();
+    // An only incident's name may give way to the title, because it cannot be taken for another's.
+    let title_end = axis.left + Face::Notice.width(&title) + 20.0;
+    let min_x = if incidents.len() == 1 { title_end } else { axis.left };
+    for fault in incidents {
+        let text = display_text(&fault.label, 60);
+        let text = Face::Notice.fit(&text, axis.right - axis.left);
+        names.extend(labels.try_place("f-text-busy", axis.x(fault.from).max(min_x), &text));
     }
-    names
+    (names, CAPTION_HEIGHT + labels.used_rows().saturating_sub(1) as f64 * LABEL_HEIGHT)
 }
 
 fn traces(plot: &Plot, lines: &PlottedLines, area: Rect) -> Vec<Element> {

@@ -21,7 +21,7 @@ use crate::layout::seats::Seats;
 use crate::layout::{Layout, Sheet};
 use crate::scene::Scene;
 
-pub use words::describe;
+pub(crate) use words::describe_drawn;
 
 /// The selection, highlights and interactivity of a diagram.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -129,8 +129,8 @@ impl Diagram {
             let rect = canvas.targets.replica_box(&process.name, node).unwrap_or(node);
             canvas.draw_rect(Paint::Class("p-evidence"), rect.grown(3.0), 6.0);
         }
-        let (mut scene, targets) =
-            canvas.finish(describe(topology, frame) + &drawing.describe_design());
+        let (mut scene, targets) = canvas.finish(String::new());
+        scene.label = describe_drawn(&scene, &drawing);
         scene.interactive = marks.interactive;
         if marks.interactive || marks.selected.is_some() {
             scene.elements.extend(buttons::Buttons { topology, frame, marks }.layers(targets));

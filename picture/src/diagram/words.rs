@@ -3,8 +3,10 @@
 use netsplit_base::frame::{Frame, ProcessFrame, RouteFrame};
 use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
+use netsplit_replay::internal::drawing::Drawing;
 
-use crate::number::{percent, plural, trimmed};
+use crate::number::{percent, plural};
+use crate::scene::{Element, Scene};
 use crate::typography::{display_text, name};
 
 /// A node's name, or its label if the name is empty.
@@ -100,18 +102,19 @@ pub(super) fn describe_route(
     joined(parts)
 }
 
-/// A one-paragraph text alternative to the diagram of a frame, for screen readers.
-pub fn describe(topology: &Topology, frame: &Frame) -> String {
-    let process_count = topology.processes.len();
-    let mut sentences = vec![format!(
-        "At {} s: {}, {process_count} {}, {} in flight",
-        trimmed(&format!("{:.3}", frame.at.max(0.0))),
-        plural(topology.nodes.len(), "node"),
-        if process_count == 1 { "process" } else { "processes" },
-        plural(frame.messages.len(), "message"),
-    )];
-    sentences.extend(describe_nodes(topology, frame));
-    let routes = topology.routes.iter().zip(&frame.routes);
-    sentences.extend(routes.map(|(route, state)| describe_route(topology, route, state)));
-    sentences.join(". ") + "."
+/// A text alternative to a drawn architecture: the texts of the scene, and its wires. It reveals nothing that the picture does not show.
+pub(crate) fn describe_drawn(scene: &Scene, drawing: &Drawing) -> String {
+    fn collect<'a>(elements: &'a [Element], texts: &mut Vec<&'a str>) {
+        for element in elements {
+            texts.extend(element.text().map(str::trim).filter(|text| !text.is_empty()));
+            collect(element.children(), texts);
+        }
+    }
+    let mut texts = Vec::new();
+    collect(&scene.elements, &mut texts);
+    let mut calls: Vec<_> = drawing.wires.iter().map(|wire| drawing.call_name(wire)).collect();
+    calls.dedup();
+    let parts = [("Architecture", texts.join(", ")), ("Connections", calls.join(", "))];
+    let parts = parts.iter().filter(|(_, list)| !list.is_empty());
+    parts.map(|(heading, list)| format!("{heading}: {list}.")).collect::<Vec<_>>().join(" ")
 }

@@ -46,6 +46,9 @@ impl Composition {
         self.heading.height = self.heading.height.max(other.heading.height);
         self.footer.height = self.footer.height.max(other.footer.height);
         self.sides[0].0.height = self.caption_height().max(other.caption_height());
+        for (chart, other) in self.chart.iter_mut().zip(&other.chart) {
+            chart.height = chart.height.max(other.height);
+        }
         self.cell = (self.cell.0.max(other.cell.0), self.cell.1.max(other.cell.1));
     }
 

@@ -24,8 +24,8 @@ use netsplit_scenario::internal::DIAGRAM;
 use netsplit_scenario::runner::Run;
 use netsplit_scenario::scenario::{ControlState, parameters};
 use netsplit_session::internal::{
-    Callout, Clip, RaceKind, Venue, all_controls, design_of, named_controls, opening_controls,
-    raised_part_sliders,
+    Callout, Clip, RaceKind, Screen, Venue, all_controls, design_of, named_controls,
+    opening_controls, raised_part_sliders,
 };
 
 use crate::export::Renderer;
@@ -98,7 +98,7 @@ impl Stage {
         if let [only] = &mut panels[..] {
             only.highlight = linked.finding.highlight().clone();
         }
-        Ok(Self { panels, linked, view: View { at: link.at, ..View::read(&link.view) } })
+        Ok(Self { panels, linked, view: View::opened(&link.view, link.at) })
     }
 
     /// True if a run has reached a resource limit, and so has no picture.
@@ -125,15 +125,25 @@ impl Stage {
         &self.linked.finding.clip
     }
 
-    /// The link's instant, or else the still frame of its loop.
+    /// What the stage shows.
+    pub fn screen(&self) -> &Screen {
+        &self.linked.screen
+    }
+
+    /// The link's instant, or else the still frame of its loop, in seconds.
+    pub fn still_time(&self) -> f64 {
+        self.view.at.unwrap_or(self.clip().still)
+    }
+
+    /// One frame, at [`Self::still_time`].
     pub fn still(&self) -> Times {
-        Times { instants: vec![self.view.at.unwrap_or(self.clip().still)], still: 0 }
+        Times { instants: vec![self.still_time()], still: 0 }
     }
 
     /// A time range in `count` frames, at the pace of playback.
     pub fn playback(&self, range: (f64, f64), count: usize) -> Times {
         let instants = self.linked.speed.instants(range, count);
-        let still = self.still().instants[0];
+        let still = self.still_time();
         Times {
             still: instants.partition_point(|at| *at < still).min(instants.len() - 1),
             instants,

@@ -213,7 +213,7 @@ impl CallDesign {
 
 impl Drawing {
     /// A text alternative to the labels of a design. Each sentence starts with a space.
-    pub fn describe_design(&self) -> String {
+    pub(super) fn describe_design(&self) -> String {
         let mut sentences = Vec::new();
         for Card { name, design, .. } in &self.cards {
             let role = design.stated_role();

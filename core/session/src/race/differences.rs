@@ -240,11 +240,24 @@ fn parameter_difference(path: &str, written: &[Value]) -> Difference {
     let has_owner = matches!(keys[0], "nodes" | "calls" | "workload" | "requests");
     keys.drain(..if has_owner { 2.min(keys.len() - 1) } else { 0 });
     keys.retain(|key| key.parse::<u32>().is_err() && *key != "global");
+    // A side's name goes into pictures, so it has a node's label and a fault's kind instead of their keys.
+    let stated = |path: &str| written.iter().find_map(|json| value_at(json, path)?.as_str());
+    let label = |node: &str| stated(&format!("nodes.{node}.label")).filter(|it| !it.is_empty());
+    match &mut keys[..] {
+        [node] if is_node(path) => *node = label(node).unwrap_or(node),
+        ["faults", fault, ..] => *fault = stated(&format!("faults.{fault}.fault")).unwrap_or(fault),
+        _ => {}
+    }
     let words = keys[keys.len().saturating_sub(2)..].join(" ").replace('_', " ");
     let value = |json| match value_at(json, path) {
         Some(Value::Object(_)) => ON.to_owned(),
         Some(Value::Array(items)) => items.len().to_string(),
-        Some(value) => value_word(&input_text(value)),
+        Some(value) => {
+            let text = input_text(value);
+            let (node, replica) = text.split_once('/').unwrap_or((&text, ""));
+            let part = label(node).map(|label| format!("{label} {replica}").trim_end().to_owned());
+            part.unwrap_or_else(|| value_word(&text))
+        }
         None => OFF.to_owned(),
     };
     Difference { label: capitalize(&words), values: written.iter().map(value).collect(), name }

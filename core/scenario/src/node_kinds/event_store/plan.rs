@@ -145,7 +145,7 @@ impl NodeKind for Projection {
     }
 
     fn detail(&self, processes: &str) -> String {
-        format!("{processes}projection of {}", self.follows)
+        format!("{processes}projection")
     }
 
     fn callees(&self, _: NodeContext<'_>) -> Vec<String> {
