@@ -20,6 +20,9 @@
   // The commonest of the tracking parameters that the engine ignores. Any other only costs the poster.
   for (const name of [...asked.keys()]) if (/^(utm_.*|mc_[ce]id|(fb|g)clid|ref)$/.test(name)) asked.delete(name);
 
+  // These only mark where a link starts and ends.
+  if (asked.has("end")) for (const name of ["v", "end"]) asked.delete(name);
+
   /** The theme that was chosen last, where the browser lets a page remember. */
   const remembered = () => {
     try {
@@ -35,7 +38,9 @@
   // Before anything is painted: its colours, and whether the link opens something else than the lab that is painted first.
   const theme = elementTheme ?? asked.get("theme") ?? remembered();
   if (theme === "light" || theme === "dark") root.dataset.theme = theme;
-  const lab = asked.get("lab") ?? root.dataset.lab;
+  const isLabPage = /\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
+  // An engine version without a lab belongs to a whole scenario, even if the link has lost it.
+  const lab = asked.get("lab") ?? (asked.has("e") && !isLabPage ? undefined : root.dataset.lab);
   const framed = asked.get("embed") === "1";
   if (!framed && asked.get("intro") === "1") asked.delete("intro");
   const plain = ![...asked.keys()].some((name) => name !== "lab" && name !== "e");
@@ -73,7 +78,7 @@
   const showPoster = () => {
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles|heading)$/.test(name))) return;
     if (root.dataset.noPoster?.split(" ").includes(lab)) return;
-    const isHome = !String(asked) && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
+    const isHome = !String(asked) && !isLabPage;
     const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
     const fragment = [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
     const statement = framed ? null : document.querySelector("#shell .because");

@@ -73,7 +73,7 @@ export async function preview({ url, src, source, steps }, setup) {
   const { engine, home, labs } = setup;
   const file = src === undefined ? { text: source, url: undefined } : await readFile(src);
   // While the page is being parsed, an empty element may still get its block.
-  const isEmpty = !url.hash && !src && document.readyState !== "loading";
+  const isEmpty = !url.hash && !url.searchParams.has("e") && !src && document.readyState !== "loading";
   const linked = url.searchParams.get("lab") ?? /\/labs\/([a-z0-9-]+)\//.exec(url.pathname)?.[1] ?? (isEmpty ? "start" : "");
   const block = peek(file.text ?? `lab: ${linked}`);
   const [labTitle, labHash] = Object.hasOwn(labs, block.lab ?? "") ? labs[block.lab ?? ""] : [];
@@ -83,7 +83,8 @@ export async function preview({ url, src, source, steps }, setup) {
   const texts = hasStory ? stepTexts(story ?? "", ["story", "tries"]) : stepTexts(file.text ?? "", ["steps"]);
   const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout, steps: texts };
   const isCurrentEngine = [url.searchParams.get("e"), block.e].every((version) => (version ?? engine) === engine);
-  const isNeutral = (/** @type {string} */ name) => NEUTRAL.includes(name) || (name === "e" && isCurrentEngine);
+  const boundaries = url.searchParams.has("end") ? ["v", "end"] : [];
+  const isNeutral = (/** @type {string} */ name) => [...NEUTRAL, ...boundaries].includes(name) || (name === "e" && isCurrentEngine);
   if (url.hash || steps || ![...url.searchParams.keys()].every(isNeutral)) return found;
   if (file.text !== undefined) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));

@@ -35,6 +35,9 @@ pub mod workers;
 mod workspace;
 
 use js_sys::futures::spawn_local;
+use netsplit_model::internal::check_complete;
+
+use share::incomplete_link::{IncompleteLink, IncompleteLinkProps};
 
 /// Mounts the page behind the static shell; see [`browser::remove_shell`]. `worker` is an already started worker, if any.
 /// `import` loads optional scripts.
@@ -43,6 +46,13 @@ pub fn open_page(worker: Option<web_sys::Worker>, import: Option<js_sys::Functio
     browser::scripts::set_loader(import);
     let mount_point = browser::document().get_element_by_id("app");
     let mount_point = mount_point.unwrap_or_else(browser::root);
+    let (query, fragment) = browser::address::parts();
+    if let Err(issue) = check_complete(&query, &fragment) {
+        worker.inspect(web_sys::Worker::terminate);
+        let props = IncompleteLinkProps { problem: issue.problem };
+        yew::Renderer::<IncompleteLink>::with_root_and_props(mount_point, props).render();
+        return;
+    }
     let show = move |opening| {
         let props = app::AppProps { opening };
         yew::Renderer::<app::App>::with_root_and_props(mount_point.clone(), props).render();

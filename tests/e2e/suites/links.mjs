@@ -29,8 +29,6 @@ const BROKEN = {
   "an unknown control": `?lab=${LAB}&no.such.control=3`,
   "a seed that is no number": `?lab=${LAB}&seed=lucky`,
   "a time that is no time": `?lab=${LAB}&t=soon`,
-  "a truncated scenario": "#s1=eJyrVkrLz1eyUkpKLFKqBQ",
-  "a scenario that is no base64": "#s1=%%%",
   "a later version of links": "#s99=eJyrVkrLz1eyUkpKLFKqBQ",
   "a scenario of another version": packed('{"v":99}'),
   "an unknown field": scenario(() => ({ colour: "red" })),
@@ -67,6 +65,23 @@ const broken = Object.entries(BROKEN).map(([name, link]) => [
 ]);
 
 export const tests = {
+  "a link that was cut off says so, and runs nothing": async (world) => {
+    for (const [link, words] of [["?e=9&seed=7", /design is missing/], ["?embed=1&e=9", /design is missing/], [`?lab=${LAB}&v=2&latency=14m`, /cut off/], ["#s1=eJyrVkrLz1eyUkpKLFKqBQ", /truncated/], ["#s1=%%%", /damaged/]]) {
+      const page = await world.fresh();
+      await page.goto(world.address(link));
+      await page.getByRole("alert").getByText(words).waitFor();
+      assert.equal(await page.locator("[data-metric], #shell").count(), 0, link);
+    }
+  },
+
+  "the page of a link without its design opens the whole link": async (world) => {
+    const page = await world.fresh();
+    await page.goto(world.address("?e=9"));
+    await page.getByRole("alert").waitFor();
+    await page.goto(world.address(`?e=9${packed(JSON.stringify(small()))}`));
+    await page.locator("[data-metric]").first().waitFor();
+  },
+
   "a link from an older engine runs, with a notice": async (world) => {
     const page = await world.open(`?lab=${LAB}&seed=7&e=1`);
     assert.equal(await state(page), "ready");

@@ -1,6 +1,6 @@
 //! The page's URL and the browser history.
 
-use netsplit_model::internal::without_tracking;
+use netsplit_model::internal::{check_complete, without_tracking};
 use netsplit_model::link::Link;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
@@ -22,7 +22,10 @@ pub fn parts() -> (String, String) {
     let location = window().location();
     let query = location_part(&location, Location::search);
     let fragment = without_tracking(&location_part(&location, Location::hash), &[]);
+    // The home page's lab does not stand in for a design that a link has lost.
+    let is_lab_page = current().starts_with(&format!("{}labs/", base()));
     let page_lab = browser::root().get_attribute("data-lab");
+    let page_lab = page_lab.filter(|_| is_lab_page || check_complete(&query, "").is_ok());
     match page_lab.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
         Some(id) => (format!("lab={id}&{}", query.trim_start_matches('?')), fragment),
         None => (query, fragment),

@@ -3,7 +3,7 @@
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{CheckOutcome, Summary};
 use netsplit_base::time::Span;
-use netsplit_model::internal::{is_tracking_name, is_view_name};
+use netsplit_model::internal::{is_boundary_name, is_tracking_name, is_view_name};
 use netsplit_model::link::RESERVED_NAMES;
 use netsplit_scenario::internal::value_text;
 use netsplit_session::internal::{all_controls, outcome_word, raised_part_sliders};
@@ -39,7 +39,10 @@ pub(super) fn use_element(state: &StateHandle) {
 }
 
 fn is_setting(name: &str) -> bool {
-    !is_view_name(name) && !is_tracking_name(name) && !RESERVED_NAMES.contains(&name)
+    !is_view_name(name)
+        && !is_boundary_name(name)
+        && !is_tracking_name(name)
+        && !RESERVED_NAMES.contains(&name)
 }
 
 /// Whether the element sets a lesson step or a setting by attribute. If so, the initial step replaces the settings, just as a step assigned later

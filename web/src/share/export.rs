@@ -1,9 +1,9 @@
 //! The Picture tab of Share: the screen as SVG or PNG, and a drag or a time range as a GIF.
 
-use std::cell::Cell;
 use std::rc::Rc;
 
 use netsplit_model::figures::DIAGRAM;
+use netsplit_model::internal::View;
 use netsplit_picture::number::trimmed;
 use netsplit_session::internal::is_slider;
 use netsplit_worker::picture::{Motion, PictureOptions};
@@ -11,32 +11,12 @@ use yew::prelude::*;
 
 use super::images::{self, Format, Picture};
 use super::job::{Job, JobProps};
-use crate::browser::{self, address};
-use crate::store::State;
+use super::link_consent::{include_link, includes_link};
+use crate::browser::address;
+use crate::store::{State, linked_time};
 use crate::ui::copy::Snippet;
 use crate::ui::lock::is_locked;
 use crate::ui::{input_value, labelled_dropdown};
-
-/// The local storage key of the switch Include the link.
-const LINK_STORAGE_KEY: &str = "netsplit.include-link";
-
-thread_local! {
-    /// The position of that switch, for a browser that refuses to store it.
-    static INCLUDES_LINK: Cell<bool> = const { Cell::new(true) };
-}
-
-fn includes_link() -> bool {
-    let stored = browser::storage().and_then(|storage| storage.get_item(LINK_STORAGE_KEY).ok()?);
-    INCLUDES_LINK.get() && stored.as_deref() != Some("false")
-}
-
-/// The choice outlasts the dialog and a reload, so that neither can publish a design.
-fn include_link(is_included: bool) {
-    INCLUDES_LINK.set(is_included);
-    if let Some(storage) = browser::storage() {
-        let _ = storage.set_item(LINK_STORAGE_KEY, &is_included.to_string());
-    }
-}
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ExportProps {
@@ -66,9 +46,7 @@ fn subjects(state: &State) -> Vec<(String, Subject)> {
     let figures = state.figures.names().iter().map(|name| (name.id.as_str(), name.title.as_str()));
     let mut subjects = Vec::new();
     for (id, title) in [(DIAGRAM, "Diagram")].into_iter().chain(figures) {
-        // The link of the workspace need not name its diagram.
-        let is_linked = id == shown && !state.workspace.is_open();
-        let subject = if is_linked { Subject::Shown } else { Subject::Figure(id.to_owned()) };
+        let subject = if id == shown { Subject::Shown } else { Subject::Figure(id.to_owned()) };
         subjects.insert(if id == shown { 0 } else { subjects.len() }, (title.to_owned(), subject));
     }
     subjects.extend(
@@ -85,7 +63,8 @@ struct Choices {
     holds_link: bool,
     /// The name of the slider that a GIF drags; `None` for playback.
     slider: Option<String>,
-    time_range: [f64; 2],
+    /// The start and the end of playback in seconds, as typed.
+    time_range: [String; 2],
     /// The format that was saved last, which the Markdown names.
     format: Format,
 }
@@ -96,36 +75,35 @@ impl Choices {
             (state.playback.clip(), state.playback.cursor(), state.settings.duration());
         let start = if cursor < duration { cursor } else { 0.0 };
         let is_in_loop = clip.includes(cursor) && clip.range.0 < clip.range.1;
+        let time_range: [f64; 2] = if is_in_loop {
+            clip.range.into()
+        } else {
+            [start, (start + duration / 4.0).min(duration)]
+        };
         Self {
             subject: 0,
             is_figure_alone: false,
-            holds_link: includes_link(),
+            holds_link: includes_link(state),
             slider: state.sliders.last_moved().map(str::to_owned),
-            time_range: if is_in_loop {
-                clip.range.into()
-            } else {
-                [start, (start + duration / 4.0).min(duration)]
-            },
+            time_range: time_range.map(|time| trimmed(&format!("{time:.3}")).to_owned()),
             format: Format::Svg,
         }
     }
 
     /// What a GIF plays; `None` if its time range is invalid.
     fn motion(&self, state: &State) -> Option<Motion> {
-        let [from, to] = self.time_range;
         let slider = state
             .shown_controls()
             .into_iter()
             .filter(is_slider)
             .find(|control| Some(&control.name) == self.slider.as_ref());
-        let is_valid = 0.0 <= from && from < to && to <= state.settings.duration();
         slider
             .map(|slider| Motion::Drag(Box::new(slider)))
-            .or(is_valid.then_some(Motion::Playback(from, to)))
+            .or_else(|| playback(&self.time_range, state.settings.duration()))
     }
 
     fn job(&self, state: &State, subject: &Subject, format: Format, motion: Motion) -> JobProps {
-        let mut view = state.linked_view();
+        let mut view = pictured_view(state);
         let (mut title, mut chart) = (state.heading(), None);
         match subject {
             Subject::Shown => {}
@@ -146,6 +124,19 @@ impl Choices {
             file_name: format!("{}.{}", images::file_stem(&title), format.extension()),
         }
     }
+}
+
+/// The view that a picture draws. A paused screen names its time, even where the page would find that without the link.
+pub(crate) fn pictured_view(state: &State) -> View {
+    let paused_at = (!state.playback.is_playing()).then(|| linked_time(state.playback.cursor()));
+    let view = state.linked_view();
+    View { at: view.at.or(paused_at), ..view }
+}
+
+/// Playback between two typed times; `None` unless they are in order and within the run.
+fn playback(times: &[String; 2], duration: f64) -> Option<Motion> {
+    let (from, to): (f64, f64) = (times[0].parse().ok()?, times[1].parse().ok()?);
+    (0.0 <= from && from < to && to <= duration).then_some(Motion::Playback(from, to))
 }
 
 fn on_change<T>(
@@ -184,6 +175,11 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         subjects.iter().enumerate().map(|(index, (title, _))| (index.to_string(), title.clone()));
     let choose =
         on_change(&choices, |choices, index: String| choices.subject = index.parse().unwrap_or(0));
+    let shared = Rc::clone(state);
+    let toggle_link = on_change(&choices, move |choices, _| {
+        choices.holds_link ^= true;
+        include_link(&shared, choices.holds_link);
+    });
     let JobProps { link, holds_link, file_name, .. } =
         choices.job(state, subject, choices.format, Motion::Still);
     html! {
@@ -199,7 +195,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
                     on_change(&choices, |choices, _| choices.is_figure_alone ^= true)) }
             }
             { switch("Include the link", "An SVG or PNG and its Markdown then hold the whole design. Dropped on this page, they reopen this screen.", holds_link,
-                on_change(&choices, |choices, _| { choices.holds_link ^= true; include_link(choices.holds_link); })) }
+                toggle_link) }
             if state.is_link_current() { <Snippet name="Markdown" text={markdown(&state.heading(), &file_name, holds_link.then_some(&link))} /> }
             if let Some((number, props)) = &*job { <Job key={*number} ..props.clone() /> }
         </>
@@ -231,10 +227,9 @@ fn gif_row(state: &State, choices: &UseStateHandle<Choices>, button: Html) -> Ht
         choices.slider = (!name.is_empty()).then_some(name);
     });
     let time_field = |label: &'static str, index: usize| {
-        let value = trimmed(&format!("{:.3}", choices.time_range[index])).to_owned();
+        let value = choices.time_range[index].clone();
         let oninput = on_change(choices, move |choices, event: InputEvent| {
-            choices.time_range[index] =
-                input_value(&event).parse().unwrap_or(choices.time_range[index]);
+            choices.time_range[index] = input_value(&event);
         });
         html! { <label>{ label }{ " " }<input type="number" min="0" max={state.settings.duration().to_string()} step="any" {value} {oninput} />{ " s" }</label> }
     };
@@ -263,6 +258,15 @@ fn markdown(title: &str, file_name: &str, link: Option<&str>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_gif_plays_the_typed_times_if_they_are_within_the_run() {
+        let motion = |times: [&str; 2]| playback(&times.map(str::to_owned), 30.0);
+        assert!(motion(["12.0", "12.05"]) == Some(Motion::Playback(12.0, 12.05)));
+        for times in [["", "5"], ["5", "5"], ["-1", "5"], ["1", "31"], ["NaN", "5"]] {
+            assert!(motion(times).is_none(), "{times:?}");
+        }
+    }
 
     #[test]
     fn a_title_cannot_end_the_markdown_image() {

@@ -11,5 +11,7 @@ pub(crate) mod files;
 pub(crate) mod gif;
 mod html_file;
 pub(crate) mod images;
+pub(crate) mod incomplete_link;
 mod job;
+pub(crate) mod link_consent;
 pub(crate) mod prompt;

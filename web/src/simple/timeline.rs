@@ -59,14 +59,7 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
     let plot = &state.screen.plot;
     let reference_summary = state.comparison_run().map(|reference| reference.summary.clone());
-    // There is room for one label, so name the latest fault that is active at the cursor.
-    let faults = runs
-        .iter()
-        .flat_map(|run| &run.faults)
-        .filter(|fault| fault.is_ever_active() && (fault.from..fault.to).contains(&cursor));
-    let fault = faults.max_by(|left, right| left.from.total_cmp(&right.from));
-    let first_fault = || summary.faults.iter().find(|fault| fault.is_ever_active());
-    let fault = fault.or_else(|| state.screen.scorecard.as_ref().and_then(|_| first_fault()));
+    let named = named_faults(&runs, cursor, state.screen.scorecard.is_some());
     let title = plot.as_ref().map_or("", |plot| &plot.title);
     let time = state.clock_time();
     let has_marks = state.layout.section().is_some() || state.workspace.is_open();
@@ -81,13 +74,36 @@ fn small_chart(state: &StateHandle, summary: &Shared<Summary>) -> Html {
                 if has_marks { <Marks summary={summary.clone()} outline={state.outline().clone()} /> }
                 <i class="c-cursor" style={format!("--at:{:.4}", time / duration)} />
             </div>
-            <div class="c-axis" style={fault.map(|fault| plot::span_style(fault.from / duration, fault.to / duration))}>
+            <div class="c-axis" style={named.first().map(|fault| plot::span_style(fault.from / duration, fault.to / duration))}>
                 <span>{ title }</span>
-                <span class="c-fault">{ for fault.map(|fault| html! { <><i />{ &fault.label }</> }) }</span>
+                { fault_names(&named, duration) }
             </div>
         </>
     };
     html! { <Track summary={summary.clone()} outline={state.outline().clone()} {cursor} {chart} handles={handles.unwrap_or_default()} dispatch={state.dispatcher()} /> }
+}
+
+/// The faults that the chart names, in order. An own design names all its incidents if they fit. Otherwise there is room for the latest at the cursor.
+fn named_faults(runs: &[Shared<Summary>], cursor: f64, is_own: bool) -> Vec<&FaultSpan> {
+    const MAX_NAMES: usize = 3;
+    let faults = runs.iter().flat_map(|run| &run.faults);
+    let mut faults: Vec<_> = faults.filter(|fault| fault.is_ever_active()).collect();
+    netsplit_base::sort::by(&mut faults, |left, right| left.from.total_cmp(&right.from));
+    if is_own && faults.len() <= MAX_NAMES {
+        return faults;
+    }
+    let latest = faults.iter().rfind(|fault| (fault.from..fault.to).contains(&cursor));
+    Vec::from_iter(latest.or(faults.first().filter(|_| is_own)).copied())
+}
+
+/// Each name takes the room up to the start of the next fault.
+fn fault_names(faults: &[&FaultSpan], duration: f64) -> Html {
+    let name = |(index, fault): (usize, &&FaultSpan)| {
+        let next = faults.get(index + 1);
+        let style = next.map(|next| plot::span_style(fault.from / duration, next.from / duration));
+        html! { <span class="c-fault" {style}><i />{ &fault.label }</span> }
+    };
+    html! { if faults.is_empty() { <span class="c-fault" /> } else { { for faults.iter().enumerate().map(name) } } }
 }
 
 #[derive(Properties, PartialEq)]

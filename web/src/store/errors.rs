@@ -18,10 +18,10 @@ pub struct LoadError {
 }
 
 impl LoadError {
-    /// The error for a downloaded lab that cannot be parsed.
+    /// The error for a link that was cut off, or whose lab cannot be parsed.
     pub fn unreadable(query: &str, fragment: &str, issues: &Issues) -> Self {
         Self {
-            message: format!("The lab could not be read: {issues}"),
+            message: format!("The link could not be opened: {issues}"),
             query: query.to_owned(),
             fragment: fragment.to_owned(),
         }

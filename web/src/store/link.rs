@@ -33,6 +33,11 @@ pub(crate) struct LinkedRuns {
     reference: Option<(Shared<Design>, u32)>,
 }
 
+/// Rounds a time up to a microsecond, so that a view includes the event at the cursor.
+pub(crate) fn linked_time(at: f64) -> f64 {
+    (at * 1e6 - 1e-4).ceil() / 1e6
+}
+
 impl State {
     /// The view, for the address bar and for links.
     pub(crate) fn linked_view(&self) -> View {
@@ -47,10 +52,12 @@ impl State {
     fn view_for(&self, is_embed: bool) -> View {
         let Self { playback, panel, settings, .. } = self;
         let shows_evidence = playback.seek_count() > 0 && panel.is_in_use();
+        // The workspace has no loop, whose still frame the recipient would get.
+        let needs_time = shows_evidence || self.workspace.is_open();
         let at = self
             .view
             .at
-            .or(shows_evidence.then(|| playback.cursor()))
+            .or(needs_time.then(|| playback.cursor()))
             .filter(|_| !playback.is_playing());
         let controls = self.listed_controls(is_embed);
         let proof = panel.evidence().proof.as_ref();
@@ -64,8 +71,7 @@ impl State {
             intro: self.linked_page_number(is_embed),
             subject: playback.linked_subject(&self.screen.subject),
             figure: self.listed_figure(),
-            // Round up, so that the view includes the event at the cursor.
-            at: at.map(|at| (at * 1e6 - 1e-4).ceil() / 1e6),
+            at: at.map(linked_time),
             follow: at.and(self.view.follow),
             tiles: self.listed_numbers(is_embed),
             tile: self.view.tile.clone().filter(|id| {
@@ -98,9 +104,14 @@ impl State {
             let names = view.controls.get_or_insert_default();
             names.retain(|name| raised.iter().all(|slider| slider.name != *name));
         }
-        let section = self.layout.section();
-        let has_panel = !is_embed && !self.view.is_embed && !self.workspace.is_open();
-        if has_panel && section != Section::of(&view, None) {
+        let has_panel = !is_embed && !self.view.is_embed;
+        // An embed shows a chart or a proof without a panel, and never the settings of the selected part.
+        let section = if has_panel {
+            self.layout.section()
+        } else {
+            Section::of(&View { select: None, ..view.clone() }, None)
+        };
+        if section != Section::of(&view, None) {
             view.explore = Some(section.map_or("none", Section::word).to_owned());
         }
         // "Open in Netsplit" lifts the limits that an author has put on an embed.
@@ -186,12 +197,10 @@ impl State {
 
     /// The figure, unless the rest of the view implies it.
     fn listed_figure(&self) -> Option<String> {
-        // The workspace always shows the diagram, which is a choice only if the user has placed its nodes.
-        let is_chosen = !self.workspace.is_open() || !self.design().positions().is_empty();
         let stage = self.stage();
         let implied =
-            if self.inspector.selection().is_some() { DIAGRAM } else { stage.default_figure() };
-        (is_chosen && stage.wanted_figure() != implied).then(|| stage.wanted_figure().to_owned())
+            if self.linked_selection().is_some() { DIAGRAM } else { stage.default_figure() };
+        (stage.wanted_figure() != implied).then(|| stage.wanted_figure().to_owned())
     }
 
     /// The names of the sliders, unless the recipient gets them by default.

@@ -63,6 +63,7 @@ pub use inspector::{DockAction, Selection};
 pub(crate) use layout::Preferences;
 pub use layout::{Dialog, Section};
 pub(crate) use lesson::EntryContext;
+pub(crate) use link::linked_time;
 pub(crate) use opening::Environment;
 pub(crate) use panel::STATE_TIMELINES;
 pub use playback::Playback;

@@ -55,9 +55,8 @@ impl State {
     pub(crate) fn start(link: &OpenedLink, environment: Environment) -> Self {
         let mut state = Self::new(link, environment.preferences);
         if environment.race.is_active() {
-            state.deliver_with_effects(
-                SettingsMessage::AdjustRace(Shared::new(environment.race)).into(),
-            );
+            let race = environment.race.stating_fix(state.view.fix.clone());
+            state.deliver_with_effects(SettingsMessage::AdjustRace(Shared::new(race)).into());
         }
         let mut effects = state.start_features(link, environment.entry);
         effects.extend(environment.missing.map(|error| ErrorsMessage::LoadFailed(error).into()));

@@ -1,6 +1,5 @@
 //! The page's [`View`]. Playback keeps its subject and its time, and the reader's other choices arrive here.
 
-use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::{View, ViewStep};
 use netsplit_session::session::OpenedLink;
 
@@ -17,10 +16,9 @@ pub(super) enum ViewMessage {
 }
 
 pub(super) fn for_link(link: &OpenedLink) -> View {
-    let view = View::read(&link.view);
-    let figure = view.figure.clone().or(view.select.as_ref().map(|_| DIAGRAM.to_owned()));
+    let view = View::opened(&link.view, link.at);
     let drawn = view.subject.fault().and_then(|(_, drawn)| drawn).filter(|_| link.at.is_none());
-    View { figure, at: link.at, follow: view.follow.or(drawn), ..view }
+    View { follow: view.follow.or(drawn), ..view }
 }
 
 /// The view of another scenario. An embed keeps its author's options.

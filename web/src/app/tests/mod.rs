@@ -8,6 +8,7 @@ mod race;
 mod reader_settings;
 mod scorecard;
 mod sequences;
+mod shared_screens;
 mod sliders;
 mod source;
 mod statements;

@@ -214,6 +214,11 @@ impl Race {
             });
         }
         self.variants = Shared::new(variants);
+        if let Some(statement) = self.setup.pending_fix.clone() {
+            let fix = self.runs().and_then(|runs| Some((statement, runs.try_into().ok()?)));
+            let setup = RaceSetup { fix, pending_fix: None, ..(*self.setup).clone() };
+            return effects![SettingsMessage::AdjustRace(Shared::new(setup))];
+        }
         // A link spells out the derived names. They must follow the designs again.
         let is_spelled_out =
             sides.iter().zip(&derived_names).any(|(side, name)| side.name == *name);

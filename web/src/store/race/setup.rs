@@ -57,6 +57,8 @@ pub(crate) struct RaceSetup {
     pub(super) choices: Vec<Choice>,
     /// The statement of a fix, and the runs of which it is true.
     pub(super) fix: Option<(String, [Seeded; 2])>,
+    /// The statement of a block's fix. It becomes `fix` once the sides are lined up.
+    pub(super) pending_fix: Option<String>,
     pub(super) trigger: Option<Trigger>,
     /// True if the search for the fix began in the workspace.
     pub(super) returns_to_editor: bool,
@@ -123,6 +125,11 @@ impl RaceSetup {
             setup.sides.push(SideSetup { id: SideId(id), name: text(name), definition });
         }
         setup
+    }
+
+    /// Adds the statement of a fix that is true of the sides as they open.
+    pub(crate) fn stating_fix(self, statement: Option<String>) -> Self {
+        Self { pending_fix: statement, ..self }
     }
 
     /// The race of a step. As in a block, its rival overrides the page's design, so every change acts on both sides.
