@@ -74,6 +74,18 @@ fn released_pictures_open() {
 }
 
 #[test]
+fn a_released_picture_opens_with_its_tiles_and_beats() {
+    let picture = include_bytes!("../../../tests/e2e/released/71617aa/picture.svg");
+    let design = run_with_stdin(&["open", "-"], picture).json();
+    assert_eq!(design["story"]["tries"][0]["beats"][1]["parts"][0], "users->api");
+    assert_eq!(design["nodes"]["psp"]["external"], true);
+    let link = output_of(&["link", "-"], picture);
+    for parameter in ["seed=7", "tiles=p50+of+browse,goodput", "tile=p99+of+buy", "changed-from="] {
+        assert!(link.contains(parameter), "{parameter}: {link}");
+    }
+}
+
+#[test]
 fn a_picture_without_a_link_is_refused() {
     let design = small_scenario().to_string();
     let huge = [PNG, &vec![0; MAX_PICTURE_BYTES]].concat();

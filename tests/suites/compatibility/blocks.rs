@@ -41,9 +41,8 @@ fn check_frozen_block(frozen: &Value) {
 
 #[test]
 fn released_blocks_resolve() {
-    let files = release::all()
-        .into_iter()
-        .map(|frozen| release::releases_folder().join(frozen.name).join("blocks.jsonl"));
+    let folders = std::fs::read_dir(release::releases_folder()).unwrap();
+    let files = folders.map(|folder| folder.unwrap().path().join("blocks.jsonl"));
     let lines: String =
         files.filter(|file| file.exists()).map(|file| release::read_file(&file)).collect();
     assert!(lines.lines().count() >= 10);
