@@ -37,7 +37,8 @@ pub fn block_text(link: &Link) -> String {
         view.intro = None;
         view.step = view.step.filter(|_| has_steps);
         // A walkthrough would open on another screen, and fold the answers of its steps.
-        print_map(&scenario.into()) + &has_steps.then(|| entry("steps", false)).unwrap_or_default()
+        let steps = if has_steps { entry("steps", false) } else { String::new() };
+        print_map(&scenario.into()) + &steps
     };
     if let Some((first, seed)) = &baseline {
         text +=
