@@ -6,7 +6,6 @@ pub use crate::editor::form::{FormButton, FormField, PartForm};
 pub use crate::editor::operations::{OperationChoice, operation_choices};
 pub use crate::editor::slo_choices::{SloChoice, SloRow, SloTable, slo_choices, topic_metrics};
 pub use crate::editor::steps::StepCall;
-pub use crate::editor::workspace_edit::WorkspaceEdit;
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
@@ -44,7 +43,7 @@ pub use crate::session::curves::{
 pub use crate::session::design::{
     control_name, has_part_slider, is_lab_design, side_effects, source_link,
 };
-pub use crate::session::edit_command::{Command, EditRequest, step_document};
+pub use crate::session::edit_command::{EditRequest, step_document};
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::fault_title::fault_title;
 pub use crate::session::introduction::{
@@ -52,7 +51,7 @@ pub use crate::session::introduction::{
 };
 pub use crate::session::message::{LinkedDesigns, Message, Reading, RunQuery, RunRequest};
 pub use crate::session::metric_groups::{chart_of, has_values, metric_group};
-pub use crate::session::moves::{Move, PageSession, Update};
+pub use crate::session::moves::Move;
 pub use crate::session::prefetch::{CurveQuery, Prefetch};
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{

@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::fs;
 
+use netsplit_core::internal::session::LinkedDesigns;
 use netsplit_core::link::Link;
 use netsplit_core::presets::{self, Revision};
 use netsplit_core::scenario::Document;
-use netsplit_core::session::{Documents, LinkRequest, Source};
+use netsplit_core::session::{Documents, Source};
 use netsplit_core::{ENGINE, experiment};
 use serde_json::json;
 
@@ -104,10 +105,10 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
     let opened = source.open().expect("it opens");
     let expected = open_revised_lab("older=50/s&e=1");
     assert_eq!(opened.problems, expected.notices());
-    let link_request = LinkRequest {
+    let link_request = LinkedDesigns {
         lab: opened.lab,
-        original: opened.original.text().to_owned(),
-        scenario: opened.first.0.text().to_owned(),
+        original: (&*opened.original).into(),
+        scenario: (&*opened.first.0).into(),
         baseline: None,
     };
     let shared_url = link_request.link(&Documents::default()).expect("a link").address();

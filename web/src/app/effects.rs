@@ -6,8 +6,8 @@ use std::rc::Rc;
 use gloo_timers::callback::Timeout;
 use netsplit_formats::run_export::Format;
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Message, Reading, RunRequest};
-use netsplit_session::session::{Request, Response};
+use netsplit_session::internal::{Message, Reading, RunQuery, RunRequest};
+use netsplit_session::session::Response;
 use web_sys::KeyboardEvent;
 use yew::prelude::*;
 
@@ -71,7 +71,6 @@ fn route_report(report: Report, player: &RefCell<Option<Player>>, dispatch: &Dis
     match report {
         Report::Failed(reason) => dispatch.dispatch(Action::WorkerFailed(reason)),
         Report::Ran(result) => dispatch.dispatch(Action::Ran(result)),
-        Report::Update(update) => dispatch.dispatch(Action::Updated(update)),
         Report::Response(response) => match (*response, &*player.borrow()) {
             (Response::Written { format, text, .. }, _) => {
                 files::download_export(format, text, dispatch);
@@ -125,7 +124,7 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
 
 /// Requests an export of the displayed run. The file is downloaded when the response arrives.
 pub(crate) fn request_export(state: &State, client: &SessionClient, format: Format) {
-    client.request(Request::Write { run: state.runs.shown_id(), format });
+    client.request(Message::Query(state.runs.shown_id(), RunQuery::Write(format)));
 }
 
 /// Installs the keyboard shortcuts.

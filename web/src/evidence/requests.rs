@@ -1,6 +1,6 @@
 //! Requests the data of the open tab and of the inspected node.
 
-use netsplit_session::session::Request;
+use netsplit_session::internal::{Message, RunQuery};
 use yew::prelude::*;
 
 use crate::store::{StateHandle, Tab};
@@ -20,12 +20,14 @@ pub(crate) fn use_log(state: &StateHandle, client: &SessionClient) {
         (is_visible, state.playback.cursor(), state.runs.shown_id(), filter),
         move |_| {
             if is_visible {
-                client.request(Request::Log {
-                    run: state.runs.shown_id(),
-                    at: state.playback.cursor(),
-                    lines: LOG_LINES,
-                    sought: state.panel.log_filter().clone(),
-                });
+                client.request(Message::Query(
+                    state.runs.shown_id(),
+                    RunQuery::Log {
+                        at: state.playback.cursor(),
+                        lines: LOG_LINES,
+                        filter: state.panel.log_filter().clone(),
+                    },
+                ));
             }
         },
     );
@@ -42,7 +44,7 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
             .map(|run| (run, state.panel.evidence().wanted_operations()));
         use_effect_with(query, move |query| {
             if let Some((run, wanted)) = query.clone() {
-                client.request(Request::Operations { run, wanted });
+                client.request(Message::Query(run, RunQuery::Operations(wanted)));
             }
         });
     }
@@ -51,7 +53,7 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
         run_if_open(Tab::SpaceTime).map(|run| (run, state.panel.evidence().wanted_space_time()));
     use_effect_with(query, move |query| {
         if let Some((run, wanted)) = query.clone() {
-            client.request(Request::SpaceTime { run, wanted });
+            client.request(Message::Query(run, RunQuery::SpaceTime(wanted)));
         }
     });
 }
@@ -66,7 +68,7 @@ pub(crate) fn use_state_tables(state: &StateHandle, client: &SessionClient) {
         (node, state.playback.cursor(), state.runs.shown_id()),
         move |(node, at, run)| {
             if let Some(node) = *node {
-                client.request(Request::Inspect { run: *run, at: *at, node });
+                client.request(Message::Query(*run, RunQuery::Inspect { at: *at, node }));
             }
         },
     );
@@ -82,7 +84,7 @@ pub(crate) fn use_latency_breakdown(state: &StateHandle, client: &SessionClient)
     let dependencies = (is_visible, state.runs.shown_id(), state.panel.traced_requests());
     use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
-            client.request(Request::Explain { run: *run, wanted: *wanted });
+            client.request(Message::Query(*run, RunQuery::Explain(*wanted)));
         }
     });
 }

@@ -6,9 +6,8 @@ use js_sys::futures::spawn_local;
 use netsplit_base::params::shorten;
 use netsplit_model::link::{DEFAULT_LAB, Link};
 use netsplit_model::presets::{self, GalleryEntry, Revision};
-use netsplit_session::session::{
-    self, EditCommand, EditResult, OpenedLink, Request, ScenarioRequest, Source,
-};
+use netsplit_session::internal::{EditRequest, Message, Reading, ScenarioText};
+use netsplit_session::session::{self, EditCommand, EditResult, OpenedLink, Source};
 use web_sys::Worker;
 use yew::Callback;
 
@@ -67,12 +66,12 @@ fn open_source(
         // A worker failure can be ignored here, because the first run request detects it again.
         _ => {}
     }));
-    client.request(Request::Read(ScenarioRequest::Amend {
-        intention: EditCommand::Open(source),
-        scenario: String::new(),
-        original: String::new(),
+    client.request(Message::Read(Reading::Edit(EditRequest {
+        command: EditCommand::Open(source),
+        scenario: ScenarioText::default(),
+        original: ScenarioText::default(),
         seed: 0,
-    }));
+    })));
 }
 
 fn edit_result(report: Report) -> Option<EditResult> {

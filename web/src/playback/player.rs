@@ -7,7 +7,8 @@ use std::rc::Rc;
 use gloo_timers::callback::Interval;
 use netsplit_base::frame::Frame;
 use netsplit_session::internal::Rest;
-use netsplit_session::session::{Request, Response, SpeedProfile};
+use netsplit_session::internal::{Message, RunQuery};
+use netsplit_session::session::{Response, SpeedProfile};
 
 use crate::browser::{matches_media, now};
 use crate::store::{Action, Dispatch};
@@ -164,7 +165,7 @@ impl FrameBuffer {
     }
 
     /// Returns the frame to show now and the request for more frames, if either is needed.
-    fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Request>) {
+    fn tick(&mut self, now: f64) -> (Option<Frame>, Option<Message>) {
         if now < self.last_shown_ms {
             return (None, self.next_request());
         }
@@ -190,7 +191,7 @@ impl FrameBuffer {
         (frame, self.next_request())
     }
 
-    fn next_request(&mut self) -> Option<Request> {
+    fn next_request(&mut self) -> Option<Message> {
         let PlaybackParams { run, duration, speed, .. } = self.playback;
         if self.is_request_in_flight
             || self.frames.len() > LOW_WATERMARK
@@ -208,7 +209,7 @@ impl FrameBuffer {
             self.requested_until = rest_time.unwrap_or(next_time).min(duration);
             frame_times.push(self.requested_until);
         }
-        Some(Request::Frames { run, at: frame_times })
+        Some(Message::Query(run, RunQuery::Frames(frame_times)))
     }
 }
 
@@ -243,7 +244,7 @@ mod tests {
     #[test]
     fn frame_requests_stop_at_the_end_of_the_run() {
         let mut buffer = buffer(7.0);
-        let Some(Request::Frames { at, .. }) = buffer.next_request() else {
+        let Some(Message::Query(_, RunQuery::Frames(at))) = buffer.next_request() else {
             panic!("nothing is asked");
         };
         assert_eq!(at.len(), 4);
@@ -260,7 +261,7 @@ mod tests {
             buffer.playback.speed_profile =
                 SpeedProfile::new(1.0, &[(0.5, String::new())], &[(0.5, 0.005)]);
             let mut event_frames = 0_usize;
-            while let Some(Request::Frames { at, .. }) = buffer.next_request() {
+            while let Some(Message::Query(_, RunQuery::Frames(at))) = buffer.next_request() {
                 event_frames += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
                 buffer.is_request_in_flight = false;
             }
@@ -276,7 +277,7 @@ mod tests {
             buffer.unrequested_rests = [rest_time, 0.6].into();
             let mut rested_ms = [0.0; 2];
             for tick in 1..150 {
-                if let (_, Some(Request::Frames { at, .. })) =
+                if let (_, Some(Message::Query(_, RunQuery::Frames(at)))) =
                     buffer.tick(f64::from(tick) * tick_ms)
                 {
                     buffer.push_frames(1, at.into_iter().map(frame).collect());
@@ -296,7 +297,7 @@ mod tests {
     #[test]
     fn frames_from_before_a_seek_do_not_stall_playback() {
         let mut buffer = buffer(1.0);
-        let Some(Request::Frames { at, .. }) = buffer.next_request() else {
+        let Some(Message::Query(_, RunQuery::Frames(at))) = buffer.next_request() else {
             panic!("nothing is requested");
         };
         buffer.push_frames(1, vec![frame(0.9)]);

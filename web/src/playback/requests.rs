@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use netsplit_model::figures::DIAGRAM;
 use netsplit_session::internal::{Message, RunQuery};
-use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{PlaybackParams, Player};
@@ -23,10 +22,10 @@ pub(crate) fn use_frames(state: &StateHandle, client: &SessionClient) {
             .frame()
             .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
         if state.runs.shown_id() > 0 && !state.playback.is_playing() && !has_frame {
-            client.request(Request::Frames {
-                run: state.runs.shown_id(),
-                at: vec![state.playback.cursor()],
-            });
+            client.request(Message::Query(
+                state.runs.shown_id(),
+                RunQuery::Frames(vec![state.playback.cursor()]),
+            ));
         }
     });
 }
@@ -118,10 +117,9 @@ pub(crate) fn step_to_event(state: &StateHandle, client: &SessionClient, forward
     if steps_by_message(state) {
         state.dispatch(Action::StepMessage(forward));
     } else if state.runs.shown_id() > 0 {
-        client.request(Request::Step {
-            run: state.runs.shown_id(),
-            at: state.playback.cursor(),
-            forward,
-        });
+        client.request(Message::Query(
+            state.runs.shown_id(),
+            RunQuery::Step { at: state.playback.cursor(), forward },
+        ));
     }
 }

@@ -8,7 +8,7 @@ use netsplit_model::figures::{DIAGRAM, Figure, FigureName};
 use netsplit_replay::internal::Query;
 use netsplit_session::internal::{
     Curve, CurveQuery, FindingKey, FindingRequest, Message, PictureView, Prefetch, RunQuery,
-    RunRequest, Update,
+    RunRequest,
 };
 use netsplit_session::session::Response;
 use yew::prelude::*;
@@ -170,28 +170,22 @@ impl WorkerState {
                 let (design, seed) = self.current_job.clone()?;
                 Ok(Baseline::of(result, design, seed))
             }
-            Report::Update(Update::Point { run, control, text, point }) => {
-                let curve = Curve { control, points: vec![(text, point)] };
-                return Some(Action::Raced(RaceReport::Points(side, run, curve)));
-            }
-            Report::Update(found @ Update::Found(_)) => {
-                self.finding_count += 1;
-                return self.controls_playback.then_some(Action::Updated(found));
-            }
-            Report::Update(
-                Update::Checkpoint(_)
-                | Update::Delegate(..)
-                | Update::Measured(_)
-                | Update::Reviewed(..),
-            ) => {
-                return None;
-            }
             Report::Failed(reason) => {
                 // Stop also ends the job that waits, which would otherwise start at once.
                 self.current_job = self.current_job.take().and(self.wanted_job.clone());
                 Err(reason)
             }
-            Report::Response(response) => self.read_response(*response)?,
+            Report::Response(response) => match *response {
+                Response::Point { run, control, text, point } => {
+                    let curve = Curve { control, points: vec![(text, point)] };
+                    return Some(Action::Raced(RaceReport::Points(side, run, curve)));
+                }
+                Response::Found(_) => {
+                    self.finding_count += 1;
+                    return self.controls_playback.then_some(Action::Received(response));
+                }
+                other => self.read_response(other)?,
+            },
         };
         let job = self.current_job.take()?;
         self.finished_job = Some(job.clone());

@@ -7,7 +7,7 @@ use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, StepTarget};
 use netsplit_replay::internal::{Example, Focus};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{DefaultCurves, Update, WorkspaceEdit};
+use netsplit_session::internal::DefaultCurves;
 use netsplit_session::session::{Design, EditCommand, Response, Source};
 
 use super::race::{RaceCommand, RaceReport};
@@ -95,8 +95,6 @@ pub enum Action {
     ShowText(bool),
     /// Edits the diagram.
     Edit(Edit),
-    /// Edits the diagram as only the workspace can.
-    WorkspaceEdit(WorkspaceEdit),
     /// Replaces the scenario with the editor's text. The second field is that text as JSON, or its syntax error.
     Write(String, Result<String, String>),
     /// Marks the scenario of the preceding [`Self::Open`] as the user's own design. It has no effect if opening fails.
@@ -135,8 +133,6 @@ pub enum Action {
     Received(Box<Response>),
     /// A run has finished.
     Ran(RunResult),
-    /// Delivers a point of a curve, or an explanation.
-    Updated(Update),
     /// Delivers the curves of the lab with this id.
     Curves(String, DefaultCurves),
     /// Delivers the controls of parameters with their values in this design, and the paths that it lacks.

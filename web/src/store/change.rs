@@ -1,7 +1,7 @@
 //! A change to the settings that waits in the queue.
 
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{WorkspaceEdit, preparation_edit};
+use netsplit_session::internal::preparation_edit;
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::target::has_settings;
@@ -18,7 +18,6 @@ pub(super) enum PendingChange {
     Carry(EditCommand),
     /// Ends the trial, and keeps it as an edit or discards it.
     EndTrial(Intent),
-    Workspace(WorkspaceEdit),
     /// The typed text, with its JSON or its syntax error.
     Write(String, Result<String, String>),
     SetOwnership(Ownership),
@@ -95,14 +94,7 @@ impl PendingChange {
     /// True if this change would be lost when the user fixes an invalid draft in the text editor.
     pub(super) fn conflicts_with_draft(&self) -> bool {
         !self.opens_scenario()
-            && matches!(
-                self,
-                Self::Amend(..)
-                    | Self::Workspace(_)
-                    | Self::Reset
-                    | Self::Step(_)
-                    | Self::Approach(_)
-            )
+            && matches!(self, Self::Amend(..) | Self::Reset | Self::Step(_) | Self::Approach(_))
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
@@ -150,21 +142,8 @@ impl NodeRename {
 
     /// A queued change with the new key; `None` if it names no node.
     pub(super) fn applied_to(&self, change: &PendingChange) -> Option<PendingChange> {
-        match change {
-            PendingChange::Amend(command, mode, surface) => {
-                Some(PendingChange::Amend(self.in_command(command.clone()), *mode, *surface))
-            }
-            PendingChange::Workspace(edit) => {
-                let mut edit = edit.clone();
-                match &mut edit {
-                    WorkspaceEdit::AddNear { previous, .. } => self.apply(previous.as_mut()?),
-                    WorkspaceEdit::DeriveKey { node, .. }
-                    | WorkspaceEdit::Adjust { part: node, .. } => self.apply(node),
-                }
-                Some(PendingChange::Workspace(edit))
-            }
-            _ => None,
-        }
+        let PendingChange::Amend(command, mode, surface) = change else { return None };
+        Some(PendingChange::Amend(self.in_command(command.clone()), *mode, *surface))
     }
 
     fn in_command(&self, mut intention: EditCommand) -> EditCommand {
@@ -173,7 +152,10 @@ impl NodeRename {
                 Edit::Add { at: Some(name), .. }
                 | Edit::Duplicate(name)
                 | Edit::Remove(name)
-                | Edit::Zone { node: name, .. },
+                | Edit::Zone { node: name, .. }
+                | Edit::AddNear { previous: Some(name), .. }
+                | Edit::DeriveKey { node: name, .. }
+                | Edit::Adjust { part: name, .. },
             ) => self.apply(name),
             EditCommand::Edit(Edit::Connect { from, to }) => {
                 self.apply(from);

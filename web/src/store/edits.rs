@@ -2,7 +2,7 @@
 
 use netsplit_base::params::{Issue, Issues};
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::{Command, EditRequest, WorkspaceEdit, side_effects};
+use netsplit_session::internal::{EditRequest, side_effects};
 use netsplit_session::session::{Design, EditCommand, EditResult, Source};
 
 use super::change::{NodeRename, PendingChange};
@@ -101,7 +101,6 @@ impl PendingEdits {
                 WorkspaceMessage::DraftBlocksChange.into()
             }
             PendingChange::Amend(..)
-            | PendingChange::Workspace(_)
             | PendingChange::Carry(_)
             | PendingChange::Approach(_)
             | PendingChange::Resume(_)
@@ -148,10 +147,7 @@ impl PendingEdits {
         settings: &Settings,
     ) -> Effects {
         match (change, amended) {
-            (
-                PendingChange::Workspace(_) | PendingChange::Amend(EditCommand::Edit(_), ..),
-                EditResult::Refused(issues),
-            ) => {
+            (PendingChange::Amend(EditCommand::Edit(_), ..), EditResult::Refused(issues)) => {
                 let problems = issues.0.into_iter().map(|issue| issue.problem);
                 effects![WorkspaceMessage::EditRefused(problems.collect())]
             }
@@ -162,7 +158,7 @@ impl PendingEdits {
             (PendingChange::Amend(_, mode, _), EditResult::Opened(link)) => {
                 vec![Message::Open(link, *mode)]
             }
-            (PendingChange::Amend(..) | PendingChange::Workspace(_), amended) => {
+            (PendingChange::Amend(..), amended) => {
                 let mut effects = Effects::new();
                 if let Some((name, text)) = change.setting() {
                     effects.push(SlidersMessage::Assigned(name.to_owned(), text.to_owned()).into());
@@ -218,7 +214,7 @@ impl PendingEdits {
         match (amended, change) {
             (
                 EditResult::Edited { design, new, .. },
-                PendingChange::Workspace(WorkspaceEdit::DeriveKey { node, .. }),
+                PendingChange::Amend(EditCommand::Edit(Edit::DeriveKey { node, .. }), ..),
             ) => self.apply_rename(node, design.into(), new),
             (EditResult::Edited { design, new, .. }, _) => {
                 let notes = side_effects(&design).to_vec();
@@ -242,9 +238,7 @@ impl PendingEdits {
             (EditResult::Changed(design), _) => {
                 effects![SettingsMessage::Edit(design.into(), input)]
             }
-            (EditResult::Opened(_) | EditResult::Refused(_) | EditResult::Compared(..), _) => {
-                Effects::new()
-            }
+            (EditResult::Opened(_) | EditResult::Refused(_), _) => Effects::new(),
         }
     }
 
@@ -328,25 +322,22 @@ impl PendingEdits {
     pub(crate) fn next_request(&self, settings: &Settings) -> Option<EditRequest> {
         let change = self.in_flight()?;
         let command = match change {
-            PendingChange::Workspace(edit) => Command::Workspace(edit.clone()),
-            PendingChange::Seed(_) => Command::Scenario(EditCommand::Change(Vec::new())),
-            PendingChange::Write(_, Ok(json)) => {
-                Command::Scenario(EditCommand::Write(json.clone()))
-            }
+            PendingChange::Seed(_) => EditCommand::Change(Vec::new()),
+            PendingChange::Write(_, Ok(json)) => EditCommand::Write(json.clone()),
             PendingChange::Approach(index) | PendingChange::Resume(index) => {
-                Command::Scenario(EditCommand::Try(*index))
+                EditCommand::Try(*index)
             }
             PendingChange::Amend(edit, ..)
             | PendingChange::Carry(edit)
             | PendingChange::Prepare(_, _, edit)
-            | PendingChange::CompareWith(edit) => Command::Scenario(edit.clone()),
+            | PendingChange::CompareWith(edit) => edit.clone(),
             _ => return None,
         };
         let base = settings.story_base();
         let designs = match (change, &command) {
             (PendingChange::Prepare(..) | PendingChange::CompareWith(_), _) => [base, base],
             (PendingChange::Carry(_), _) => [settings.designs().authored(), settings.original()],
-            (_, Command::Scenario(EditCommand::Try(_))) => [settings.design(), base],
+            (_, EditCommand::Try(_)) => [settings.design(), base],
             _ => [settings.design(), settings.defaults()],
         };
         let [scenario, original] = designs.map(Shared::scenario);

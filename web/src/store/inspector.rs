@@ -3,7 +3,6 @@
 use netsplit_base::panel::StateTable;
 use netsplit_model::internal::View;
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::WorkspaceEdit;
 use netsplit_session::session::OpenedLink;
 
 use super::Action;
@@ -172,7 +171,7 @@ impl Inspector {
     pub(crate) fn add_node(&self, kind: String) -> Action {
         match self.selection().map(|part| part.node_or_call().to_owned()) {
             at @ Some(_) if !self.is_automatic => Action::Edit(Edit::Add { kind, at }),
-            previous => Action::WorkspaceEdit(WorkspaceEdit::AddNear { kind, previous }),
+            previous => Action::Edit(Edit::AddNear { kind, previous }),
         }
     }
 

@@ -1,12 +1,13 @@
 //! Turns actions and worker responses into messages, and delivers the messages to the features.
 
+use netsplit_session::editor::Edit;
 use std::rc::Rc;
 
 use netsplit_base::time::Instant;
 use netsplit_model::internal::View;
 use netsplit_replay::internal::Example;
 use netsplit_replay::internal::drawing::Drawing;
-use netsplit_session::internal::{Curve, Scorecard, Update, WorkspaceEdit};
+use netsplit_session::internal::{Curve, Scorecard};
 use netsplit_session::session::{EditCommand, Response};
 
 use super::change::PendingChange;
@@ -158,8 +159,11 @@ impl State {
             Action::Title(title) => effects![ViewMessage::Title(title)],
             Action::Editor(is_open) => toggle_editor(is_open),
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
+            // A node keeps its key while a pending fix may name it.
+            Action::Edit(Edit::DeriveKey { .. }) if self.race.fix_side().is_some() => {
+                Effects::new()
+            }
             Action::Edit(edit) => amend(EditCommand::Edit(edit)),
-            Action::WorkspaceEdit(edit) => self.edit_in_workspace(edit),
             Action::Write(text, json) => enqueue(PendingChange::Write(text, json)),
             Action::SetOwnership(ownership) => enqueue(PendingChange::SetOwnership(ownership)),
             Action::Step(step) => enqueue(PendingChange::go_to_step(step, self.design())),
@@ -181,7 +185,6 @@ impl State {
             Action::Redo => self.keeping_example(true, enqueue(PendingChange::Redo)),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Ran(result) => self.messages_for_run(result),
-            Action::Updated(update) => messages_for_update(update),
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(of, has, lacks) => effects![SlidersMessage::Paths(of, has, lacks)],
             Action::Incident(summary, metrics) => effects![RunsMessage::Incident(summary, metrics)],
@@ -220,14 +223,6 @@ impl State {
 
     fn set(&self, name: String, text: String, is_dragging: bool) -> Effects {
         self.keeping_example(!self.gesture().is_active, self.set_control(name, text, is_dragging))
-    }
-
-    /// A node keeps its key while a pending fix may name it.
-    fn edit_in_workspace(&self, edit: WorkspaceEdit) -> Effects {
-        match edit {
-            WorkspaceEdit::DeriveKey { .. } if self.race.fix_side().is_some() => Effects::new(),
-            edit => enqueue(PendingChange::Workspace(edit)),
-        }
     }
 
     /// Keeps the example on screen during a `change`, if that `begins` a gesture.
@@ -411,6 +406,14 @@ impl State {
             Response::Figure { run, names, figure } => {
                 effects![FiguresMessage(run, names, figure)]
             }
+            Response::Point { run, control, text, point } => {
+                effects![SlidersMessage::Points(
+                    run,
+                    Curve { control, points: vec![(text, point)] }
+                )]
+            }
+            Response::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
+            Response::Reviewed(run, review) => effects![RunsMessage::Reviewed(run, review)],
             Response::Amended(amended) => effects![EditsMessage::Amended(amended)],
             Response::Linked { run, stem: Some(stem) } => {
                 effects![AddressMessage::Encoded(run, stem, self.linked_runs())]
@@ -419,7 +422,9 @@ impl State {
             | Response::Ran { .. }
             | Response::Frames { .. }
             | Response::Stepped { .. }
-            | Response::Why { .. }
+            | Response::Checkpoint(_)
+            | Response::Delegate(..)
+            | Response::Measured(_)
             | Response::Written { .. } => Effects::new(),
         }
     }
@@ -478,15 +483,4 @@ fn with_new_example(mut change: Effects) -> Effects {
 /// Queues a change that discards the reader's faults.
 fn enqueue_revert(change: PendingChange) -> Effects {
     effects![PlaybackMessage::ForgetFault, EditsMessage::Enqueue(change)]
-}
-
-fn messages_for_update(update: Update) -> Effects {
-    match update {
-        Update::Point { run, control, text, point } => {
-            effects![SlidersMessage::Points(run, Curve { control, points: vec![(text, point)] })]
-        }
-        Update::Found(finding) => effects![FindingsMessage::Received(Shared::new(*finding))],
-        Update::Reviewed(run, review) => effects![RunsMessage::Reviewed(run, review)],
-        Update::Checkpoint(_) | Update::Delegate(..) | Update::Measured(_) => Effects::new(),
-    }
 }

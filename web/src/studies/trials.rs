@@ -145,8 +145,8 @@ mod tests {
     fn run_experiment(scenario: &str, kind: ExperimentKind, samplers: usize) -> Trials {
         let link = LinkedDesigns {
             lab: None,
-            original: ScenarioText::from_released(scenario),
-            scenario: ScenarioText::from_released(scenario),
+            original: ScenarioText { json: scenario.into(), is_lab: false },
+            scenario: ScenarioText { json: scenario.into(), is_lab: false },
             baseline: None,
         };
         let mut trials = Trials::new(ExperimentSpec { link, seed: 1, kind });

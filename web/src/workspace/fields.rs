@@ -1,9 +1,8 @@
 //! Draws the fields of a part's form.
 
 use netsplit_model::scenario::{ControlState, Widget};
-use netsplit_session::internal::{
-    Adjustment, FormButton, FormField, PartForm, Scale, StepCall, WorkspaceEdit,
-};
+use netsplit_session::editor::Edit;
+use netsplit_session::internal::{Adjustment, FormButton, FormField, PartForm, Scale, StepCall};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
@@ -46,7 +45,7 @@ impl Fields<'_> {
                 let (part, index, call) = (node.clone(), *index, *call);
                 let on_change = self.dispatch.callback(move |name| {
                     let adjustment = Adjustment::NameEndpoint(index, call, name);
-                    Action::WorkspaceEdit(WorkspaceEdit::Adjust { part: part.clone(), adjustment })
+                    Action::Edit(Edit::Adjust { part: part.clone(), adjustment })
                 });
                 let label = if call == StepCall::Action { "Action" } else { "Undo action" };
                 html! { <NameField {label} name={name.clone()} {on_change} /> }
@@ -55,7 +54,7 @@ impl Fields<'_> {
                 let part = self.part.to_owned();
                 let on_change = self.dispatch.callback(move |name| {
                     let adjustment = Adjustment::AddRequestType(name);
-                    Action::WorkspaceEdit(WorkspaceEdit::Adjust { part: part.clone(), adjustment })
+                    Action::Edit(Edit::Adjust { part: part.clone(), adjustment })
                 });
                 html! { <NameField label="New request type" name="" adds_item=true {on_change} /> }
             }
@@ -103,11 +102,11 @@ impl Fields<'_> {
     fn on_click(&self, button: &FormButton) -> Option<Callback<MouseEvent>> {
         let ends =
             button.part.split("->").map(|end| if end == self.form.part { self.part } else { end });
-        let edit = WorkspaceEdit::Adjust {
+        let edit = Edit::Adjust {
             part: ends.collect::<Vec<_>>().join("->"),
             adjustment: button.adjustment.clone()?,
         };
-        Some(self.dispatch.callback(move |_| Action::WorkspaceEdit(edit.clone())))
+        Some(self.dispatch.callback(move |_| Action::Edit(edit.clone())))
     }
 }
 

@@ -1,6 +1,6 @@
 //! An inline editor for a text setting of the design, such as its title.
 
-use netsplit_session::internal::WorkspaceEdit;
+use netsplit_session::editor::Edit;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -74,8 +74,8 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
         if let Some((previous_label, _)) = (*texts).clone()
             && let ["nodes", node, _] = blur_props.path.split('.').collect::<Vec<_>>()[..]
         {
-            let edit = WorkspaceEdit::DeriveKey { node: node.to_owned(), previous_label };
-            blur_props.dispatch.dispatch(Action::WorkspaceEdit(edit));
+            let edit = Edit::DeriveKey { node: node.to_owned(), previous_label };
+            blur_props.dispatch.dispatch(Action::Edit(edit));
         }
         texts.set(None);
         blur_props.dispatch.dispatch(Action::EndGesture);

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use netsplit_picture::geometry::Point;
 use netsplit_session::editor::Edit;
-use netsplit_session::internal::WorkspaceEdit;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 use yew::prelude::*;
@@ -86,7 +85,7 @@ impl PaletteDrag {
             let part = attribute("data-node").or_else(|| attribute("data-call"));
             Some(match part {
                 Some(_) => Action::Edit(Edit::Add { kind, at: part }),
-                None => Action::WorkspaceEdit(WorkspaceEdit::AddNear { kind, previous: None }),
+                None => Action::Edit(Edit::AddNear { kind, previous: None }),
             })
         })
     }

@@ -78,9 +78,13 @@ pub fn pack(value: &Value) -> String {
     pack_text(&value.to_string())
 }
 
+/// Ends the text of a lab, because a packed link has no field for its origin. It is JSON whitespace, so every other reader gets a plain copy.
+const LAB_MARK: &str = "\t";
+
 /// Like [`pack`], but a lab stays a lab.
 pub(super) fn pack_scenario(document: &Document) -> String {
-    pack_text(&ScenarioText::from(document).to_released())
+    let ScenarioText { json, is_lab } = document.into();
+    pack_text(&[&*json, if is_lab { LAB_MARK } else { "" }].concat())
 }
 
 fn pack_text(text: &str) -> String {
@@ -99,7 +103,8 @@ pub fn unpack(packed: &str) -> Result<Value, Issues> {
 pub(super) fn unpack_scenario(packed: &str) -> Result<Document, Issues> {
     let bytes = unpack_bytes(packed).map_err(Issue::from)?;
     let text = String::from_utf8(bytes).map_err(|_| Issue::from(UnpackError::Damaged))?;
-    ScenarioText::from_released(&text).parse()
+    let of_lab = text.strip_suffix(LAB_MARK);
+    ScenarioText { json: of_lab.unwrap_or(&text).into(), is_lab: of_lab.is_some() }.parse()
 }
 
 /// Checks that packed data is whole, whatever it holds.

@@ -8,10 +8,6 @@ use serde::{Deserialize, Serialize};
 use super::Document;
 use super::built_in::{as_lab, is_lab};
 
-/// Ends the text of a lab in a packed link or a released request, which have no field for its origin. It is JSON whitespace, so every other
-/// reader gets a plain copy.
-const RELEASED_LAB_MARK: &str = "\t";
-
 /// An unparsed scenario with its origin.
 #[derive(Clone, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct ScenarioText {
@@ -30,17 +26,6 @@ impl PartialEq for ScenarioText {
 }
 
 impl ScenarioText {
-    /// Reads the scenario of a packed link or a released request.
-    pub fn from_released(text: &str) -> Self {
-        let of_lab = text.strip_suffix(RELEASED_LAB_MARK);
-        Self { json: of_lab.unwrap_or(text).into(), is_lab: of_lab.is_some() }
-    }
-
-    /// The text that a packed link or a released request takes.
-    pub fn to_released(&self) -> String {
-        [&*self.json, if self.is_lab { RELEASED_LAB_MARK } else { "" }].concat()
-    }
-
     /// Parses the scenario.
     ///
     /// # Errors

@@ -11,9 +11,8 @@ use super::*;
 fn drawn(kinds: &[&str]) -> Document {
     let (mut document, mut previous) = (Document::from_value(palette().blank).unwrap(), None);
     for kind in kinds {
-        let edit = WorkspaceEdit::AddNear { kind: (*kind).to_owned(), previous };
-        Edited { document, new: previous, .. } =
-            edit_in_workspace(&document, &edit).unwrap().edited;
+        let edit = Edit::AddNear { kind: (*kind).to_owned(), previous };
+        Edited { document, new: previous, .. } = edit_and_plan(&document, &edit).unwrap().edited;
     }
     document
 }
@@ -32,8 +31,8 @@ fn buttons(document: &Document, part: &str) -> Vec<FormButton> {
 }
 
 fn click(document: &Document, button: FormButton) -> Result<Document, Issues> {
-    let edit = WorkspaceEdit::Adjust { part: button.part, adjustment: button.adjustment.unwrap() };
-    Ok(edit_in_workspace(document, &edit)?.edited.document)
+    let edit = Edit::Adjust { part: button.part, adjustment: button.adjustment.unwrap() };
+    Ok(edit_and_plan(document, &edit)?.edited.document)
 }
 
 fn press(mut document: Document, part: &str, labels: &[&str]) -> Document {
@@ -133,8 +132,8 @@ fn a_cache_keeps_its_timeout_when_it_gets_a_database() {
 fn a_service_gets_a_handler_for_each_endpoint_of_its_step() {
     let adjustment =
         adjustment::Adjustment::NameEndpoint(0, steps::StepCall::Action, " book seat".to_owned());
-    let edit = WorkspaceEdit::Adjust { part: "orchestrator".to_owned(), adjustment };
-    let named = edit_in_workspace(&drawn(&["orchestrator"]), &edit).unwrap().edited.document;
+    let edit = Edit::Adjust { part: "orchestrator".to_owned(), adjustment };
+    let named = edit_and_plan(&drawn(&["orchestrator"]), &edit).unwrap().edited.document;
     let saga = press(named, "orchestrator-a", &["Undo if a later step fails"; 2]);
     let handlers = saga.get("nodes.orchestrator-a.handlers").unwrap();
     assert_eq!([&handlers["book-seat"], &handlers["cancel-book-seat"]], [&handlers["any"]; 2]);
@@ -154,8 +153,8 @@ fn a_fault_of_an_only_instance_hits_one_of_its_new_replicas() {
             "workload": { "users": { "loop": "open", "to": "node", "rate": "5/s" } },
         }));
         let adjustment = adjustment::Adjustment::Count(key.to_owned(), 1);
-        let edit = WorkspaceEdit::Adjust { part: "node".to_owned(), adjustment };
-        let outcome = edit_in_workspace(&document.unwrap(), &edit).unwrap();
+        let edit = Edit::Adjust { part: "node".to_owned(), adjustment };
+        let outcome = edit_and_plan(&document.unwrap(), &edit).unwrap();
         let faults = &outcome.edited.document.value()["faults"];
         assert_eq!([&faults[0]["target"], &faults[1]["target"]], [target, "node"]);
         assert!(
@@ -165,8 +164,8 @@ fn a_fault_of_an_only_instance_hits_one_of_its_new_replicas() {
 }
 
 fn adjusted(document: &Document, part: &str, adjustment: Adjustment) -> Result<Document, Issues> {
-    let edit = WorkspaceEdit::Adjust { part: part.to_owned(), adjustment };
-    Ok(edit_in_workspace(document, &edit)?.edited.document)
+    let edit = Edit::Adjust { part: part.to_owned(), adjustment };
+    Ok(edit_and_plan(document, &edit)?.edited.document)
 }
 
 fn control_names(document: &Document, part: &str) -> Vec<String> {

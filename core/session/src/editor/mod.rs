@@ -26,7 +26,6 @@ pub(crate) mod steps;
 #[cfg(test)]
 mod tests;
 mod wiring;
-pub(crate) mod workspace_edit;
 pub(crate) mod zones;
 
 pub use palette::{Palette, Part, Wire, palette};
@@ -46,7 +45,7 @@ use netsplit_scenario::scenario::{Document, POSITIONS};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
-use workspace_edit::WorkspaceEdit;
+use adjustment::Adjustment;
 
 /// An edit of the diagram. Nodes are identified by name, and calls as `caller->callee`.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -83,6 +82,27 @@ pub enum Edit {
         /// The zone, written `region/zone`.
         zone: String,
     },
+    /// Changes a node or call from its dock.
+    Adjust {
+        /// The node or call.
+        part: String,
+        /// The change.
+        adjustment: Adjustment,
+    },
+    /// Adds a node at a place that the editor chooses.
+    AddNear {
+        /// The node kind.
+        kind: String,
+        /// The node that was added last.
+        previous: Option<String>,
+    },
+    /// Derives a node's key from the label that the user has finished typing.
+    DeriveKey {
+        /// The node.
+        node: String,
+        /// Its label before that.
+        previous_label: String,
+    },
 }
 
 /// The result of a diagram edit: the new scenario document, and the items added or removed.
@@ -117,23 +137,19 @@ pub(crate) struct EditOutcome {
 /// Like [`edit`], for the page.
 pub(crate) fn edit_and_plan(document: &Document, edit: &Edit) -> Result<EditOutcome, Issues> {
     let before = DraftDesign::of(document)?;
-    let (design, new) = before.apply(edit).map_err(|issues| before.refusal(edit, issues))?;
-    finish(design, Some(edit), new)
-}
-
-/// Like [`edit_and_plan`], for an edit of the workspace.
-pub(crate) fn edit_in_workspace(
-    document: &Document,
-    edit: &WorkspaceEdit,
-) -> Result<EditOutcome, Issues> {
-    let (design, new) = match edit {
-        WorkspaceEdit::Adjust { part, adjustment } => {
-            (DraftDesign::of(document)?.adjust(part, adjustment)?, None)
+    let applied = match edit {
+        Edit::Add { kind, at } => before.add_node(kind, at.as_deref()),
+        Edit::AddNear { kind, previous } => before.add_node_near(kind, previous.as_deref()),
+        Edit::Adjust { part, adjustment } => before.adjust(part, adjustment).map(adds_no_node),
+        Edit::Connect { from, to } => {
+            before.connect(from, to).and_then(DraftDesign::add_implied_settings).map(adds_no_node)
         }
-        WorkspaceEdit::AddNear { kind, previous } => {
-            DraftDesign::of(document)?.add_node_near(kind, previous.as_deref())?
-        }
-        WorkspaceEdit::DeriveKey { node, previous_label } => {
+        Edit::Control(path) => before.toggle_control(path).map(adds_no_node),
+        Edit::Duplicate(name) => before.duplicate_node(name),
+        Edit::Remove(part) => before.remove_node_or_call(part).map(adds_no_node),
+        Edit::Tidy => Ok(adds_no_node(before.clone().reset_layout())),
+        Edit::Zone { node, zone } => before.toggle_zone(node, zone).map(adds_no_node),
+        Edit::DeriveKey { node, previous_label } => {
             let (renamed, new) =
                 naming::rename_to_match_label(document, node, previous_label).unzip();
             let document = renamed.unwrap_or_else(|| document.clone());
@@ -141,15 +157,16 @@ pub(crate) fn edit_in_workspace(
             return Ok(EditOutcome { edited, plan: None, side_effects: Vec::new() });
         }
     };
-    finish(design, None, new)
+    let (design, new) = applied.map_err(|issues| before.refusal(edit, issues))?;
+    finish(design, edit, new)
+}
+
+fn adds_no_node(design: DraftDesign) -> (DraftDesign, Option<String>) {
+    (design, None)
 }
 
 /// Validates a draft, and drops the sections that the edit has emptied.
-fn finish(
-    design: DraftDesign,
-    asked: Option<&Edit>,
-    new: Option<String>,
-) -> Result<EditOutcome, Issues> {
+fn finish(design: DraftDesign, asked: &Edit, new: Option<String>) -> Result<EditOutcome, Issues> {
     let side_effects = design.side_effects(asked, new.as_deref())?;
     let document = &design.original;
     let validated = design.document()?;
@@ -195,19 +212,6 @@ impl DraftDesign {
             palette: Rc::new(palette()),
             dropped_items: Vec::new(),
             reports: Vec::new(),
-        })
-    }
-
-    /// The edited draft, and the name of the node that the edit has added.
-    fn apply(&self, edit: &Edit) -> Result<(Self, Option<String>), Issues> {
-        Ok(match edit {
-            Edit::Add { kind, at } => self.add_node(kind, at.as_deref())?,
-            Edit::Connect { from, to } => (self.connect(from, to)?.add_implied_settings()?, None),
-            Edit::Control(path) => (self.toggle_control(path)?, None),
-            Edit::Duplicate(name) => self.duplicate_node(name)?,
-            Edit::Remove(part) => (self.remove_node_or_call(part)?, None),
-            Edit::Tidy => (self.clone().reset_layout(), None),
-            Edit::Zone { node, zone } => (self.toggle_zone(node, zone)?, None),
         })
     }
 

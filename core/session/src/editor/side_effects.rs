@@ -16,10 +16,10 @@ impl DraftDesign {
         }
     }
 
-    /// All sentences about this draft. `asked` is the edit, if it names a node or call, and `new` is the node that it was to add.
+    /// All sentences about this draft. `asked` is the edit, and `new` is the node that it was to add.
     pub(super) fn side_effects(
         &self,
-        asked: Option<&Edit>,
+        asked: &Edit,
         new: Option<&str>,
     ) -> Result<Vec<String>, Issues> {
         let before = Self::of(&self.original)?;
@@ -44,7 +44,7 @@ impl DraftDesign {
     fn rewirings(
         &self,
         before: &Self,
-        asked: Option<&Edit>,
+        asked: &Edit,
         new: Option<&str>,
     ) -> Result<Vec<String>, Issues> {
         let [old_routes, routes] = [before.routes()?, self.routes()?];
@@ -56,7 +56,7 @@ impl DraftDesign {
         removed.dedup();
         // A node that is inserted into a call replaces that call.
         removed.retain(|(from, to)| !new.is_some_and(|new| calls(from, new) && calls(new, to)));
-        let is_duplicate = matches!(asked, Some(Edit::Duplicate(_)));
+        let is_duplicate = matches!(asked, Edit::Duplicate(_));
         added.retain(|(from, to)| before.has_node(from) && (is_duplicate || before.has_node(to)));
         let mut sentences = Vec::new();
         for old in removed.into_iter().filter(|(from, _)| self.has_node(from)) {
@@ -70,13 +70,12 @@ impl DraftDesign {
                     let bypassed = self.node_label(&bypassed);
                     sentences.push(format!("It does not take over the policies of {bypassed}."));
                 }
-            } else if self.has_node(&old.1) && asked != Some(&Edit::Remove(name(old))) {
+            } else if self.has_node(&old.1) && *asked != Edit::Remove(name(old)) {
                 sentences.push(format!("Also removed: the call {call}."));
             }
         }
         for route in added {
-            if !matches!(asked, Some(Edit::Connect { from, to }) if (from, to) == (&route.0, &route.1))
-            {
+            if !matches!(asked, Edit::Connect { from, to } if (from, to) == (&route.0, &route.1)) {
                 sentences.push(format!("Also added: the call {}.", self.node_label(&name(route))));
             }
         }

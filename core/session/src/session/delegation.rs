@@ -6,7 +6,7 @@
 use netsplit_analysis::internal::{Detail, PlannedRun, RunKey, RunStore};
 use netsplit_scenario::internal::ScenarioText;
 
-use super::moves::Update;
+use super::Response;
 use crate::finding::FindingJob;
 
 /// What a session knows of its helper.
@@ -26,11 +26,11 @@ impl Helper {
         job: &FindingJob,
         texts: [&ScenarioText; 2],
         store: &RunStore,
-    ) -> Option<Update> {
+    ) -> Option<Response> {
         let Self::Idle = self else { return None };
         let (side, run) =
             missing_runs(job, store).find(|(_, run)| !store.is_computing(&run.key))?;
-        let request = Update::Delegate(texts[side].clone(), run.key.seed);
+        let request = Response::Delegate(texts[side].clone(), run.key.seed);
         *self = Self::Busy(run.key);
         Some(request)
     }

@@ -18,11 +18,10 @@ use netsplit_scenario::scenario::{
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::Outline;
 use super::edit_command::matching_step_document;
 use super::introduction::{Page, can_show_pages, is_respelling, page_document, pages_of};
-use super::message::LinkedDesigns;
 use super::steps::{self, StepScene, TrySetting};
-use super::{Documents, Outline};
 use crate::message_fault::opening::retimed_link;
 
 /// A scenario's JSON text with the derived data that the UI displays. The UI thread stores it, so a Web Worker crash loses no edits.
@@ -30,8 +29,6 @@ use crate::message_fault::opening::retimed_link;
 pub struct Design {
     text: Arc<str>,
     is_lab: bool,
-    #[serde(skip)]
-    released_text: OnceLock<String>,
     /// The scenario's title, duration and tutorial text.
     pub outline: Arc<Outline>,
     /// The scenario's UI controls, such as sliders, with their current and original values.
@@ -120,7 +117,6 @@ impl Design {
         Ok(Arc::new(Self {
             text: text.json,
             is_lab: text.is_lab,
-            released_text: OnceLock::new(),
             outline: Arc::new(Outline::of(&scenario)),
             standard: standard_among(&controls, &global),
             controls,
@@ -183,7 +179,7 @@ impl Design {
 
     /// The scenario as compact JSON.
     pub fn text(&self) -> &str {
-        self.released_text.get_or_init(|| ScenarioText::from(self).to_released())
+        &self.text
     }
 }
 
@@ -410,28 +406,5 @@ impl OpenedLink {
             problems: problems.chain(link.notices()).collect(),
             address: link.address(),
         })
-    }
-}
-
-/// The inputs for building a shareable URL. Each scenario is the JSON text of a [`Design`].
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct LinkRequest {
-    /// Name of the lab (example scenario) that the scenarios derive from, if any.
-    pub lab: Option<String>,
-    /// JSON text of the scenario before the user's edits.
-    pub original: String,
-    /// JSON text of the current scenario.
-    pub scenario: String,
-    /// Scenario text and seed of the baseline run, in an A/B comparison.
-    pub baseline: Option<(String, u32)>,
-}
-
-impl LinkRequest {
-    /// Builds the shareable link, with the default seed.
-    ///
-    /// # Errors
-    /// If a scenario text cannot be parsed.
-    pub fn link(&self, documents: &Documents) -> Result<Link, Issues> {
-        LinkedDesigns::from(self).link(documents)
     }
 }

@@ -31,7 +31,7 @@ impl Documents {
     /// # Errors
     /// Those of [`Document::parse`].
     pub fn read(&self, text: &str) -> Result<Arc<Document>, Issues> {
-        self.parse(&ScenarioText::from_released(text))
+        self.parse(&ScenarioText { json: text.into(), is_lab: false })
     }
 
     pub(crate) fn parse(&self, text: &ScenarioText) -> Result<Arc<Document>, Issues> {

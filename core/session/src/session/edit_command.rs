@@ -15,11 +15,9 @@ use netsplit_scenario::scenario::{Document, POSITIONS, read_json};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::design::parse_runnable;
 use super::followers::{bounded_controls, with_followers};
 use super::introduction::{implied_page, is_respelling};
 use super::{Design, Documents, OpenedLink, Source, settings};
-use crate::editor::workspace_edit::WorkspaceEdit;
 use crate::editor::{self, Edit};
 use crate::message_fault;
 
@@ -46,8 +44,6 @@ pub enum EditCommand {
     Remove(u32),
     /// Makes the change from one scenario to another, given as JSON.
     Carry([String; 2]),
-    /// Compares two scenarios, given as JSON.
-    Compare(String, String),
 }
 
 /// The result of an [`EditCommand`].
@@ -66,26 +62,15 @@ pub enum EditResult {
         /// Descriptions of the items that the edit invalidated and removed.
         dropped: Vec<String>,
     },
-    /// Two scenarios to be compared.
-    Compared(Arc<Design>, Arc<Design>),
     /// The command was refused with these errors, and the scenario is unchanged.
     Refused(Issues),
-}
-
-/// A change to the scenario.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Command {
-    /// One that the released API offers too.
-    Scenario(EditCommand),
-    /// One that only the workspace makes.
-    Workspace(WorkspaceEdit),
 }
 
 /// A command with the scenarios that it reads. `Open` reads neither.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct EditRequest {
     /// The change.
-    pub command: Command,
+    pub command: EditCommand,
     /// The scenario to edit.
     pub scenario: ScenarioText,
     /// The scenario before any of the user's edits.
@@ -97,7 +82,7 @@ pub struct EditRequest {
 impl EditRequest {
     /// True if the command sets one value, as a slider does.
     pub(super) fn is_setting(&self) -> bool {
-        matches!(self.command, Command::Scenario(EditCommand::Set(..)))
+        matches!(self.command, EditCommand::Set(..))
     }
 
     /// Applies the command. A fault that is aimed at a message looks for that message in the runs of `store`.
@@ -115,19 +100,9 @@ impl EditRequest {
             Arc::make_mut(&mut design).side_effects = side_effects;
             Ok(EditResult::Edited { design, new: edited.new, dropped: edited.dropped })
         };
-        let command = match &self.command {
-            Command::Scenario(command) => command,
-            Command::Workspace(edit) => {
-                return edited(editor::edit_in_workspace(&*current()?, edit)?);
-            }
-        };
-        let (document, plan) = match command {
+        let (document, plan) = match &self.command {
             EditCommand::Open(source) => return Ok(EditResult::Opened(Box::new(source.open()?))),
             EditCommand::Edit(edit) => return edited(editor::edit_and_plan(&*current()?, edit)?),
-            EditCommand::Compare(a, b) => {
-                let [a, b] = [a, b].map(|text| design_of(parse_runnable(text)?, None));
-                return Ok(EditResult::Compared(a?, b?));
-            }
             EditCommand::Try(index) => {
                 (step_document(&*current()?, &*documents.parse(&self.original)?, *index)?, None)
             }
@@ -218,12 +193,9 @@ impl EditCommand {
             }
             Self::Intervene(fault, at) => inject_fault(document, fault, *at),
             Self::Remove(index) => remove_fault(document, *index),
-            Self::Open(_)
-            | Self::Edit(_)
-            | Self::Write(_)
-            | Self::Try(_)
-            | Self::Carry(_)
-            | Self::Compare(..) => Ok(()),
+            Self::Open(_) | Self::Edit(_) | Self::Write(_) | Self::Try(_) | Self::Carry(_) => {
+                Ok(())
+            }
         })
     }
 }
@@ -260,9 +232,7 @@ impl EditResult {
                 let page = implied_page(opened).map(|index| &opened.original.introduction[index]);
                 Some((page.map_or(&*opened.first.0, |page| &*page.design), Some(opened.first.1)))
             }
-            Self::Changed(design) | Self::Edited { design, .. } | Self::Compared(design, _) => {
-                Some((design, None))
-            }
+            Self::Changed(design) | Self::Edited { design, .. } => Some((design, None)),
             Self::Refused(_) => None,
         }
     }

@@ -6,8 +6,8 @@ use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
 use super::Documents;
+use super::Response;
 use super::delegation::Helper;
-use super::moves::Update;
 use crate::finding::{FindingJob, FindingOptions};
 
 /// Identifies a finding.
@@ -57,7 +57,7 @@ impl Explainer {
         store: &mut RunStore,
         documents: &Documents,
         helper: &mut Helper,
-    ) -> Option<Update> {
+    ) -> Option<Response> {
         let request = self.pending_request.take()?;
         let mut job = self.job.take().or_else(|| request.start(store, documents))?;
         let before = request.before.as_ref().unwrap_or(&request.run);
@@ -67,7 +67,7 @@ impl Explainer {
         } else if delegation.is_none()
             && let Some(finding) = job.advance(events, store)
         {
-            return Some(Update::Found(Box::new((request.key, finding))));
+            return Some(Response::Found(Box::new((request.key, finding))));
         }
         (self.pending_request, self.job) = (Some(request), Some(job));
         delegation

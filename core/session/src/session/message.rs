@@ -1,4 +1,4 @@
-//! The messages that a session receives. Each holds all that its answer depends on, and the released [`Request`] converts into them.
+//! The messages that a session receives. Each holds all that its answer depends on.
 
 use std::sync::Arc;
 
@@ -7,18 +7,17 @@ use netsplit_analysis::internal::{RunStore, View};
 use netsplit_analysis::views::{OperationsQuery, RequestQuery, SpaceTimeQuery};
 use netsplit_base::panel::LogFilter;
 use netsplit_base::params::Issues;
-use netsplit_base::time::Instant;
 use netsplit_formats::run_export::Format;
 use netsplit_model::internal::with_short_baseline;
 use netsplit_model::link::Link;
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
-use super::edit_command::{Command, EditRequest};
+use super::edit_command::EditRequest;
 use super::explainer::FindingRequest;
 use super::moves::Move;
 use super::prefetch::Prefetch;
-use super::{Documents, EditResult, LinkRequest, Request, Response, ScenarioRequest};
+use super::{Documents, EditResult, Response};
 
 /// A message from the page to a session.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -35,7 +34,7 @@ pub enum Message {
     Prefetch(Prefetch),
     /// Computes a finding.
     Find(FindingRequest),
-    /// Says that the page can pass on an [`Update::Delegate`](super::moves::Update::Delegate).
+    /// Says that the page can pass on a [`Response::Delegate`].
     OfferHelper,
     /// Asks a helper for the results of a scenario and a seed.
     Measure(ScenarioText, u32),
@@ -62,17 +61,41 @@ pub struct RunRequest {
 
 /// A query about a recording.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[expect(missing_docs, reason = "`Request` documents the variants of the same names")]
 pub enum RunQuery {
+    /// The snapshots of the system at these times, in seconds.
     Frames(Vec<f64>),
+    /// One figure, and the list of the run's figures.
     Figure(View),
-    Step { at: f64, forward: bool },
-    Log { at: f64, lines: u32, filter: LogFilter },
-    Inspect { at: f64, node: u32 },
+    /// The next or previous event.
+    Step {
+        /// The time to step from, in seconds.
+        at: f64,
+        /// True for the next event.
+        forward: bool,
+    },
+    /// The lines of the event log around a time.
+    Log {
+        /// The time, in seconds.
+        at: f64,
+        /// The most lines before and after it.
+        lines: u32,
+        /// The lines to include.
+        filter: LogFilter,
+    },
+    /// The tables of a node's protocol state, such as replica logs.
+    Inspect {
+        /// The time, in seconds.
+        at: f64,
+        /// The node's index in the topology.
+        node: u32,
+    },
+    /// The timeline of the operations in a time range.
     Operations(OperationsQuery),
+    /// The space-time diagram of a time range.
     SpaceTime(SpaceTimeQuery),
-    Why(RequestQuery),
+    /// The causes of latency, failures and delayed events. It repeats the simulation, until a new run cancels it.
     Explain(RequestQuery),
+    /// The run in another tool's format.
     Write(Format),
 }
 
@@ -130,60 +153,5 @@ impl Reading {
                 stem: designs.link(documents).ok().map(|link| link.stem()),
             },
         }
-    }
-}
-
-impl From<&LinkRequest> for LinkedDesigns {
-    fn from(request: &LinkRequest) -> Self {
-        let read = ScenarioText::from_released;
-        Self {
-            lab: request.lab.clone(),
-            original: read(&request.original),
-            scenario: read(&request.scenario),
-            baseline: request.baseline.as_ref().map(|(text, seed)| (read(text), *seed)),
-        }
-    }
-}
-
-impl From<ScenarioRequest> for Reading {
-    fn from(request: ScenarioRequest) -> Self {
-        match request {
-            ScenarioRequest::Amend { intention, scenario, original, seed } => {
-                let [scenario, original] = [&*scenario, &original].map(ScenarioText::from_released);
-                Self::Edit(EditRequest {
-                    command: Command::Scenario(intention),
-                    scenario,
-                    original,
-                    seed,
-                })
-            }
-            ScenarioRequest::Link { run, wanted } => Self::Link(run, (&wanted).into()),
-        }
-    }
-}
-
-impl From<Request> for Message {
-    fn from(request: Request) -> Self {
-        let view = |at, id: &str| View { at: Instant::from_secs(at), figure: id.into() };
-        let (run, query) = match request {
-            Request::Run { run, scenario, seed, at } => {
-                let scenario = ScenarioText::from_released(&scenario);
-                return Self::Run(RunRequest { run, scenario, seed, view: view(at, "") });
-            }
-            Request::Read(request) => return Self::Read(request.into()),
-            Request::Frames { run, at } => (run, RunQuery::Frames(at)),
-            Request::Figure { run, at, id } => (run, RunQuery::Figure(view(at, &id))),
-            Request::Step { run, at, forward } => (run, RunQuery::Step { at, forward }),
-            Request::Log { run, at, lines, sought } => {
-                (run, RunQuery::Log { at, lines, filter: sought })
-            }
-            Request::Inspect { run, at, node } => (run, RunQuery::Inspect { at, node }),
-            Request::Operations { run, wanted } => (run, RunQuery::Operations(wanted)),
-            Request::SpaceTime { run, wanted } => (run, RunQuery::SpaceTime(wanted)),
-            Request::Why { run, wanted } => (run, RunQuery::Why(wanted)),
-            Request::Explain { run, wanted } => (run, RunQuery::Explain(wanted)),
-            Request::Write { run, format } => (run, RunQuery::Write(format)),
-        };
-        Self::Query(run, query)
     }
 }

@@ -23,7 +23,7 @@ pub(crate) mod moves;
 mod outline;
 pub(crate) mod prefetch;
 mod replies;
-mod request;
+mod response;
 mod reviewer;
 pub(crate) mod scale;
 mod settings;
@@ -36,12 +36,11 @@ mod tests;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
-pub use design::{Design, LinkRequest, OpenedLink, Source};
+pub use design::{Design, OpenedLink, Source};
 pub use documents::Documents;
 pub use edit_command::{EditCommand, EditResult};
 pub use outline::{LabStep, Outline};
-pub use prefetch::Hint;
-pub use request::{EarlyFrame, Request, Response, ScenarioRequest};
+pub use response::{EarlyFrame, Response};
 pub use settings::drop_defaults;
 pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
 #[doc(hidden)]
@@ -49,11 +48,11 @@ pub use steps::{TrySetting, WELCOME, introduction_pages};
 
 use netsplit_analysis::experiment::{self, TracedRerun};
 use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
-use netsplit_analysis::views::{Explanation, RequestQuery};
+use netsplit_analysis::views::RequestQuery;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
 use netsplit_engine::simulation::Progress;
-use netsplit_replay::internal::{Query, figure_for};
+use netsplit_replay::internal::figure_for;
 use netsplit_scenario::internal::ScenarioText;
 use netsplit_scenario::runner::Run;
 use serde::Serialize;
@@ -61,25 +60,9 @@ use serde::Serialize;
 use delegation::Helper;
 use edit_command::EditRequest;
 use explainer::Explainer;
-use message::{Message, RunQuery, RunRequest};
-use moves::{PageSession, Update};
-use prefetch::{Prefetch, Prefetcher};
+use message::{RunQuery, RunRequest};
+use prefetch::Prefetcher;
 use reviewer::Reviewer;
-
-/// A response from the simulation worker to the UI, with bulk data that is transferred separately.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Reply {
-    /// The response message, without chart values.
-    pub answer: Response,
-    /// The chart values, to be restored with [`netsplit_base::summary::Summary::attach`]; empty if the response has no charts.
-    pub bulk: Vec<f64>,
-}
-
-impl From<Response> for Reply {
-    fn from(answer: Response) -> Self {
-        Self { answer, bulk: Vec::new() }
-    }
-}
 
 /// Statistics of a session's result cache.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize)]
@@ -93,18 +76,6 @@ pub struct Counters {
     pub prefetched: u32,
 }
 
-/// Builds a response from a run's number and its explanation.
-type ResponseBuilder = fn(u32, Explanation) -> Response;
-
-fn latency_response(run: u32, explanation: Explanation) -> Response {
-    Response::Why { run, why: explanation.latency }
-}
-
-fn full_response(run: u32, explanation: Explanation) -> Response {
-    let explanation = Box::new(explanation);
-    Response::Explained { run, explanation }
-}
-
 /// The request handler of the Web Worker that runs simulations for the UI. It accepts requests at any time, and simulates incrementally.
 ///
 /// A run is a pure function, so the session can reuse results and compute them in advance:
@@ -112,7 +83,7 @@ fn full_response(run: u32, explanation: Explanation) -> Response {
 /// | technique | behaviour |
 /// |---|---|
 /// | result cache | Keeps the summary and the picture at the cursor of recent runs. Findings and curves use the same store. |
-/// | prefetching | While idle, runs the changes that a [`Hint`] predicts. |
+/// | prefetching | While idle, runs the changes that a `Prefetch` predicts. |
 /// | early frame | On a cache miss, sends an [`EarlyFrame`] once the simulation has passed the cursor, unless the run is nearly over. |
 /// | recordings | Keeps the last few. After a cache hit, simulates a missing recording when the slider rests or a request needs it. |
 ///
@@ -128,18 +99,15 @@ pub struct Session {
     finished_runs: VecDeque<(u32, PlannedRun)>,
     /// Requests that wait until the recording of the run on screen is rebuilt.
     waiting_requests: Vec<(u32, RunQuery)>,
-    /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
-    tracing_rerun: Option<(u32, Box<TracedRerun>, ResponseBuilder)>,
+    /// The rerun that traces requests for an explanation, with its run number.
+    tracing_rerun: Option<(u32, Box<TracedRerun>)>,
     explainer: Explainer,
     reviewer: Reviewer,
     helper: Helper,
     /// The run that this session computes as the helper of another.
     measured_run: Option<PlannedRun>,
     prefetcher: Prefetcher,
-    ready_replies: VecDeque<Reply>,
-    updates: VecDeque<Update>,
-    /// The figure of the last [`Request::Figure`]. The released run request and hint name none, so their pictures have this one.
-    last_figure: Query,
+    responses: VecDeque<Response>,
     wants_early_frame: bool,
     expects_move: bool,
     counters: Counters,
@@ -168,32 +136,6 @@ impl Session {
     /// A session that has run nothing yet.
     pub fn new() -> Self {
         Self::default()
-    }
-
-    /// Submits a request. A new run request cancels any unfinished run.
-    ///
-    /// Once a run finishes with [`Response::Ran`], pending queries about older runs are dropped, and new queries about them may get no
-    /// response.
-    pub fn ask(&mut self, request: Request) {
-        let mut message = Message::from(request);
-        match &mut message {
-            Message::Query(_, RunQuery::Figure(view)) => self.last_figure.clone_from(&view.figure),
-            Message::Run(run) => run.view.figure.clone_from(&self.last_figure),
-            _ => {}
-        }
-        self.receive(message);
-    }
-
-    /// Submits a prefetch hint about the UI's likely next requests.
-    pub fn hint(&mut self, hint: Hint) {
-        self.receive(Message::Prefetch(Prefetch {
-            wants_early_frame: hint.wants_early_frame,
-            expects_move: hint.expects_move,
-            view: View { at: Instant::from_secs(hint.at), figure: self.last_figure.clone() },
-            run: Some((ScenarioText::from_released(&hint.scenario), hint.seed)),
-            changes: hint.changes.into(),
-            points: None,
-        }));
     }
 
     /// Answers a query about a run, unless that run is no longer kept.
@@ -233,12 +175,7 @@ impl Session {
             RunQuery::SpaceTime(wanted) => {
                 Response::SpaceTime { run, diagram: entry.viewer.space_time(&wanted) }
             }
-            RunQuery::Why(wanted) => {
-                return self.start_tracing_rerun(run, wanted, latency_response);
-            }
-            RunQuery::Explain(wanted) => {
-                return self.start_tracing_rerun(run, wanted, full_response);
-            }
+            RunQuery::Explain(wanted) => return self.start_tracing_rerun(run, wanted),
             RunQuery::Write(format) => {
                 let (plan, recording) = (Arc::clone(&entry.plan), Arc::clone(&entry.recording));
                 let summary = experiment::evaluate_recording(&plan, &recording);
@@ -246,7 +183,7 @@ impl Session {
                 Response::Written { run, format, text: text.map_err(|issue| issue.problem) }
             }
         };
-        self.ready_replies.push_back(response.into());
+        self.responses.push_back(response);
     }
 
     /// Starts the run of an edited scenario speculatively, unless a run is in progress.
@@ -275,7 +212,7 @@ impl Session {
         let RunRequest { run: number, scenario, seed, view } = request;
         let planned = self.plan_run(&scenario, seed);
         if let Some(running) = self.active_run.take() {
-            self.ready_replies.extend(running.deferred_response.map(Reply::from));
+            self.responses.extend(running.deferred_response);
             // Moving a node in the diagram does not change the key, so the run in progress continues.
             if !planned.as_ref().is_ok_and(|run| run.key == running.run.key) {
                 self.store.cancel();
@@ -287,9 +224,7 @@ impl Session {
         let run = match planned {
             Ok(run) => run,
             Err(issues) => {
-                return self
-                    .ready_replies
-                    .push_back(Response::Refused { run: number, issues }.into());
+                return self.responses.push_back(Response::Refused { run: number, issues });
             }
         };
         self.tracing_rerun = None;
@@ -319,7 +254,7 @@ impl Session {
     fn send_result(&mut self, number: u32, run: PlannedRun, view: &View) {
         if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
             let replies = replies::result(number, &run.plan, stored, view);
-            self.ready_replies.extend(replies.into_iter().flatten());
+            self.responses.extend(replies.into_iter().flatten());
         }
         self.show(number, run);
     }
@@ -350,15 +285,10 @@ impl Session {
     }
 
     /// Starts simulating a finished run again, to trace the selected requests.
-    fn start_tracing_rerun(
-        &mut self,
-        run: u32,
-        wanted: RequestQuery,
-        build_response: ResponseBuilder,
-    ) {
+    fn start_tracing_rerun(&mut self, run: u32, wanted: RequestQuery) {
         self.tracing_rerun = self.recorded(run).map(|(seed, entry)| {
             let inquiry = TracedRerun::new(&entry.plan, &entry.recording, seed, wanted);
-            (run, Box::new(inquiry), build_response)
+            (run, Box::new(inquiry))
         });
     }
 
@@ -373,8 +303,8 @@ impl Session {
     /// 4. Prefetching.
     /// 5. Reviewing the run of an own design.
     /// 6. Rebuilding a recording that no request needs yet.
-    pub fn work(&mut self, events: u32) -> Option<Reply> {
-        if let Some(reply) = self.next_reply() {
+    pub fn work(&mut self, events: u32) -> Option<Response> {
+        if let Some(reply) = self.next_response() {
             return Some(reply);
         }
         if let Some(run) = self.speculative_run.take() {
@@ -387,36 +317,36 @@ impl Session {
         } else if self.tracing_rerun.is_some() {
             self.advance_tracing_rerun(events);
         } else if !self.explainer.is_idle() {
-            let Self { explainer, documents, store, updates, helper, .. } = self;
-            updates.extend(explainer.advance(events, store, documents, helper));
+            let Self { explainer, documents, store, responses, helper, .. } = self;
+            responses.extend(explainer.advance(events, store, documents, helper));
         } else if let Some(run) = self.measured_run.take() {
             let stored = self.store.advance(&run, Detail::Answers, events);
             match stored.and_then(|run| run.answers.as_deref()) {
-                Some(results) => self.updates.push_back(Update::Measured(results.clone())),
+                Some(results) => self.responses.push_back(Response::Measured(results.clone())),
                 None => self.measured_run = Some(run),
             }
         } else if !self.prefetcher.is_idle() {
-            let Self { prefetcher, documents, store, updates, .. } = self;
-            let is_stored = prefetcher.advance(events, documents, store, updates);
+            let Self { prefetcher, documents, store, responses, .. } = self;
+            let is_stored = prefetcher.advance(events, documents, store, responses);
             self.counters.prefetched += u32::from(is_stored);
         } else if !self.reviewer.is_idle() {
-            self.updates.extend(self.reviewer.advance(events, &mut self.store));
+            self.responses.extend(self.reviewer.advance(events, &mut self.store));
         } else if !self.expects_move {
             self.advance_restore(events);
         }
-        self.next_reply()
+        self.next_response()
     }
 
     /// The next reply that is ready without further work.
-    pub fn next_reply(&mut self) -> Option<Reply> {
-        self.ready_replies.pop_front()
+    pub fn next_response(&mut self) -> Option<Response> {
+        self.responses.pop_front()
     }
 
     fn advance_run(&mut self, mut running: ActiveRun, events: u32) {
         let view = &running.view;
         if let Some(stored) = self.store.advance(&running.run, Detail::Recording, events) {
             stored.draw(view.clone());
-            self.ready_replies.extend(running.deferred_response.map(Reply::from));
+            self.responses.extend(running.deferred_response);
             return self.send_result(running.run_number, running.run, view);
         }
         if running.owes_early_frame
@@ -425,7 +355,7 @@ impl Session {
                 replies::early_frame(running.run_number, &running.run.plan, progress, view)
         {
             running.owes_early_frame = false;
-            self.ready_replies.push_back(response.into());
+            self.responses.push_back(response);
         }
         self.active_run = Some(running);
     }
@@ -442,14 +372,15 @@ impl Session {
     }
 
     fn advance_tracing_rerun(&mut self, events: u32) {
-        let Some((run, mut inquiry, build_response)) = self.tracing_rerun.take() else {
+        let Some((run, mut inquiry)) = self.tracing_rerun.take() else {
             return;
         };
         if inquiry.advance(events) == Progress::Running {
-            self.tracing_rerun = Some((run, inquiry, build_response));
+            self.tracing_rerun = Some((run, inquiry));
         } else if let Some((_, entry)) = self.recorded(run) {
-            let response = build_response(run, inquiry.explain(&entry.viewer));
-            self.ready_replies.push_back(response.into());
+            let explanation = Box::new(inquiry.explain(&entry.viewer));
+            let response = Response::Explained { run, explanation };
+            self.responses.push_back(response);
         }
     }
 
@@ -475,7 +406,7 @@ impl Session {
 
     /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
-        !self.ready_replies.is_empty()
+        self.responses.iter().any(|response| !response.is_background())
             || self.speculative_run.is_some()
             || self.active_run.is_some()
             || !self.waiting_requests.is_empty()
@@ -485,7 +416,8 @@ impl Session {
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
         let should_restore = !self.expects_move && self.missing_recording().is_some();
-        !self.is_awaited()
+        self.responses.is_empty()
+            && !self.is_awaited()
             && !self.is_finding()
             && self.prefetcher.is_idle()
             && self.reviewer.is_idle()

@@ -1,19 +1,16 @@
-//! The part of the protocol that only Netsplit's own page uses: moves (an edit plus its run), curve points and findings.
+//! Dispatches a session's messages, and makes moves: an edit together with its run.
 
-use netsplit_analysis::experiment::seeds::RunResults;
-use netsplit_analysis::internal::{Detail, Review, View};
+use netsplit_analysis::internal::{Detail, View};
 use netsplit_base::internal::Caveat;
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
-use super::curves::Point;
 use super::delegation::Helper;
 use super::edit_command::EditRequest;
-use super::explainer::{Explainer, FindingKey};
+use super::explainer::Explainer;
 use super::message::{Message, Reading, RunRequest};
 use super::prefetch::Prefetcher;
 use super::{EditResult, MatchMode, Response, Session};
-use crate::finding::Finding;
 
 /// How long a slider's run may block the next move, in milliseconds. The second value applies while an early frame is still pending, and the first
 /// value otherwise.
@@ -51,56 +48,11 @@ impl Move {
     }
 }
 
-/// A message that the worker sends beside its responses.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Update {
-    /// The results at a slider position.
-    Point {
-        /// The number of the run whose hint requested this point.
-        run: u32,
-        /// The name of the control.
-        control: String,
-        /// The value of the control.
-        text: String,
-        /// The metrics and check outcomes at this value.
-        point: Point,
-    },
-    /// The answer to a [`Message::Find`].
-    Found(Box<(FindingKey, Finding)>),
-    /// The review of the run with this number. It follows the first finding of an own design's run.
-    Reviewed(u32, Box<Review>),
-    /// A scenario and a seed for the helper.
-    Delegate(ScenarioText, u32),
-    /// The answer to a [`Message::Measure`].
-    Measured(RunResults),
-    /// The answer to a [`Message::Checkpoint`].
-    Checkpoint(RunRequest),
-}
-
-/// The session methods that are not part of the public API.
-pub trait PageSession {
-    /// Handles a message of the page.
-    fn receive(&mut self, message: Message);
-    /// Sends the held edit response if the slider's run has exceeded its timeout, so that the page can make its next move. `elapsed` is the run's
-    /// duration so far, in milliseconds.
-    fn pace(&mut self, elapsed: f64);
-    /// The simulated fraction of the run that the page waits for, if there is one.
-    fn progress(&self) -> Option<f64>;
-    /// The number of simulations that the session has started.
-    fn simulation_count(&self) -> u32;
-    /// True while a finding, or a helper's run for one, is being computed.
-    fn is_finding(&self) -> bool;
-    /// The next update that is ready.
-    fn next_update(&mut self) -> Option<Update>;
-    /// The caveats that belong to a response: those of its run if it is a [`Response::Ran`].
-    fn caveats(&self, response: &Response) -> &[Caveat];
-}
-
 impl Session {
     fn make_move(&mut self, request: &Move) {
         let result =
             request.edit.execute(&self.documents, &self.store).unwrap_or_else(EditResult::Refused);
-        let (reply_index, is_setting) = (self.ready_replies.len(), request.edit.is_setting());
+        let (reply_index, is_setting) = (self.responses.len(), request.edit.is_setting());
         match request.run_after(&result) {
             Some(run) if is_setting => self.start_run(run, MatchMode::AnyView),
             Some(run) => self.start_run(run, MatchMode::SameView),
@@ -109,7 +61,7 @@ impl Session {
         let response = Response::Amended(result);
         match self.active_run.as_mut().filter(|run| is_setting && run.run_number == request.run) {
             Some(running) => running.deferred_response = Some(response),
-            None => self.ready_replies.insert(reply_index, response.into()),
+            None => self.responses.insert(reply_index, response),
         }
     }
 
@@ -122,10 +74,9 @@ impl Session {
             view: View::default(),
         })
     }
-}
 
-impl PageSession for Session {
-    fn receive(&mut self, message: Message) {
+    /// Handles a message. A new run cancels any unfinished one, and queries about older runs may then get no response.
+    pub fn receive(&mut self, message: Message) {
         match message {
             Message::Run(request) => self.start_run(request, MatchMode::SameView),
             Message::Move(request) => self.make_move(&request),
@@ -134,7 +85,7 @@ impl PageSession for Session {
                 if let (Reading::Edit(edit), Response::Amended(result)) = (&reading, &response) {
                     self.prepare_next_run(edit, result);
                 }
-                self.ready_replies.push_back(response.into());
+                self.responses.push_back(response);
             }
             Message::Query(run, query) => self.query(run, query),
             Message::Prefetch(prefetch) => {
@@ -159,7 +110,9 @@ impl PageSession for Session {
                     self.store.insert_answers(&key, results);
                 }
             }
-            Message::Checkpoint => self.updates.extend(self.checkpoint().map(Update::Checkpoint)),
+            Message::Checkpoint => {
+                self.responses.extend(self.checkpoint().map(Response::Checkpoint))
+            }
             Message::Resume(request) => {
                 if let Ok(run) = self.plan_run(&request.scenario, request.seed) {
                     self.show(request.run, run);
@@ -168,35 +121,37 @@ impl PageSession for Session {
         }
     }
 
-    fn pace(&mut self, elapsed: f64) {
+    /// Sends the held edit response if the slider's run has exceeded its timeout, so that the page can make its next move. `elapsed` is the run's
+    /// duration so far, in milliseconds.
+    pub fn pace(&mut self, elapsed: f64) {
         if let Some(running) = &mut self.active_run
             && elapsed
                 > if running.owes_early_frame { MOVE_TIMEOUTS_MS.1 } else { MOVE_TIMEOUTS_MS.0 }
         {
-            self.ready_replies.extend(running.deferred_response.take().map(Into::into));
+            self.responses.extend(running.deferred_response.take());
         }
     }
 
-    fn progress(&self) -> Option<f64> {
+    /// The simulated fraction of the run that the page waits for, if there is one.
+    pub fn progress(&self) -> Option<f64> {
         let restoring = self.finished_runs.back().filter(|_| !self.waiting_requests.is_empty());
         let running = self.active_run.as_ref().map(|running| &running.run);
         let run = running.or(restoring.map(|(_, run)| run))?;
         Some(self.store.simulation(&run.key).map_or(1.0, |(simulation, _)| simulation.progress()))
     }
 
-    fn simulation_count(&self) -> u32 {
+    /// The number of simulations that the session has started.
+    pub fn simulation_count(&self) -> u32 {
         self.store.simulation_count()
     }
 
-    fn is_finding(&self) -> bool {
+    /// True while a finding, or a helper's run for one, is being computed.
+    pub fn is_finding(&self) -> bool {
         !self.explainer.is_idle() || self.measured_run.is_some()
     }
 
-    fn next_update(&mut self) -> Option<Update> {
-        self.updates.pop_front()
-    }
-
-    fn caveats(&self, response: &Response) -> &[Caveat] {
+    /// The caveats that belong to a response: those of its run if it is a [`Response::Ran`].
+    pub fn caveats(&self, response: &Response) -> &[Caveat] {
         let Response::Ran { run, .. } = response else { return &[] };
         let planned = self.finished_runs.iter().find(|(number, _)| number == run);
         let stored = planned.and_then(|(_, run)| self.store.peek(&run.key, Detail::Summary));

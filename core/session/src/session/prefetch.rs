@@ -12,8 +12,8 @@ use netsplit_analysis::internal::{
 use netsplit_scenario::internal::ScenarioText;
 use serde::{Deserialize, Serialize};
 
+use super::Response;
 use super::curves::Point;
-use super::moves::Update;
 use super::{Documents, EditCommand};
 
 /// The maximum number of events to simulate for one hint.
@@ -25,38 +25,20 @@ const MAX_RUN_EVENTS: u64 = 500_000;
 /// The number of a hint's changes that keep their recordings. Those of the less likely changes would only evict them.
 const KEPT_RECORDINGS: usize = 4;
 
-/// A prefetch hint: the UI's prediction of its next requests. A hint has no response, changes no result, and replaces the previous hint.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
-#[non_exhaustive]
-pub struct Hint {
-    /// True if a run should send an [`EarlyFrame`](super::EarlyFrame) before its result.
-    pub wants_early_frame: bool,
-    /// True if another run request is likely soon. After a cache hit, the run's event recording is then rebuilt only on demand.
-    pub expects_move: bool,
-    /// The playback position, in seconds.
-    pub at: f64,
-    /// Text of the current scenario.
-    pub scenario: String,
-    /// The current seed.
-    pub seed: u32,
-    /// Edits that the user may make next, most likely first. Each is applied to `scenario` separately.
-    pub changes: VecDeque<EditCommand>,
-}
-
-/// The speculative work that the page asks for. A [`Hint`] converts into it.
+/// A prefetch hint: the page's prediction of its next requests. It changes no result, and replaces the previous hint.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 pub struct Prefetch {
-    /// See [`Hint::wants_early_frame`].
+    /// True if a run should send an [`EarlyFrame`](super::EarlyFrame) before its result.
     pub wants_early_frame: bool,
-    /// See [`Hint::expects_move`].
+    /// True if another run request is likely soon. After a cache hit, the run's recording is then rebuilt only on demand.
     pub expects_move: bool,
     /// The time and the figure of each picture.
     pub view: View,
     /// The current scenario and seed. Without them, nothing runs.
     pub run: Option<(ScenarioText, u32)>,
-    /// See [`Hint::changes`].
+    /// Edits that the user may make next, most likely first. Each is applied to the scenario separately.
     pub changes: Vec<EditCommand>,
-    /// With this, each change and each point yields an [`Update::Point`]. The seeds that the next finding will compare run last.
+    /// With this, each change and each point yields a [`Response::Point`]. The seeds that the next finding will compare run last.
     pub points: Option<CurveQuery>,
 }
 
@@ -146,10 +128,10 @@ impl Prefetcher {
         events: u32,
         documents: &Documents,
         store: &mut RunStore,
-        updates: &mut VecDeque<Update>,
+        responses: &mut VecDeque<Response>,
     ) -> bool {
         let Some((goal, run)) = self.current.take() else {
-            self.current = self.plan_next(documents, store, updates);
+            self.current = self.plan_next(documents, store, responses);
             return false;
         };
         self.simulated_events += u64::from(events);
@@ -171,7 +153,7 @@ impl Prefetcher {
             stored.draw(self.view.clone());
             stored.recorded.take_if(|_| !keeps_recording && !had_recording);
         }
-        updates.extend(self.point_update(&goal, stored));
+        responses.extend(self.point_response(&goal, stored));
         goal.change().is_some()
     }
 
@@ -180,7 +162,7 @@ impl Prefetcher {
         &mut self,
         documents: &Documents,
         store: &mut RunStore,
-        updates: &mut VecDeque<Update>,
+        responses: &mut VecDeque<Response>,
     ) -> Option<(Goal, PlannedRun)> {
         let goal = self.goals.pop_front()?;
         let unchanged = documents.parse(&self.scenario).ok()?;
@@ -194,18 +176,18 @@ impl Prefetcher {
         if let Some(stored) = store.get(&RunKey::of(document, seed), Detail::Answers)
             && goal.is_reached(stored, &self.view)
         {
-            updates.extend(self.point_update(&goal, stored));
+            responses.extend(self.point_response(&goal, stored));
             return None;
         }
         Some((goal, store.plan(document, seed).ok()?))
     }
 
-    fn point_update(&self, goal: &Goal, stored: &StoredRun) -> Option<Update> {
+    fn point_response(&self, goal: &Goal, stored: &StoredRun) -> Option<Response> {
         let EditCommand::Set(control, text) = goal.change()?.clone() else {
             return None;
         };
         let (summary, caveats) = stored.summary.as_ref()?;
-        Some(Update::Point {
+        Some(Response::Point {
             run: self.curves_of?,
             control,
             text,

@@ -11,7 +11,7 @@ use netsplit_replay::figures;
 use netsplit_replay::internal::first_picture;
 use netsplit_scenario::evaluation;
 
-use super::{EarlyFrame, Reply, Response};
+use super::{EarlyFrame, Response};
 
 /// An early frame is worth drawing only if at least this many events remain: it costs a second figure index, and a second render of the page.
 const MIN_REMAINING_EVENTS: f64 = 60_000.0;
@@ -20,18 +20,21 @@ const MIN_REMAINING_EVENTS: f64 = 60_000.0;
 const EARLY_FRAME_MAX_PROGRESS: f64 = 0.7;
 
 /// The replies to a run request: the figure, if the page shows it, and then the summary. `None` unless the run has a picture.
-pub(super) fn result(run: u32, plan: &Plan, stored: &StoredRun, view: &View) -> Option<Vec<Reply>> {
+pub(super) fn result(
+    run: u32,
+    plan: &Plan,
+    stored: &StoredRun,
+    view: &View,
+) -> Option<Vec<Response>> {
     let picture = stored.picture.as_ref()?;
     let mut summary = Box::new(stored.summary.as_ref()?.0.clone());
     add_inapplicable_verdicts(&mut summary);
     let mut replies = Vec::new();
     if picture.figure.is_some() && picture.view.figure == view.figure {
         let figure = picture.figure.clone().map(Box::new);
-        replies.push(Response::Figure { run, names: figures::names(plan), figure }.into());
+        replies.push(Response::Figure { run, names: figures::names(plan), figure });
     }
-    let bulk = summary.detach();
-    replies
-        .push(Reply { answer: Response::Ran { run, summary, frame: picture.frame.clone() }, bulk });
+    replies.push(Response::Ran { run, summary, frame: picture.frame.clone() });
     Some(replies)
 }
 

@@ -6,7 +6,7 @@ use netsplit_analysis::internal::{Detail, PlannedRun, ReviewJob, RunStore};
 use netsplit_scenario::internal::is_custom_design;
 use netsplit_scenario::runner::Run;
 
-use super::moves::Update;
+use super::Response;
 
 /// The review of the run with a number. A new run cancels it.
 #[derive(Default)]
@@ -31,7 +31,7 @@ impl Reviewer {
     }
 
     /// Simulates up to `events` events. Returns the review once it is complete.
-    pub(super) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Update> {
+    pub(super) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Response> {
         let (number, run) = self.wanted.as_ref()?;
         let Some(job) = &mut self.job else {
             let stored = store.advance(run, Detail::Recording, events)?;
@@ -43,7 +43,7 @@ impl Reviewer {
             ));
             return None;
         };
-        let update = Update::Reviewed(*number, Box::new(job.advance(events)?));
+        let update = Response::Reviewed(*number, Box::new(job.advance(events)?));
         (self.wanted, self.job) = (None, None);
         Some(update)
     }

@@ -4,12 +4,33 @@ mod editing;
 mod moves;
 mod store;
 
+use super::message::{Message, Reading};
+use super::prefetch::Prefetch;
 use super::*;
+
+fn view(at: f64, figure: &str) -> View {
+    View { at: Instant::from_secs(at), figure: figure.into() }
+}
+
+fn run_request(run: u32, json: &str, seed: u32, at: f64) -> Message {
+    let scenario = ScenarioText { json: json.into(), is_lab: false };
+    Message::Run(RunRequest { run, scenario, seed, view: view(at, "") })
+}
+
+/// A copy of the first lab.
+fn first_scenario() -> ScenarioText {
+    ScenarioText { json: netsplit_model::presets::first().document().text().into(), is_lab: false }
+}
+
+fn edit_request(command: EditCommand) -> Message {
+    let (scenario, original) = (first_scenario(), first_scenario());
+    Message::Read(Reading::Edit(EditRequest { command, scenario, original, seed: 1 }))
+}
 
 fn next_response(session: &mut Session) -> Response {
     loop {
         if let Some(reply) = session.work(1000) {
-            return reply.answer;
+            return reply;
         }
     }
 }
@@ -18,16 +39,11 @@ fn next_response(session: &mut Session) -> Response {
 fn a_run_returns_the_frame_at_the_requested_time() {
     let mut session = Session::new();
     for at in [0.0, 12.5, 29.9, 1e9] {
-        session.ask(Request::Run {
-            run: 1,
-            scenario: netsplit_model::presets::first().document().text(),
-            seed: 1,
-            at,
-        });
+        session.receive(run_request(1, &netsplit_model::presets::first().document().text(), 1, at));
         let Response::Ran { frame: initial_frame, .. } = next_response(&mut session) else {
             panic!("the first lab runs");
         };
-        session.ask(Request::Frames { run: 1, at: vec![at] });
+        session.receive(Message::Query(1, RunQuery::Frames(vec![at])));
         let Response::Frames { frames, .. } = next_response(&mut session) else {
             panic!("frames of the last run are given");
         };
@@ -48,7 +64,7 @@ fn scenario_with_rate(rate: &str) -> String {
 }
 
 fn request_run(session: &mut Session, run: u32, rate: &str) {
-    session.ask(Request::Run { run, scenario: scenario_with_rate(rate), seed: 1, at: 1.0 });
+    session.receive(run_request(run, &scenario_with_rate(rate), 1, 1.0));
     assert!(matches!(next_response(session), Response::Ran { .. }));
     run_until_idle(session);
 }
@@ -61,7 +77,7 @@ fn run_until_idle(session: &mut Session) {
 }
 
 fn has_recording(session: &mut Session, run: u32) -> bool {
-    session.ask(Request::Frames { run, at: vec![1.0] });
+    session.receive(Message::Query(run, RunQuery::Frames(vec![1.0])));
     !session.is_idle()
         && matches!(next_response(session), Response::Frames { run: of, .. } if of == run)
 }
@@ -80,43 +96,36 @@ fn recent_runs_can_be_queried_by_id() {
     assert!(has_recording(&mut session, 3), "a run that is made again replaces itself");
 }
 
-fn breakdown_request(run: u32) -> Request {
-    let wanted = RequestQuery::Slowest;
-    Request::Why { run, wanted }
+fn breakdown_request(run: u32) -> Message {
+    Message::Query(run, RunQuery::Explain(RequestQuery::Slowest))
 }
 
 #[test]
 fn a_latency_breakdown_reruns_the_simulation() {
     let mut session = Session::new();
     request_run(&mut session, 1, "500/s");
-    session.ask(breakdown_request(1));
-    let Response::Why { run: 1, why } = next_response(&mut session) else {
+    session.receive(breakdown_request(1));
+    let Response::Explained { run: 1, explanation } = next_response(&mut session) else {
         panic!("the run is kept");
     };
+    let why = explanation.latency;
     assert!(why.slow.requests > 0 && why.slow.mean >= why.usual.mean);
-    session.ask(breakdown_request(1));
+    session.receive(breakdown_request(1));
     request_run(&mut session, 2, "5/s");
     assert!(session.is_idle(), "a newer run takes its place");
-    session.ask(breakdown_request(7));
+    session.receive(breakdown_request(7));
     assert!(session.is_idle(), "there was no such run");
 }
 
 fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
-    let scenario = scenario.to_owned();
-    session.ask(Request::Run { run: 7, scenario, seed, at: 3.0 });
+    session.receive(run_request(7, scenario, seed, 3.0));
     next_response(session)
 }
 
 /// Changes the request rate of the first lab, and returns the idle session and the new scenario text.
 fn edited_session() -> (Session, String) {
     let mut session = Session::new();
-    let original = netsplit_model::presets::first().document().text();
-    session.ask(Request::Read(ScenarioRequest::Amend {
-        intention: EditCommand::Set("rate".to_owned(), "20/s".to_owned()),
-        scenario: original.clone(),
-        original,
-        seed: 1,
-    }));
+    session.receive(edit_request(EditCommand::Set("rate".to_owned(), "20/s".to_owned())));
     let Response::Amended(EditResult::Changed(design)) = next_response(&mut session) else {
         panic!("the rate is allowed");
     };
@@ -127,7 +136,7 @@ fn edited_session() -> (Session, String) {
 #[test]
 fn a_changed_scenario_is_run_before_the_page_asks() {
     let (mut session, scenario) = edited_session();
-    session.ask(Request::Run { run: 7, scenario, seed: 1, at: 3.0 });
+    session.receive(run_request(7, &scenario, 1, 3.0));
     assert!(session.work(1).is_some(), "no event was left");
 }
 
@@ -146,12 +155,10 @@ fn a_speculative_run_changes_no_response() {
 fn inspecting_a_node_returns_its_state_tables() {
     let scenario = netsplit_model::presets::named("raft-partition").unwrap().document().text();
     let mut session = Session::new();
-    session.ask(Request::Run { run: 7, scenario, seed: 1, at: 0.0 });
+    session.receive(run_request(7, &scenario, 1, 0.0));
     while session.work(100_000).is_none() {}
-    session.ask(Request::Inspect { run: 7, at: 7.5, node: 0 });
-    let Some(Response::Inspected { run, node, state_tables, .. }) =
-        session.work(1).map(|reply| reply.answer)
-    else {
+    session.receive(Message::Query(7, RunQuery::Inspect { at: 7.5, node: 0 }));
+    let Some(Response::Inspected { run, node, state_tables, .. }) = session.work(1) else {
         panic!("it was asked about the last run");
     };
     assert_eq!((run, node, state_tables.len()), (7, 0, 1));
@@ -159,22 +166,24 @@ fn inspecting_a_node_returns_its_state_tables() {
 }
 
 #[test]
-fn the_last_requested_figure_comes_ahead_of_the_next_run() {
+fn the_figure_of_a_run_comes_ahead_of_its_result() {
     let mut session = Session::new();
-    let run_request = |run| Request::Run {
-        run,
-        scenario: netsplit_model::presets::first().document().text(),
-        seed: 1,
-        at: 15.0,
+    let run_request = |run, figure| {
+        Message::Run(RunRequest {
+            run,
+            scenario: first_scenario(),
+            seed: 1,
+            view: view(15.0, figure),
+        })
     };
-    session.ask(run_request(1));
+    session.receive(run_request(1, ""));
     assert!(matches!(next_response(&mut session), Response::Ran { .. }));
-    session.ask(Request::Figure { run: 1, at: 15.0, id: "queue:app".to_owned() });
+    session.receive(Message::Query(1, RunQuery::Figure(view(15.0, "queue:app"))));
     let Response::Figure { figure, .. } = next_response(&mut session) else {
         panic!("a figure was requested");
     };
     assert!(figure.is_some());
-    session.ask(run_request(2));
+    session.receive(run_request(2, "queue:app"));
     let first_response = next_response(&mut session);
     assert!(
         matches!(first_response, Response::Figure { run: 2, figure: same, .. } if same == figure)

@@ -5,7 +5,7 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use netsplit_formats::block::Block;
 use netsplit_model::scenario::Kind;
 use netsplit_scenario::internal::PartSlider;
-use netsplit_session::internal::{Adjustment, WorkspaceEdit};
+use netsplit_session::internal::Adjustment;
 use serde_json::Value;
 
 use super::*;
@@ -119,7 +119,7 @@ pub(super) fn random_action(state: &State, choose: &mut dyn FnMut(usize) -> usiz
         6 => set_control(&format!("nodes.{node}.label"), &format!("Name {}", choose(99)), false),
         7 => {
             let adjustment = Adjustment::Count("replicas".to_owned(), [-1, 1][choose(2)]);
-            Action::WorkspaceEdit(WorkspaceEdit::Adjust { part: node, adjustment })
+            Action::Edit(Edit::Adjust { part: node, adjustment })
         }
         8 | 9 => {
             let part = [part, format!("{node}/2"), "api->db".to_owned()];

@@ -8,7 +8,7 @@ use netsplit_base::time::Instant;
 use netsplit_model::replay::{Replay, narration};
 use netsplit_replay::internal::{figure_for, set_highlight};
 use netsplit_scenario::runner::Run;
-use netsplit_session::internal::{Finder, Statement, Update};
+use netsplit_session::internal::{Finder, Statement};
 
 use super::*;
 use crate::store::race::VariantResult;
@@ -20,18 +20,18 @@ const KEPT_RUNS: usize = 32;
 
 thread_local! {
     static FINDER: RefCell<Finder> = RefCell::default();
-    static RUNS: RefCell<Vec<(String, u32, Rc<Run>)>> = RefCell::default();
+    static RUNS: RefCell<Vec<(ScenarioText, u32, Rc<Run>)>> = RefCell::default();
 }
 
 pub(super) fn run_of(design: &Design, seed: u32) -> Rc<Run> {
     RUNS.with_borrow_mut(|runs| {
-        if let Some((.., run)) = runs.iter().find(|run| (&*run.0, run.1) == (design.text(), seed)) {
+        if let Some((.., run)) = runs.iter().find(|run| run.0 == design.into() && run.1 == seed) {
             return Rc::clone(run);
         }
         let mut run = experiment::run(&document_of(design), seed).unwrap();
         narration::add(&mut run.summary, &run.plan, &run.recording);
         runs.truncate(KEPT_RUNS);
-        runs.insert(0, (design.text().to_owned(), seed, Rc::new(run)));
+        runs.insert(0, (design.into(), seed, Rc::new(run)));
         Rc::clone(&runs[0].2)
     })
 }
@@ -109,7 +109,7 @@ fn finding(state: &State, key: netsplit_session::internal::FindingKey) -> Action
     let found = FINDER.with_borrow_mut(|finder| {
         finder.find_since(&document_of(design), &run_of(design, seed), before, &key.brief)
     });
-    Action::Updated(Update::Found(Box::new((key, found.unwrap()))))
+    Action::Received(Box::new(Response::Found(Box::new((key, found.unwrap())))))
 }
 
 /// Delivers the list of figures, and then the figure at the cursor.

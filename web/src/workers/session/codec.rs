@@ -1,8 +1,8 @@
 //! Encodes the simulation worker's messages. Chart values are transferred as raw arrays beside the serialized response.
 
 use js_sys::{Array, Float64Array};
-use netsplit_session::internal::{Message, PageSession, Update};
-use netsplit_session::session::{Reply, Response, Session};
+use netsplit_session::internal::Message;
+use netsplit_session::session::{Response, Session};
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{Report, RunResult};
@@ -51,34 +51,31 @@ impl Service for Simulator {
 }
 
 fn decode_report(item: &JsValue) -> Option<Report> {
-    Some(match protocol::read(item, "reply") {
-        Some((Response::Ran { run, mut summary, frame }, caveats)) => {
+    Some(match protocol::read(item, "reply")? {
+        (Response::Ran { run, mut summary, frame }, caveats) => {
             summary.attach(&protocol::field(item, "charts")?.dyn_ref::<Float64Array>()?.to_vec());
             Report::Ran(RunResult::new(run, *summary, frame, caveats))
         }
-        Some((response, _)) => Report::Response(Box::new(response)),
-        None => Report::Update(protocol::read(item, "update")?),
+        (response, _) => Report::Response(Box::new(response)),
     })
 }
 
-/// Encodes replies, each with its caveats, and updates as one batch. Returns the batch and the buffers to transfer with it.
-pub(super) fn encode_batch(
-    session: &Session,
-    replies: &[Reply],
-    updates: &[Update],
-) -> (Array, Array) {
+/// Encodes responses as one batch. Returns the batch and the buffers to transfer with it.
+pub(super) fn encode_batch(session: &Session, responses: Vec<Response>) -> (Array, Array) {
     let (batch, buffers) = (Array::new(), Array::new());
-    for reply in replies {
-        let response = protocol::pack(&(&reply.answer, session.caveats(&reply.answer)));
-        let chart_values = Float64Array::from(reply.bulk.as_slice());
-        buffers.push(&response.buffer());
-        buffers.push(&chart_values.buffer());
-        let item = protocol::message("reply", &response);
-        protocol::set(item.unchecked_ref(), "charts", &chart_values);
+    for mut response in responses {
+        let charts = match &mut response {
+            Response::Ran { summary, .. } => Some(Float64Array::from(summary.detach().as_slice())),
+            _ => None,
+        };
+        let packed = protocol::pack(&(&response, session.caveats(&response)));
+        buffers.push(&packed.buffer());
+        let item = protocol::message("reply", &packed);
+        if let Some(charts) = charts {
+            buffers.push(&charts.buffer());
+            protocol::set(item.unchecked_ref(), "charts", &charts);
+        }
         batch.push(&item);
-    }
-    for update in updates {
-        batch.push(&protocol::message("update", &protocol::pack(update)));
     }
     (batch, buffers)
 }

@@ -3,7 +3,8 @@
 use std::cell::RefCell;
 use std::rc::Weak;
 
-use netsplit_session::internal::{Message, Update};
+use netsplit_session::internal::Message;
+use netsplit_session::session::Response;
 
 use super::codec::{Output, Simulator};
 use super::{Report, SessionState};
@@ -24,8 +25,8 @@ pub(super) fn start(session: Weak<RefCell<SessionState>>) -> Client<Simulator> {
             return;
         };
         for report in reports {
-            if let (Report::Update(Update::Measured(results)), Some(session)) =
-                (report, session.upgrade())
+            if let (Report::Response(response), Some(session)) = (report, session.upgrade())
+                && let Response::Measured(results) = *response
             {
                 session.borrow().send(&Message::Measured(results));
             }

@@ -45,7 +45,7 @@ impl Lane {
             RunQuery::Inspect { .. } => Self::Inspect,
             RunQuery::Operations(_) => Self::Operations,
             RunQuery::SpaceTime(_) => Self::SpaceTime,
-            RunQuery::Why(_) | RunQuery::Explain(_) => Self::Breakdown,
+            RunQuery::Explain(_) => Self::Breakdown,
             RunQuery::Write(_) => Self::Export,
             RunQuery::Figure(_) => Self::Figure,
         }
@@ -56,10 +56,16 @@ impl Lane {
         let response = match report {
             Report::Ran(result) => return Some((Self::Run, result.run)),
             Report::Response(response) => &**response,
-            Report::Update(_) | Report::Failed(_) => return None,
+            Report::Failed(_) => return None,
         };
         Some(match response {
-            Response::EarlyFrame(_) => return None,
+            Response::EarlyFrame(_)
+            | Response::Point { .. }
+            | Response::Found(_)
+            | Response::Reviewed(..)
+            | Response::Delegate(..)
+            | Response::Measured(_)
+            | Response::Checkpoint(_) => return None,
             Response::Ran { run, .. } | Response::Refused { run, .. } => (Self::Run, *run),
             Response::Amended(_) => (Self::Edit, 0),
             Response::Linked { run, .. } => (Self::Link, *run),
@@ -69,7 +75,7 @@ impl Lane {
             Response::Inspected { run, .. } => (Self::Inspect, *run),
             Response::Operations { run, .. } => (Self::Operations, *run),
             Response::SpaceTime { run, .. } => (Self::SpaceTime, *run),
-            Response::Why { run, .. } | Response::Explained { run, .. } => (Self::Breakdown, *run),
+            Response::Explained { run, .. } => (Self::Breakdown, *run),
             Response::Written { run, .. } => (Self::Export, *run),
             Response::Figure { run, .. } => (Self::Figure, *run),
         })

@@ -16,7 +16,7 @@ use js_sys::futures::spawn_local;
 use netsplit_base::frame::Frame;
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::Summary;
-use netsplit_session::internal::{Message, Reading, RunRequest, Update};
+use netsplit_session::internal::{Message, Reading, RunRequest};
 use netsplit_session::session::{Documents, Response};
 use web_sys::Worker;
 use yew::Callback;
@@ -34,8 +34,6 @@ pub enum Report {
     Response(Box<Response>),
     /// A run has finished.
     Ran(RunResult),
-    /// A result of the worker's background work.
-    Update(Update),
     /// The worker has failed, with this message. It is replaced automatically.
     Failed(String),
 }
@@ -142,12 +140,14 @@ impl SessionClient {
             Event::Progress(Output::Reports(reports))
             | Event::Response(Output::Reports(reports)) => {
                 for report in reports {
-                    if let Report::Update(Update::Delegate(scenario, seed)) = report {
+                    if let Report::Response(response) = &report
+                        && let Response::Delegate(scenario, seed) = &**response
+                    {
                         let mut state = self.0.borrow_mut();
                         let helper = state
                             .helper
                             .get_or_insert_with(|| delegation::start(Rc::downgrade(&self.0)));
-                        helper.request(&Message::Measure(scenario, seed));
+                        helper.request(&Message::Measure(scenario.clone(), *seed));
                         continue;
                     }
                     self.0.borrow_mut().record(&report);
@@ -193,8 +193,7 @@ impl SessionClient {
     }
 
     /// Sends or queues a request, replacing any waiting request of the same kind.
-    pub fn request(&self, request: impl Into<Message>) {
-        let request = request.into();
+    pub fn request(&self, request: Message) {
         let has_no_worker = || self.0.borrow().client.is_none();
         let is_released = self.0.borrow().checkpoint.is_some();
         if is_released || has_no_worker() && matches!(request, Message::Run(_) | Message::Query(..))
@@ -257,7 +256,8 @@ impl SessionState {
 
     /// Frees the report's lane and sends its waiting request.
     fn record(&mut self, report: &Report) {
-        if let Report::Update(Update::Checkpoint(run)) = report
+        if let Report::Response(response) = report
+            && let Response::Checkpoint(run) = &**response
             && self.awaits_checkpoint.get()
         {
             (self.client, self.helper, self.checkpoint) = (None, None, Some(run.clone()));

@@ -5,8 +5,7 @@ use std::rc::{Rc, Weak};
 
 use gloo_timers::callback::Interval;
 use js_sys::{Array, Reflect};
-use netsplit_session::internal::PageSession;
-use netsplit_session::session::{Reply, Response, Session};
+use netsplit_session::session::{Response, Session};
 use wasm_bindgen::prelude::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageChannel, MessagePort};
@@ -120,10 +119,8 @@ impl Server {
     fn run_slice(&mut self, background_ms: f64) {
         let start_ms = now();
         let mut reply = None;
-        let was_finding = self.session.is_finding();
-        // Stop at the first reply or finding, because the page often reacts to it with a newer request.
+        // Stop at the first response, because the page often reacts to it with a newer request.
         while reply.is_none()
-            && self.session.is_finding() == was_finding
             && !self.session.is_idle()
             && now() - start_ms < self.slice_length(background_ms)
         {
@@ -164,16 +161,15 @@ impl Server {
     }
 
     /// Sends everything that is ready in one message, so that the page renders once.
-    fn send_batch(&mut self, first_reply: Option<Reply>) {
-        let queued_replies = std::iter::from_fn(|| self.session.next_reply());
-        let replies: Vec<_> = first_reply.into_iter().chain(queued_replies).collect();
-        let updates: Vec<_> = std::iter::from_fn(|| self.session.next_update()).collect();
-        if replies.is_empty() && updates.is_empty() {
+    fn send_batch(&mut self, first: Option<Response>) {
+        let queued = std::iter::from_fn(|| self.session.next_response());
+        let responses: Vec<_> = first.into_iter().chain(queued).collect();
+        if responses.is_empty() {
             return;
         }
-        let is_early = |reply: &Reply| matches!(reply.answer, Response::EarlyFrame(_));
-        let kind = if replies.iter().all(is_early) { "progress" } else { "response" };
-        let (batch, buffers) = codec::encode_batch(&self.session, &replies, &updates);
+        let kind =
+            if responses.iter().all(Response::is_background) { "progress" } else { "response" };
+        let (batch, buffers) = codec::encode_batch(&self.session, responses);
         server::post(kind, &batch, &buffers);
     }
 }

@@ -33,8 +33,8 @@ fn scenario_with(path: &str, value: Value) -> Value {
 }
 
 fn edited_design(before: &Value, intention: &EditCommand) -> Result<Design, Issues> {
-    let text = ScenarioText::from_released(&before.to_string());
-    let command = edit_command::Command::Scenario(intention.clone());
+    let text = ScenarioText { json: before.to_string().into(), is_lab: false };
+    let command = intention.clone();
     let amended = EditRequest { command, scenario: text.clone(), original: text, seed: 1 }
         .execute(&Documents::default(), &RunStore::default())?;
     Ok(amended.next_run().unwrap().0.clone())
@@ -92,7 +92,7 @@ fn positions_change_no_result_and_need_no_simulation() {
         (4, &invalid, 0.5),
     ] {
         let scenario = value.to_string();
-        session.ask(Request::Run { run, scenario, seed: 1, at });
+        session.receive(run_request(run, &scenario, 1, at));
         assert_eq!(matches!(next_response(&mut session), Response::Ran { .. }), run < 4);
         run_until_idle(&mut session);
     }

@@ -7,8 +7,7 @@ use netsplit_scenario::scenario::Document;
 
 use super::*;
 use crate::internal::{
-    Command, CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move,
-    PageSession, Point, Update,
+    CurveQuery, Finder, Finding, FindingKey, FindingOptions, FindingRequest, Move, Point,
 };
 use crate::session::curves::evaluate_document;
 
@@ -24,7 +23,7 @@ fn move_slider(session: &mut Session, from: &str, to: &str) {
     let scenario = ScenarioText::from(&lab_with_rate(from));
     session.receive(Message::Move(Move {
         edit: EditRequest {
-            command: Command::Scenario(set_rate(to)),
+            command: set_rate(to),
             scenario: scenario.clone(),
             original: scenario.clone(),
             seed: 1,
@@ -37,25 +36,27 @@ fn move_slider(session: &mut Session, from: &str, to: &str) {
 
 fn checkpoint(session: &mut Session) -> Option<RunRequest> {
     session.receive(Message::Checkpoint);
-    let Update::Checkpoint(request) = session.next_update()? else {
+    let Response::Checkpoint(request) = session.next_response()? else {
         panic!("expected a checkpoint")
     };
     Some(request)
 }
 
-fn drain_updates(session: &mut Session) -> Vec<Update> {
-    run_until_idle(session);
-    std::iter::from_fn(|| session.next_update()).collect()
+fn drain_responses(session: &mut Session) -> Vec<Response> {
+    let mut responses = Vec::new();
+    while !session.is_idle() {
+        responses.extend(session.work(1000));
+    }
+    responses
 }
 
 #[test]
 fn a_move_answers_with_its_design_and_its_result_together() {
     let mut session = Session::new();
     move_slider(&mut session, "20/s", "30/s");
-    assert!(session.ready_replies.is_empty());
+    assert!(session.responses.is_empty());
     assert!(matches!(next_response(&mut session), Response::Amended(_)));
-    let Some(Response::Ran { run: 2, summary, .. }) = session.work(0).map(|reply| reply.answer)
-    else {
+    let Some(Response::Ran { run: 2, summary, .. }) = session.work(0) else {
         panic!("the result needs no more work");
     };
     let fresh_summary = experiment::run(&lab_with_rate("30/s"), 1).unwrap().summary;
@@ -72,7 +73,7 @@ fn a_resumed_session_has_the_frames_of_the_last_move() {
     while !matches!(next_response(&mut session), Response::Ran { .. }) {}
     resumed.receive(Message::Resume(checkpoint(&mut session).unwrap()));
     let [expected, actual] = [session, resumed].map(|mut session| {
-        session.ask(Request::Frames { run: 2, at: vec![1.0, 12.5] });
+        session.receive(Message::Query(2, RunQuery::Frames(vec![1.0, 12.5])));
         next_response(&mut session)
     });
     assert!(matches!(actual, Response::Frames { run: 2, .. }));
@@ -99,7 +100,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
             points: Some(CurveQuery { run, changes: vec![set_rate(rates[1])] }),
             ..Prefetch::default()
         }));
-        let expected = rates.map(|rate| Update::Point {
+        let expected = rates.map(|rate| Response::Point {
             run,
             control: "rate".to_owned(),
             text: rate.to_owned(),
@@ -108,7 +109,7 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
                 Point::of(&summary, &caveats)
             },
         });
-        assert_eq!(drain_updates(&mut session), expected);
+        assert_eq!(drain_responses(&mut session), expected);
     }
     let is_recorded = |rate| {
         session.store.peek(&RunKey::of(&lab_with_rate(rate), 7), Detail::Recording).is_some()
@@ -144,9 +145,9 @@ fn show_rate(
         run: (text(rate), 1),
         before: before.map(|rate| (text(rate), 1)),
     }));
-    let mut updates = drain_updates(session);
-    updates.retain(|update| !matches!(update, Update::Reviewed(..)));
-    let Some(Update::Found(found)) = updates.pop() else {
+    let mut responses = drain_responses(session);
+    responses.retain(|response| !matches!(response, Response::Reviewed(..)));
+    let Some(Response::Found(found)) = responses.pop() else {
         panic!("expected a finding");
     };
     let until_finding = session.simulation_count() - first_count;
@@ -157,7 +158,7 @@ fn show_rate(
         points: Some(CurveQuery { run, changes: Vec::new() }),
         ..Prefetch::default()
     }));
-    drain_updates(session);
+    drain_responses(session);
     (found.1, [until_finding, session.simulation_count() - first_count])
 }
 
@@ -193,14 +194,13 @@ fn find_with_helper(delay: Option<u32>) -> (Finding, u32) {
     next_response(&mut session);
     session.receive(Message::Find(FindingRequest { key, run: after, before: Some(before) }));
     let finding = (1..100_000).find_map(|slice| {
-        session.work(2_000);
-        match session.next_update() {
-            Some(Update::Found(found)) => return Some(found.1),
-            Some(Update::Delegate(text, seed)) => helper.receive(Message::Measure(text, seed)),
+        match session.work(2_000) {
+            Some(Response::Found(found)) => return Some(found.1),
+            Some(Response::Delegate(text, seed)) => helper.receive(Message::Measure(text, seed)),
             _ => {}
         }
         if delay.is_some_and(|delay| slice % delay == 0)
-            && let Some(Update::Measured(results)) = drain_updates(&mut helper).pop()
+            && let Some(Response::Measured(results)) = drain_responses(&mut helper).pop()
         {
             session.receive(Message::Measured(results));
         }
@@ -223,12 +223,12 @@ fn a_helper_takes_runs_and_never_changes_or_blocks_the_finding() {
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
     let run = (ScenarioText::from(&lab_with_rate("20/s")), 1);
-    session.ask(crate::session::Request::Run {
+    session.receive(Message::Run(RunRequest {
         run: 2,
-        scenario: run.0.to_released(),
+        scenario: run.0.clone(),
         seed: 1,
-        at: 0.0,
-    });
+        view: View::default(),
+    }));
     let key =
         FindingKey { run: 2, before: Some(1), variant: None, brief: FindingOptions::default() };
     while session.work(u32::MAX).is_none() {}
@@ -237,7 +237,7 @@ fn equal_runs_are_explained_as_unchanged() {
         before: Some(run.clone()),
         run,
     }));
-    let [Update::Found(finding)] = &drain_updates(&mut session)[..] else {
+    let [Response::Found(finding)] = &drain_responses(&mut session)[..] else {
         panic!("expected one finding");
     };
     assert_eq!(finding.0, key);
@@ -247,7 +247,7 @@ fn equal_runs_are_explained_as_unchanged() {
 #[test]
 fn a_run_has_its_own_figure_whatever_was_requested_before() {
     let mut session = Session::new();
-    session.ask(Request::Figure { run: 0, at: 0.0, id: "system".to_owned() });
+    session.receive(Message::Query(0, RunQuery::Figure(view(0.0, "system"))));
     let view = View { at: Instant::from_secs(1.0), figure: "queue".into() };
     session.receive(Message::Run(RunRequest {
         run: 1,
@@ -259,13 +259,4 @@ fn a_run_has_its_own_figure_whatever_was_requested_before() {
         panic!("expected a figure")
     };
     assert!(figure.name.matches("queue"));
-}
-
-#[test]
-fn a_lab_stays_one_in_a_released_request() {
-    let lab = presets::first().document();
-    let design = Design::of(&lab, &lab).unwrap();
-    let request = Request::Run { run: 1, scenario: design.text().to_owned(), seed: 1, at: 0.0 };
-    let Message::Run(run) = request.into() else { panic!("expected a run") };
-    assert_eq!(run.scenario, ScenarioText { json: lab.text().into(), is_lab: true });
 }

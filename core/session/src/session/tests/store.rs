@@ -78,8 +78,13 @@ fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
     let mut session = Session::new();
     let mut is_hit = |rate, seed, at, figure: &str| {
         let hits = session.counters().hits;
-        session.last_figure = figure.into();
-        session.ask(Request::Run { run: 1, scenario: scenario_with_rate(rate), seed, at });
+        let scenario = ScenarioText { json: scenario_with_rate(rate).into(), is_lab: false };
+        session.receive(Message::Run(RunRequest {
+            run: 1,
+            scenario,
+            seed,
+            view: view(at, figure),
+        }));
         while !matches!(next_response(&mut session), Response::Ran { .. }) {}
         session.counters().hits > hits
     };
