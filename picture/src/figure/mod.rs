@@ -23,7 +23,7 @@ pub(crate) mod targets;
 pub(crate) mod text;
 pub(crate) mod wires;
 
-use netsplit_replay::figures::{Body, Figure};
+use netsplit_replay::figures::{Detail, Figure};
 use netsplit_replay::internal::drawing::{self, Style};
 
 use crate::geometry::Rect;
@@ -69,20 +69,20 @@ pub(crate) fn draw_on(
     let mut margin = 0.0;
     let mut ring = None;
     let mut height = heights.0;
-    match &figure.body {
-        Body::Request(trace) => {
+    match &figure.detail {
+        Detail::Request(trace) => {
             let headline = &trace.caption.headline;
             let reason = &trace.caption.reason;
             (label, margin) =
                 (format!("{title}. {headline}. {reason} {description}"), STEPPER_WIDTH);
         }
         // A saga without one of its steps would mislead, so the figure grows instead.
-        Body::Transaction(_) => {
+        Detail::Transaction => {
             let ems = TRANSACTION_MARGIN + TRANSACTION_LANE * drawing.lanes.len() as f64;
             height = height.max((ems * font_size(sheet.width, heights.0)).round());
         }
-        Body::Ring(state) => ring = Some(state),
-        _ => {}
+        Detail::Ring(state) => ring = Some(&**state),
+        Detail::None => {}
     }
     let (mut canvas, subject) = if drawing.cells.is_empty() {
         let mut canvas = Canvas::new(sheet.width, height, font_size(sheet.width, heights.0));

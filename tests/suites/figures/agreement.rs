@@ -131,7 +131,7 @@ fn the_selected_example_is_the_request_that_is_drawn() {
     let (run, replay) = run_lab("outbox", &[]);
     for seconds in [3.3, 8.95, 18.5] {
         let Body::Request(trace) =
-            replay.figure("request", Instant::from_secs(seconds)).unwrap().body
+            replay.figure_body("request", Instant::from_secs(seconds)).unwrap()
         else {
             panic!("no request")
         };

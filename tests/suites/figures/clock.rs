@@ -68,7 +68,8 @@ fn the_raft_figure_matches_the_recorded_messages_and_logs() {
     let mut total = 0;
     for at in sample_times(1.0, 2.0).map(Instant::from_secs) {
         let figure = replay.figure("consensus", at).unwrap();
-        let (Body::Consensus(state), drawing) = (&figure.body, drawing::of(&figure)) else {
+        let drawing = drawing::of(&figure);
+        let Some(Body::Consensus(state)) = &replay.figure_body("consensus", at) else {
             panic!("no cluster")
         };
         let recorded_messages = replay.frame(at).messages.into_iter();

@@ -1,7 +1,7 @@
 //! The request figure shows each mechanism and its fix, with numbers that agree with the scenario and the recording.
 
 use netsplit_core::figures::request::{Lane, LatencyCategory, RequestTrace};
-use netsplit_core::figures::{Body, Figure};
+use netsplit_core::figures::{Detail, Figure};
 use netsplit_core::internal::replay::{Query, figure_for};
 use netsplit_core::internal::session::{Finder, FindingOptions};
 use netsplit_core::replay::Replay;
@@ -32,10 +32,10 @@ impl RequestFigure {
         let figure =
             figure_for(replay, &query.into(), Instant::from_secs(seconds)).expect("offered");
         assert_eq!(drawing_problems(&figure), [""; 0]);
-        let Body::Request(trace) = figure.body.clone() else {
+        let Detail::Request(trace) = figure.detail.clone() else {
             panic!("{} is not a request figure", figure.name.id);
         };
-        Self(figure, trace)
+        Self(figure, *trace)
     }
 
     /// The opening figure of a lab, whose headline must start with these words.

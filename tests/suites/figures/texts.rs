@@ -37,7 +37,7 @@ fn has_impossible_count(text: &str) -> bool {
     })
 }
 
-fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
+fn check_figure(shown: &Figure, body: &Body, summary: &Summary, place: &str) {
     let scene = figure::draw(shown, 840.0, 380.0);
     let drawn_texts = super::text_boxes(&scene.elements).into_iter().map(|text| text.0);
     for text in drawn_texts.chain([shown.description.as_str()]) {
@@ -45,7 +45,7 @@ fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
     }
     let is_empty = shown.description.contains(", 0 queued.");
     assert!(!(is_empty && shown.description.contains("queued request")), "{place}");
-    let names = match &shown.body {
+    let names = match body {
         Body::Consensus(state) => state.members.iter().map(|member| &member.name).collect(),
         Body::Replicas(state) => state.replicas.iter().map(|replica| &replica.name).collect(),
         Body::Queue(state) => state.node.replicas.iter().map(|replica| &replica.label).collect(),
@@ -76,7 +76,9 @@ fn check_run(document: &Document, place: &str) {
     let story = &document.scenario().expect("a lab is valid").story;
     for at in cues.iter().map(|cue| cue.to + 0.01).chain([summary.duration / 2.0]) {
         if let Some(shown) = replay.figure(&story.figure, Instant::from_secs(at)) {
-            check_figure(&shown, summary, &format!("{place} at {at} s"));
+            let body =
+                replay.figure_body(&story.figure, Instant::from_secs(at)).expect("it is drawn");
+            check_figure(&shown, &body, summary, &format!("{place} at {at} s"));
         }
     }
 }
@@ -101,7 +103,7 @@ fn retried_attempts_are_not_failed_requests() {
         let (_, replay) = run_link(&format!("lab=start&attempts={attempts}"));
         let at = Instant::from_secs(15.0);
         let retries = attempts > 1;
-        let Body::Queue(queue) = replay.figure("queue:app", at).unwrap().body else {
+        let Body::Queue(queue) = replay.figure_body("queue:app", at).unwrap() else {
             panic!("expected a queue figure");
         };
         assert_eq!(queue.failures.unwrap().1, tone);

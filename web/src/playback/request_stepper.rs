@@ -1,6 +1,6 @@
 //! Buttons that step through the example requests of the request figure. The figure follows the playback cursor, so each step is a seek.
 
-use netsplit_model::figures::{Body, Figure};
+use netsplit_model::figures::{Detail, Figure};
 use yew::prelude::*;
 
 use crate::store::{Action, Dispatch};
@@ -9,8 +9,8 @@ use crate::ui::select_value;
 
 /// Renders the stepper if the figure has several example requests. Stepping wraps around, because a disabled button would lose the focus.
 pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
-    let trace = match &figure.body {
-        Body::Request(trace) if trace.examples.len() > 1 => trace,
+    let trace = match &figure.detail {
+        Detail::Request(trace) if trace.examples.len() > 1 => trace,
         _ => return Html::default(),
     };
     let position = trace.position as usize;

@@ -14,8 +14,7 @@ fn lab_replay(lab: &str) -> Replay {
 }
 
 fn consensus_at(replay: &Replay, seconds: f64) -> Consensus {
-    let figure = replay.figure("consensus", Instant::from_secs(seconds));
-    match figure.unwrap().body {
+    match replay.figure_body("consensus", Instant::from_secs(seconds)).unwrap() {
         Body::Consensus(state) => state,
         other => panic!("{other:?}"),
     }

@@ -47,9 +47,8 @@ fn crash_setting(target: &str) -> (&'static str, Value) {
 }
 
 fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
-    let figure = replay.figure("log", Instant::from_secs(seconds)).unwrap();
-    let Body::Log(mut log) = figure.body else {
-        panic!("{figure:?}");
+    let Some(Body::Log(mut log)) = replay.figure_body("log", Instant::from_secs(seconds)) else {
+        panic!("expected a log at {seconds} s");
     };
     let mut partitions = log.subscriptions.iter().flat_map(|subscription| &subscription.partitions);
     assert!(

@@ -33,7 +33,7 @@ fn overload_replay(order: &str, call: &Value) -> Replay {
 }
 
 fn queue_at(replay: &Replay, id: &str, seconds: f64) -> Queue {
-    match replay.figure(id, Instant::from_secs(seconds)).unwrap().body {
+    match replay.figure_body(id, Instant::from_secs(seconds)).unwrap() {
         Body::Queue(queue) => queue,
         other => panic!("{other:?}"),
     }

@@ -19,7 +19,7 @@ fn replica_frames(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
     let replay = Replay::new(run.plan, run.recording);
     let figure_at = |quarter| {
         let at = Instant::from_secs(f64::from(quarter) / 4.0);
-        match replay.figure("replicas", at).unwrap().body {
+        match replay.figure_body("replicas", at).unwrap() {
             Body::Replicas(figure) => figure,
             other => panic!("{other:?}"),
         }

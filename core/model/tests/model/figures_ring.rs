@@ -15,7 +15,7 @@ fn migration_frames(placement: &str) -> [Ring; 3] {
     editing::apply(&mut document, "by", placement).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
-    [0.0, 7.0, 25.0].map(|at| match replay.figure("ring", Instant::from_secs(at)).unwrap().body {
+    [0.0, 7.0, 25.0].map(|at| match replay.figure_body("ring", Instant::from_secs(at)).unwrap() {
         Body::Ring(figure) => figure,
         other => panic!("{other:?}"),
     })

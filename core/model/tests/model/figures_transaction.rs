@@ -22,7 +22,7 @@ fn figures_with<const N: usize>(
     }
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
-    instants.map(|at| match replay.figure(id, Instant::from_secs(at)).unwrap().body {
+    instants.map(|at| match replay.figure_body(id, Instant::from_secs(at)).unwrap() {
         Body::Transaction(state) => state,
         other => panic!("{other:?}"),
     })

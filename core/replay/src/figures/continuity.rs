@@ -8,7 +8,7 @@ use std::sync::Arc;
 use netsplit_base::params::counted;
 
 use super::drawing::{Card, Cell, Content, Drawing, Lane, Row, Style};
-use super::{Body, Figure, FigureName};
+use super::{Detail, Figure, FigureName};
 
 /// What the reader is doing to an example.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -101,7 +101,7 @@ impl<F: Deref<Target = Figure> + Clone> Continuity<F> {
             name: FigureName { id: String::new(), title: String::new() },
             at: 0.0,
             description: String::new(),
-            body: Body::System,
+            detail: Detail::None,
             drawing: drawing.clone(),
         };
         if let Some(steady) = self.steady(&Arc::new(figure).into(), gesture) {

@@ -60,9 +60,8 @@ pub struct Figure {
     pub at: f64,
     /// The text alternative: what the figure shows at this instant, in one to three sentences.
     pub description: String,
-    /// The state to draw.
-    pub body: Body,
-    #[serde(default)]
+    /// What the drawing cannot hold.
+    pub detail: Detail,
     drawing: Drawing,
 }
 
@@ -76,10 +75,33 @@ pub struct FigureName {
     pub title: String,
 }
 
-/// The state that a figure shows, with one variant per type of figure.
+/// The part of a [`Body`] that a painter or the page needs beside the drawing.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[non_exhaustive]
-#[allow(clippy::large_enum_variant, reason = "boxing a released variant would break its users")]
+pub enum Detail {
+    /// The drawing is complete.
+    None,
+    /// The figure grows rather than leave out a participant.
+    Transaction,
+    /// The ring, which is painted among the cards.
+    Ring(Box<ring::Ring>),
+    /// The caption and the other examples of a waterfall.
+    Request(Box<request::RequestTrace>),
+}
+
+impl From<Body> for Detail {
+    fn from(body: Body) -> Self {
+        match body {
+            Body::Transaction(_) => Self::Transaction,
+            Body::Ring(ring) => Self::Ring(Box::new(ring)),
+            Body::Request(trace) => Self::Request(Box::new(trace)),
+            _ => Self::None,
+        }
+    }
+}
+
+/// The state from which a figure is drawn, with one variant per type of figure.
+#[derive(Clone, PartialEq, Debug)]
+#[allow(clippy::large_enum_variant, reason = "it lives only while one figure is drawn")]
 pub enum Body {
     /// A consensus cluster: roles, terms, votes and logs.
     Consensus(consensus::Consensus),
@@ -282,6 +304,13 @@ impl Figures {
         }
     }
 
+    pub(crate) fn body(&self, id: &str, moment: &RunSnapshot<'_>) -> Option<Body> {
+        let (_, source) = self.source(id, (moment.plan, moment.recording))?;
+        let cursor =
+            Cursor { moment, causes: None, is_playing: false, focus: None, occurrence: None };
+        Some(source.at(&cursor).0)
+    }
+
     /// The figure that a query asks for.
     pub(crate) fn at(
         &self,
@@ -325,7 +354,13 @@ impl Figures {
         {
             description = drawing.describe();
         }
-        Some(Figure { name: name.clone(), at: moment.at.as_secs(), description, body, drawing })
+        Some(Figure {
+            name: name.clone(),
+            at: moment.at.as_secs(),
+            description,
+            detail: body.into(),
+            drawing,
+        })
     }
 }
 

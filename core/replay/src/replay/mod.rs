@@ -144,6 +144,11 @@ impl Replay {
         self.figure_for(&id.into(), at)
     }
 
+    /// The state of the mechanism from which [`Self::figure`] is drawn.
+    pub fn figure_body(&self, id: &str, at: Instant) -> Option<crate::figures::Body> {
+        self.with_moment(at, |moment| self.figures.body(id, moment))
+    }
+
     pub(crate) fn figure_for(&self, query: &Query, at: Instant) -> Option<Figure> {
         let causes = self.request_causes.get().map(Arc::as_ref);
         let drawn = self.figures.drawn_time(query, (&self.plan, &self.recording), at);

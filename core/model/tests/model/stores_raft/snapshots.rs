@@ -38,7 +38,7 @@ fn a_follower_that_misses_compacted_entries_installs_a_snapshot() {
     let lines = replay.log(installed_at, 200);
     assert!(lines.iter().any(|line| line.says.contains("installs a snapshot")));
     let netsplit_replay::figures::Body::Consensus(figure) =
-        replay.figure("consensus", installed_at).unwrap().body
+        replay.figure_body("consensus", installed_at).unwrap()
     else {
         panic!("a Raft store has a consensus figure");
     };

@@ -33,7 +33,7 @@ pub(super) const FAMILY: FigureFamily =
 const MAX_MESSAGES: usize = 40;
 
 /// The data of the consensus figure: the roles, terms, votes and logs of a cluster at one instant.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Consensus {
     /// The caption that explains the cluster's state at this instant.
@@ -67,11 +67,10 @@ pub struct Caption {
 }
 
 /// A replica, acceptor or proposer.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Member {
     /// The process name as used in fault targets, such as `db/1`.
-    #[serde(default)]
     pub id: String,
     /// The display label, such as `Database 1`.
     pub name: String,
@@ -101,7 +100,7 @@ pub struct Member {
 }
 
 /// A message in flight.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Message {
     /// The sender's index in [`Consensus::members`].
@@ -117,7 +116,7 @@ pub struct Message {
 }
 
 /// The events of an election or of Paxos ballots, with one row per cluster member.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Timeline {
     /// The timeline's subject and duration.
@@ -127,7 +126,7 @@ pub struct Timeline {
 }
 
 /// An event on an election timeline: a timeout, the start of a ballot, or the arrival of a request at a member.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Event {
     /// The index in [`Consensus::members`] of the member at which the event occurred.

@@ -10,7 +10,6 @@ use netsplit_engine::observer::EvaluationContext;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_scenario::internal::cause::Cause;
-use serde::{Deserialize, Serialize};
 
 use super::drawing::Drawing;
 use super::system::SystemSource;
@@ -36,7 +35,7 @@ const RATE_WINDOW: Span = Span::from_millis(1_000);
 const SIGNIFICANT_LAG: u32 = 5;
 
 /// The data of the event log figure: partitions, offsets and consumer lag at one instant.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Log {
     /// The subscriptions to draw. If there are too many, those with the most severe status are kept.
@@ -48,7 +47,7 @@ pub struct Log {
 }
 
 /// A subscriber's progress through a topic, or a reader's progress through an event store.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Subscription {
     /// The name of the topic or event store.
@@ -70,7 +69,7 @@ pub struct Subscription {
 }
 
 /// A partition, as one subscriber sees it.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Partition {
     /// The partition number, starting at 1.
@@ -96,11 +95,10 @@ pub struct Partition {
 }
 
 /// A member of a consumer group, or a subscribing node that has no consumer group.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Consumer {
     /// The name of the consumer's process or node, as used in fault targets.
-    #[serde(default)]
     pub id: String,
     /// The consumer's display label.
     pub name: String,

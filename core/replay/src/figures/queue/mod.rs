@@ -20,7 +20,6 @@ mod traffic;
 
 use netsplit_base::panel::Tone;
 use netsplit_engine::plan::Plan;
-use serde::{Deserialize, Serialize};
 
 use super::{FigureFamily, Subject};
 
@@ -36,7 +35,7 @@ pub(super) const FAMILY: FigureFamily = FigureFamily {
 pub const DEPENDENCIES: usize = 4;
 
 /// The data of the queue figure: a node's queues and threads, its caller and its dependencies at one instant.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Queue {
     /// The node whose replicas are shown in detail.
@@ -50,7 +49,6 @@ pub struct Queue {
     /// The shortest timeout of the callers upstream, in seconds.
     pub timeout: Option<f64>,
     /// True if `timeout` belongs to a node further upstream than the direct caller.
-    #[serde(default)]
     pub is_upstream_timeout: bool,
     /// True if any request of the run has to queue at the node.
     pub has_queue: bool,
@@ -73,11 +71,10 @@ pub struct Queue {
 }
 
 /// A node as drawn in the queue figure: the main node, its caller or one of its dependencies.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Stage {
     /// The node's name, as used in fault targets.
-    #[serde(default)]
     pub id: String,
     /// The node's display label.
     pub label: String,
@@ -91,11 +88,10 @@ pub struct Stage {
 }
 
 /// One process of a node.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Replica {
     /// The process name as used in fault targets, such as `app/1`.
-    #[serde(default)]
     pub id: String,
     /// The replica's display label.
     pub label: String,
@@ -122,7 +118,7 @@ pub struct Replica {
 }
 
 /// A message between a caller and a replica.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
 pub enum Message {
     /// The first attempt of a call.
@@ -136,7 +132,7 @@ pub enum Message {
 }
 
 /// An admission control or cache in front of a node, such as a rate limiter, circuit breaker or connection pool.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Gate {
     /// The mechanism's display name, such as `Token bucket`.
@@ -152,7 +148,7 @@ pub struct Gate {
 }
 
 /// The state of an admission control or cache, with one variant per kind of mechanism.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub enum GateState {
     /// A circuit breaker: closed (0), open (1) or half-open (2), and its progress towards the next state, from 0 to 1.

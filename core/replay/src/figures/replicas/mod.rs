@@ -21,7 +21,6 @@ use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 use netsplit_machines::replication::quorum::QuorumSettings;
 use netsplit_scenario::internal::MESSAGE_LOSS;
-use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
 use super::consensus::{partitioned_pairs, time_fraction};
@@ -36,7 +35,7 @@ pub(super) const FAMILY: FigureFamily =
     FigureFamily { id_prefix: "replicas", subjects, build_source };
 
 /// The data of the replication figure: the versions, quorums and lag of a store's replicas at one instant.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Replicas {
     /// A heading that states the replication settings and what they imply.
@@ -62,11 +61,10 @@ pub struct Replicas {
 }
 
 /// The state of one replica in the replication figure.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Replica {
     /// The process name as used in fault targets, such as `db/1`.
-    #[serde(default)]
     pub id: String,
     /// The replica's display label.
     pub name: String,
@@ -84,7 +82,7 @@ pub struct Replica {
 }
 
 /// An annotation row of the replication figure, with at most one cell per replica. It shows a quorum, two concurrent writes, or another key.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Lane {
     /// The row's short label.
@@ -96,7 +94,7 @@ pub struct Lane {
 }
 
 /// The log of a replica, compared with the leader's.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Log {
     /// The index of the replica's last log entry.

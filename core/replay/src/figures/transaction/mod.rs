@@ -20,7 +20,6 @@ use netsplit_engine::observer::RunSnapshot;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_machines::transactions::two_phase::CommitProtocol;
-use serde::{Deserialize, Serialize};
 
 use super::consensus::{Caption, format_elapsed, outage_label, time_fraction};
 use super::drawing::{Drawing, Style};
@@ -47,7 +46,7 @@ const RECENT_OUTCOMES: usize = 40;
 
 /// The data of the transaction figure: a sequence diagram of one distributed commit or saga. Positions on its time axis run
 /// from 0 to 1, and long waits are compressed.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Transaction {
     /// The caption that explains the transaction's state at this instant.
@@ -68,11 +67,10 @@ pub struct Transaction {
 }
 
 /// A process that takes part in the transaction.
-#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default)]
 #[non_exhaustive]
 pub struct Lane {
     /// The name of the lane's process or node, as used in fault targets.
-    #[serde(default)]
     pub id: String,
     /// The process's display label.
     pub name: String,
@@ -87,7 +85,7 @@ pub struct Lane {
 }
 
 /// An interval that a process spent in one state.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Period {
     /// The start position on the figure's time axis, from 0 to 1.
@@ -101,7 +99,7 @@ pub struct Period {
 }
 
 /// A message between two processes in the transaction's sequence diagram.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct Arrow {
     /// The sender's lane index, and the send time as a position from 0 to 1 on the time axis.
