@@ -297,10 +297,6 @@ impl Experiment for CausalityAnalysis {
         Some((TrialId { round: self.branch_points.len() as u32, place: trial_index }, trial))
     }
 
-    fn answer(&mut self, number: TrialId, violated: Vec<String>) {
-        self.record(number, TrialResult::conclusive(violated));
-    }
-
     fn record(&mut self, number: TrialId, result: TrialResult) {
         let seed_count = self.options.lucks;
         let index = number.place;

@@ -16,7 +16,7 @@ use super::{Inconclusive, plan};
 /// A run that an [`Experiment`] requests, with the checks to evaluate.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Trial {
-    /// The scenario, which is serialised as JSON text.
+    /// The scenario.
     #[serde(with = "text")]
     pub document: Document,
     /// The random seed of the run.
@@ -27,9 +27,8 @@ pub struct Trial {
     pub wants: Vec<String>,
 }
 
-/// Serialises a document as its text: the released string in JSON, and a typed value between workers.
+/// Serialises a document as its text and origin.
 pub(super) mod text {
-
     use netsplit_scenario::internal::ScenarioText;
     use netsplit_scenario::scenario::Document;
     use serde::de::Error;
@@ -39,23 +38,13 @@ pub(super) mod text {
         document: &Document,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        let text = ScenarioText::from(document);
-        if serializer.is_human_readable() {
-            text.to_released().serialize(serializer)
-        } else {
-            text.serialize(serializer)
-        }
+        ScenarioText::from(document).serialize(serializer)
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(
         deserializer: D,
     ) -> Result<Document, D::Error> {
-        let text = if deserializer.is_human_readable() {
-            ScenarioText::from_released(&String::deserialize(deserializer)?)
-        } else {
-            ScenarioText::deserialize(deserializer)?
-        };
-        text.parse().map_err(D::Error::custom)
+        ScenarioText::deserialize(deserializer)?.parse().map_err(D::Error::custom)
     }
 }
 
@@ -88,11 +77,6 @@ pub struct TrialResult {
 }
 
 impl TrialResult {
-    /// The result of a complete run in which every check outside `violated` passed.
-    pub(super) fn conclusive(violated: Vec<String>) -> Self {
-        Self { violated, inconclusive: Vec::new() }
-    }
-
     /// The outcome of the SLO or verdict (built-in check) named `want`.
     pub fn holds(&self, want: &str) -> CheckOutcome {
         let applies_to_check =
@@ -118,24 +102,14 @@ pub trait Experiment {
     /// The next run; `None` if the experiment is over, or must wait for the results of trials in flight.
     fn next_trial(&mut self) -> Option<(TrialId, Trial)>;
 
-    /// Records the checks that a trial failed. All other checks count as passed, so prefer [`Self::record`].
-    fn answer(&mut self, number: TrialId, violated: Vec<String>);
-
     /// Records the result of [`Trial::evaluate`], which distinguishes inconclusive checks from passed checks.
-    fn record(&mut self, number: TrialId, result: TrialResult) {
-        self.answer(number, result.violated);
-    }
+    fn record(&mut self, number: TrialId, result: TrialResult);
 
     /// True if no further result can change the outcome.
     fn is_over(&self) -> bool;
 }
 
 impl Trial {
-    /// Runs the trial, and returns the checks that failed. An empty list is not a pass: see [`Self::evaluate`].
-    pub fn run(&self) -> Vec<String> {
-        self.evaluate().violated
-    }
-
     /// Runs the trial, and reports which checks failed and which are inconclusive.
     pub fn evaluate(&self) -> TrialResult {
         let plan = match plan(&self.document) {

@@ -391,10 +391,6 @@ impl Experiment for Search {
         Some((number, trial))
     }
 
-    fn answer(&mut self, number: TrialId, violated: Vec<String>) {
-        self.record(number, TrialResult::conclusive(violated));
-    }
-
     fn record(&mut self, number: TrialId, result: TrialResult) {
         self.reorder_buffer.insert(number, result);
         while let Some((index, result)) = self.reorder_buffer.pop_in_order() {
