@@ -147,9 +147,12 @@ fn rename_node(value: &mut Value, parent: &str, key: &str) {
     let renamed = |text: &str| -> String {
         let ends = text.split("->").map(|end| {
             let words = end.split_inclusive(['/', ':', '+', '.']);
-            let word = |word: &str| match word.trim_end_matches(['/', ':', '+', '.']) == key {
-                true => format!("secret-{word}"),
-                false => word.to_owned(),
+            let word = |word: &str| {
+                if word.trim_end_matches(['/', ':', '+', '.']) == key {
+                    format!("secret-{word}")
+                } else {
+                    word.to_owned()
+                }
             };
             words.map(word).collect::<String>()
         });

@@ -123,9 +123,12 @@ impl BreakIt<'_> {
 
     /// The text about a fault's start, and the choice of its duration.
     pub(crate) fn timing(self, start: &str) -> Html {
-        let label = |seconds: f64| match seconds.is_finite() {
-            true => format!("for {} s", trimmed(&format!("{seconds:.1}"))),
-            false => "until end".to_owned(),
+        let label = |seconds: f64| {
+            if seconds.is_finite() {
+                format!("for {} s", trimmed(&format!("{seconds:.1}")))
+            } else {
+                "until end".to_owned()
+            }
         };
         let mut choices = [&OTHER_DURATIONS[..], &[third_of(self.design)]].concat();
         sort::by(&mut choices, f64::total_cmp);

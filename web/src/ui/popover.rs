@@ -77,7 +77,8 @@ pub(crate) fn Popover(props: &PopoverProps) -> Html {
 
 /// The browser would focus the first text field, and open a phone's keyboard.
 fn focus_first_control(dialog: &Element) {
-    let first = dialog.query_selector("[data-focus], [type=range], button:enabled:not(.reset, .part-head *)");
+    let first = dialog
+        .query_selector("[data-focus], [type=range], button:enabled:not(.reset, .part-head *)");
     if let Some(first) = first.ok().flatten() {
         let _ = first.unchecked_ref::<HtmlElement>().focus();
         first.dyn_ref::<HtmlInputElement>().inspect(|field| field.select());

@@ -21,10 +21,10 @@ pub(crate) fn autosave_element(state: &State) -> Html {
     let origin = state.settings.origin();
     // Opening a design takes several steps, so do not save it until they have all finished.
     let is_loaded = !state.edits.is_opening();
-    let design = (is_loaded && SavedContent::of(&state).is_stored()).then(|| {
+    let design = (is_loaded && SavedContent::of(state).is_stored()).then(|| {
         let version = origin.version.borrow().clone();
         let checkpoints = state.workspace.checkpoint_count();
-        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "isTrying": state.settings.designs().differ(), "content": SavedContent::of(&state).json() }).to_string()
+        json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "isTrying": state.settings.designs().differ(), "content": SavedContent::of(state).json() }).to_string()
     });
     html! { if design.is_some() || state.workspace.is_open() { <Autosave {design} /> } }
 }

@@ -18,7 +18,7 @@ pub(super) struct TextPaneProps {
 
 pub(super) fn draw(state: &StateHandle) -> Html {
     let issues = state.issues().0.iter();
-    let mut design = SavedContent::of(&state).json();
+    let mut design = SavedContent::of(state).json();
     design["issues"] = issues.map(|issue| json!([issue.path, issue_text(issue)])).collect();
     // Recreate the editor for each design, so that its undo history never restores another design's text.
     let key = state.settings.origin().serial_number;

@@ -81,7 +81,7 @@ mod tests {
                 assert!(!is_complete(&address[..end]), "{}", &address[..end]);
             }
             let (query, _) = Link::parts(&address);
-            let cut = &address[..query.find("ms").unwrap_or(query.len()) + 1];
+            let cut = &address[..=query.find("ms").unwrap_or(query.len())];
             let problem = Link::follow(cut).unwrap_err().to_string();
             assert!(problem.contains("cut off") || problem.contains("missing"), "{problem}");
             let (query, fragment) = Link::parts(cut);

@@ -111,7 +111,7 @@ impl Session {
                 }
             }
             Message::Checkpoint => {
-                self.responses.extend(self.checkpoint().map(Response::Checkpoint))
+                self.responses.extend(self.checkpoint().map(Response::Checkpoint));
             }
             Message::Resume(request) => {
                 if let Ok(run) = self.plan_run(&request.scenario, request.seed) {

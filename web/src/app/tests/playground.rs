@@ -109,8 +109,7 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
 }
 
 fn early_frame(run: u32, at: f64) -> Action {
-    let mut early = netsplit_session::session::EarlyFrame::default();
-    early.run = run;
+    let mut early = netsplit_session::session::EarlyFrame { run, ..Default::default() };
     early.frame.at = at;
     Action::Received(Box::new(Response::EarlyFrame(Box::new(early))))
 }

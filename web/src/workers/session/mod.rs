@@ -282,7 +282,7 @@ impl SessionState {
                     self.lanes[Lane::Run as usize].in_flight = Some(Message::Run(started));
                 }
             }
-            _ => {}
+            Report::Failed(_) => {}
         }
         let lane_state = &mut self.lanes[lane as usize];
         if lane_state

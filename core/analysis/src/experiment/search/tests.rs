@@ -95,7 +95,7 @@ fn search_finds_a_fault_that_the_failure_requires() {
         let document = document.clone();
         let seed = finding.link.seed;
         let checks = vec![finding.want.clone()];
-        Trial { other_luck: None, document, seed, wants: checks }.run()
+        Trial { other_luck: None, document, seed, wants: checks }.evaluate().violated
     };
     assert_eq!(violations(&finding.link.document), [finding.want.as_str()]);
     assert!(violations(&document).is_empty(), "without the fault it holds");
