@@ -53,7 +53,7 @@ fn tag_wires(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, along: WirePoint
     }
     canvas.layer = Layer::Wires;
     canvas.stroke(Paint::Line(Style::Active), lines, canvas.em * 0.26);
-    draw_pill(canvas, &if is_whole { tag.text.clone() } else { tag.full_text() }, &spots);
+    draw_pill(canvas, &if is_whole { tag.text() } else { tag.full_text() }, &spots);
     !spots.is_empty()
 }
 
@@ -63,7 +63,7 @@ fn tag_cards(canvas: &mut Canvas, drawing: &Drawing, tag: &Tag, boxes: &[Rect]) 
         let top = Point::new(rect.center().x, rect.y);
         let spots = [top, top.shifted(0.0, rect.height), top.shifted(0.0, -canvas.em * 0.5)];
         if tag.covers(&[&card.id]) {
-            draw_pill(canvas, &tag.text, &spots);
+            draw_pill(canvas, &tag.text(), &spots);
         } else if tag.touches(&[&card.id]) || tag.ends.contains(&card.id) {
             return draw_pill(canvas, &tag.full_text(), &spots);
         }

@@ -43,7 +43,7 @@ impl Strokes {
         let (class, width) = match (wire.is_event, wire.emphasis == Emphasis::OnPath) {
             _ if wire.is_cut => ("f-cut", 1.5),
             _ if wire.design.is_changed => (CHANGED_CALL, width),
-            (false, _) if !wire.design.condition.is_empty() => (DEGRADED_CALL, width),
+            (false, _) if !wire.design.conditions.is_empty() => (DEGRADED_CALL, width),
             _ if !is_directed || wire.emphasis == Emphasis::Idle && !wire.design.is_compact => {
                 ("f-call f-peer", width.min(em * 0.18))
             }

@@ -24,7 +24,7 @@ fn a_condition_is_tagged_on_its_part_only_while_it_holds() {
         ),
     ] {
         let drawing = drawing_at(&run_lab(lab, &[setting]).1, figure, at);
-        let tags = drawing.tags.iter().map(|tag| format!("{}: {}", tag.part, tag.text));
+        let tags = drawing.tags.iter().map(|tag| format!("{}: {}", tag.part, tag.text()));
         assert_eq!(tags.collect::<Vec<_>>(), expected, "{lab} at {at} s");
     }
 }

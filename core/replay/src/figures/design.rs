@@ -192,7 +192,7 @@ pub struct CallDesign {
     /// True for a thin wire, which states only its purpose.
     pub is_compact: bool,
     /// The values of the link's sliders.
-    pub condition: String,
+    pub conditions: Vec<String>,
     /// True if the call prefers the caller's own region.
     pub stays_local: bool,
     /// True if the call differs from that of the design beside it.

@@ -16,8 +16,8 @@ pub struct Tag {
     pub ends: Vec<String>,
     /// The display name of the part.
     pub part: String,
-    /// The values, such as "+40 ms, 5 % loss".
-    pub text: String,
+    /// The values, such as "+40 ms" and "5 % loss".
+    pub values: Vec<String>,
     /// True if an error rate is among the values.
     pub has_errors: bool,
     /// In a figure with lanes, the indexes of the arrows that travel on the link.
@@ -45,13 +45,13 @@ impl Tag {
             let has_errors = slider.setting == PartSetting::Errors;
             match tags.iter_mut().find(|tag| tag.ends == ends) {
                 Some(tag) => {
-                    tag.text = format!("{}, {text}", tag.text);
+                    tag.values.push(text);
                     tag.has_errors |= has_errors;
                 }
                 None => tags.push(Self {
                     ends,
                     part: slider.part_label(topology),
-                    text,
+                    values: vec![text],
                     has_errors,
                     arrows: Vec::new(),
                 }),
@@ -65,20 +65,25 @@ impl Tag {
         let (names, labels): (Vec<_>, Vec<_>) =
             ends.iter().map(|(name, label)| ((*name).to_owned(), *label)).unzip();
         match tags.iter_mut().find(|tag| tag.ends == names) {
-            Some(tag) => tag.text.extend([", ", text]),
+            Some(tag) => tag.values.push(text.to_owned()),
             None => tags.push(Self {
                 ends: names,
                 part: labels.join(" \u{2194} "),
-                text: text.to_owned(),
+                values: vec![text.to_owned()],
                 arrows: Vec::new(),
                 has_errors: false,
             }),
         }
     }
 
+    /// The values as one text.
+    pub fn text(&self) -> String {
+        self.values.join(", ")
+    }
+
     /// The part and its values, for a figure that does not draw the part itself.
     pub fn full_text(&self) -> String {
-        format!("{}: {}", self.part, self.text)
+        format!("{}: {}", self.part, self.text())
     }
 
     /// True if the values apply to the whole card or wire with these ids.
@@ -146,7 +151,7 @@ pub(super) fn add_to_drawing(moment: &RunSnapshot<'_>, drawing: &mut Drawing) {
     let mut tags = Tag::all(sliders, &moment.plan.shape.topology);
     let slider_count = tags.len();
     for figure_tag in std::mem::take(&mut drawing.tags) {
-        Tag::add(&mut tags, &[(&figure_tag.ends[0], &figure_tag.part)], &figure_tag.text);
+        Tag::add(&mut tags, &[(&figure_tag.ends[0], &figure_tag.part)], &figure_tag.text());
     }
     super::marks::add(moment, drawing, &mut tags);
     if tags.is_empty() || drawing.cards.is_empty() {

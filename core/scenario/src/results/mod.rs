@@ -40,6 +40,23 @@ pub struct Declaration {
     size_metric: Option<&'static str>,
     /// True if coordinated omission makes the metric look better, although it limits no ratio of requests.
     pub(crate) is_biased_by_closed_loops: bool,
+    /// The words before the metric's name in a sentence. By default, a count is a "number of", and other units take "the".
+    pub(crate) article: Option<Article>,
+    /// True if the name starts with a proper noun, which keeps its capital in a sentence.
+    pub(crate) is_proper_noun: bool,
+}
+
+/// The words that make the name of a metric a noun phrase.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Article {
+    /// As in "availability".
+    None,
+    /// As in "the peak consumer lag".
+    The,
+    /// As in "the number of lost events".
+    Number,
+    /// As in "the share of stale reads".
+    Share,
 }
 
 /// What happens to a request, an event or a write that users care about.
@@ -121,6 +138,8 @@ const fn metric(id: &'static str, family: Family) -> Declaration {
         explaining_harms: &[],
         size_metric: None,
         is_biased_by_closed_loops: false,
+        article: None,
+        is_proper_noun: false,
     }
 }
 
@@ -163,6 +182,14 @@ impl Declaration {
 
     const fn general(self) -> Self {
         Self { is_general: true, ..self }
+    }
+
+    const fn with_article(self, article: Article) -> Self {
+        Self { article: Some(article), ..self }
+    }
+
+    const fn proper_noun(self) -> Self {
+        Self { is_proper_noun: true, ..self }
     }
 
     const fn priced(self) -> Self {

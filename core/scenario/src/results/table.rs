@@ -5,22 +5,26 @@ use super::Damage::{
 };
 use super::DurationKind::{Censorable, Completed};
 use super::Precondition::{FaultAndRecovery, Recovery};
-use super::{Declaration, count, duration, metric, verdict};
+use super::{Article, Declaration, count, duration, metric, verdict};
 use crate::cause::Family::{
     Backlog, DataLoss, Failures, Latency, Leaderless, Other, Resilience, WrongData,
 };
 use crate::cause::Harm;
 
 pub(super) static RESULTS: &[Declaration] = &[
-    metric("availability", Failures).measures(Harm::Failures).means(Failed),
+    metric("availability", Failures)
+        .with_article(Article::None)
+        .measures(Harm::Failures)
+        .means(Failed),
     metric("goodput", Failures)
+        .with_article(Article::None)
         .restates("availability")
         .explained_by(&[Harm::Failures, Harm::Fallbacks]),
     duration("p50", Latency, Censorable),
     duration("p99", Latency, Censorable).means(Slow),
     metric("amplification", Other).general(),
     metric("offered", Other),
-    metric("throughput", Other),
+    metric("throughput", Other).with_article(Article::None),
     metric("worst_second", Failures).explained_by(&[Harm::Failures]).biased_by_closed_loops(),
     duration("mean", Latency, Censorable).general().biased_by_closed_loops(),
     duration("p90", Latency, Censorable),
@@ -31,7 +35,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("p99_success", Latency, Completed).general(),
     metric("fallbacks", Other).measures(Harm::Fallbacks).means(Fallback),
     metric("peak", Other),
-    metric("messages", Other),
+    metric("messages", Other).with_article(Article::Number),
     metric("wasted", Other),
     metric("unfinished", Other),
     duration("finished", Other, Completed),
@@ -39,18 +43,22 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("burn_rate", Failures).explained_by(&[Harm::Failures]).biased_by_closed_loops(),
     duration("incident_cost", Other, Censorable),
     metric("incidents_per_year", Other),
-    metric("stale_reads", WrongData).measures(Harm::StaleReads).means(Stale),
+    metric("stale_reads", WrongData)
+        .with_article(Article::Share)
+        .measures(Harm::StaleReads)
+        .means(Stale),
     duration("outdated", WrongData, Completed)
         .restates("stale_reads")
         .explained_by(&[Harm::StaleResponses, Harm::StaleReads]),
     metric("stale_answers", WrongData)
+        .with_article(Article::Share)
         .restates("stale_reads")
         .measures(Harm::StaleResponses)
         .means(Stale),
     metric("stale_cost", WrongData).restates("stale_reads").measures(Harm::StaleCost),
     duration("settled", Other, Censorable),
     duration("visible_after", Other, Completed),
-    metric("store_peak", Other),
+    metric("store_peak", Other).with_article(Article::The),
     metric("cost", Other).priced().general(),
     metric("cost_per_million", Other).priced(),
     metric("peak_replicas", Other),
@@ -79,8 +87,8 @@ pub(super) static RESULTS: &[Declaration] = &[
     metric("terms", Other).measures(Harm::Elections),
     duration("two_majorities", WrongData, Censorable).measures(Harm::SplitMajorities),
     metric("snapshots_installed", Other),
-    metric("ballots", Other),
-    metric("contested", Other),
+    metric("ballots", Other).with_article(Article::Number),
+    metric("contested", Other).with_article(Article::Share),
     duration("longest_decree", Other, Censorable),
     metric("lacking", Other).needs(Recovery),
     metric("hints", Other),
@@ -88,35 +96,35 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("replication_lag", Other, Censorable),
     metric("updates_lost", WrongData).measures(Harm::LostUpdates).means(Lost),
     metric("items_back", WrongData).measures(Harm::ResurrectedItems),
-    metric("conflicts", Other).measures(Harm::Conflicts),
-    metric("conflicts_found", Other),
+    metric("conflicts", Other).with_article(Article::Share).measures(Harm::Conflicts),
+    metric("conflicts_found", Other).with_article(Article::Share),
     duration("everywhere", Other, Censorable),
     duration("convergence", Other, Completed).needs(FaultAndRecovery),
-    metric("sagas_compensated", Other).measures(Harm::Compensations),
+    metric("sagas_compensated", Other).with_article(Article::Share).measures(Harm::Compensations),
     duration("saga_p99", Other, Censorable).restates("p50").measures(Harm::SagaDuration),
     metric("money_in_transit", Other),
     metric("hit_ratio", Other),
-    metric("aborts", Other).measures(Harm::Aborts),
-    metric("anomalies", WrongData).measures(Harm::Anomalies),
+    metric("aborts", Other).with_article(Article::Share).measures(Harm::Aborts),
+    metric("anomalies", WrongData).with_article(Article::Share).measures(Harm::Anomalies),
     duration("lock_wait", Other, Censorable).measures(Harm::LockWait),
-    metric("expired_leases", Other).measures(Harm::ExpiredLeases),
+    metric("expired_leases", Other).with_article(Article::Share).measures(Harm::ExpiredLeases),
     metric("busiest_shard", Other),
     metric("largest_shard", Other),
-    metric("keys_moved", Other),
+    metric("keys_moved", Other).with_article(Article::Share),
     duration("rebalancing", Other, Censorable),
-    metric("cross_shard", Other),
+    metric("cross_shard", Other).with_article(Article::Share),
     duration("in_doubt", Other, Censorable).measures(Harm::InDoubt),
     metric("left_in_doubt", Other),
     duration("locked", Other, Censorable),
     metric("transactions_aborted", Other).measures(Harm::CommitAborts),
-    metric("transaction_messages", Other),
-    metric("transaction_round_trips", Other),
+    metric("transaction_messages", Other).with_article(Article::Number),
+    metric("transaction_round_trips", Other).with_article(Article::Number),
     duration("event_p99", Backlog, Censorable)
         .explained_by(&[Harm::Backlog])
         .means(Slow)
         .per_topic(),
     duration("event_mean", Backlog, Censorable).explained_by(&[Harm::Backlog]).per_topic(),
-    metric("backlog", Backlog).measures(Harm::Backlog).per_topic(),
+    metric("backlog", Backlog).with_article(Article::The).measures(Harm::Backlog).per_topic(),
     duration("drained", Backlog, Completed).explained_by(&[Harm::Backlog]).needs(FaultAndRecovery),
     metric("events_lost", DataLoss).measures(Harm::LostEvents).means(Lost).per_topic(),
     metric("dead_letters", DataLoss).measures(Harm::DeadLetters).means(DeadLettered).per_topic(),
@@ -128,11 +136,11 @@ pub(super) static RESULTS: &[Declaration] = &[
         .per_topic(),
     metric("rebalances", Other),
     duration("ownerless", Other, Censorable),
-    metric("partition_lag", Backlog).explained_by(&[Harm::Backlog]),
+    metric("partition_lag", Backlog).with_article(Article::The).explained_by(&[Harm::Backlog]),
     duration("chain_p99", Backlog, Censorable).explained_by(&[Harm::Backlog]),
     duration("chain_mean", Backlog, Censorable).explained_by(&[Harm::Backlog]),
     metric("published_twice", Other),
-    metric("in_sync", Other),
+    metric("in_sync", Other).with_article(Article::The),
     duration("out_of_sync", Other, Completed),
     metric("rows_untold", WrongData).measures(Harm::UnpublishedRows).needs(Recovery).means(Lost),
     metric("events_phantom", WrongData).measures(Harm::PhantomEvents),
@@ -145,23 +153,23 @@ pub(super) static RESULTS: &[Declaration] = &[
     duration("replay_time", Other, Completed),
     metric("replayed", Other),
     metric("wrong_states", WrongData).measures(Harm::WrongStates),
-    metric("wrong_answers", Other).measures(Harm::WrongReads),
+    metric("wrong_answers", Other).with_article(Article::Share).measures(Harm::WrongReads),
     duration("projection_lag", Other, Censorable),
     duration("projection_mean", Other, Censorable),
-    metric("projection_behind", Other),
+    metric("projection_behind", Other).with_article(Article::The),
     duration("rebuilt", Other, Censorable),
     metric("serving", Other),
     metric("started", Other),
     duration("longest_start", Other, Censorable),
     metric("restarts", Other),
     metric("cpu_utilisation", Other),
-    metric("throttled_periods", Other),
+    metric("throttled_periods", Other).with_article(Article::Share),
     metric("oom_kills", Other),
     metric("poison_crashes", Other),
     duration("detection", Other, Censorable),
     duration("all_know", Other, Censorable),
     metric("false_alarms", Other),
-    metric("member_messages", Other),
+    metric("member_messages", Other).with_article(Article::Number),
     metric("false_suspicions", Other),
     metric("misdirected", Other),
     duration("delisted", Other, Censorable),
@@ -201,7 +209,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     verdict("log-matching", WrongData).explained_by(&[Harm::BrokenAgreement]),
     verdict("one-majority", WrongData)
         .explained_by(&[Harm::SplitMajorities, Harm::BrokenAgreement]),
-    verdict("one-value", WrongData).explained_by(&[Harm::BrokenAgreement]),
+    verdict("one-value", WrongData).proper_noun().explained_by(&[Harm::BrokenAgreement]),
     verdict("complete", WrongData).sized_by("lacking").needs(Recovery),
     verdict("converges", WrongData).needs(Recovery),
     verdict("causal", WrongData),
@@ -242,7 +250,7 @@ pub(super) static RESULTS: &[Declaration] = &[
     verdict("one-leader", WrongData),
     verdict("breaker-legal", Other),
     verdict("conservation", Other),
-    verdict("littles-law", Other),
+    verdict("littles-law", Other).proper_noun(),
     verdict("recovers", Resilience).needs(FaultAndRecovery),
     verdict("contained", Resilience),
     verdict("no-forgery", WrongData).sized_by("forgeries_accepted"),

@@ -95,6 +95,11 @@ impl Phrase {
         Self { short: other.short, ..self }
     }
 
+    /// A phrase for each fact. No slider changes them.
+    pub fn each<'a>(facts: impl IntoIterator<Item = &'a String>) -> Vec<Self> {
+        facts.into_iter().map(|fact| Self::new(fact)).collect()
+    }
+
     /// The facts of a node's subtitle.
     pub fn list(subtitle: &str) -> Vec<Self> {
         subtitle.split(", ").filter(|fact| !fact.is_empty()).map(Self::new).collect()

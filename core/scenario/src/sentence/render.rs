@@ -1,4 +1,4 @@
-//! The one renderer: it decides spaces, capitals, articles, plurals and the form of each name.
+//! The one renderer: it decides spaces, capitals, articles, verb forms and the form of each name.
 
 use std::fmt;
 
@@ -8,7 +8,7 @@ use netsplit_base::summary::Metric;
 use netsplit_base::unit::Unit;
 
 use super::{NodeName, Piece, Sentence};
-use crate::results::Declaration;
+use crate::results::{Article, Declaration};
 use crate::scenario::phrase::scope_title;
 
 /// A part of a rendered sentence.
@@ -89,7 +89,7 @@ impl Renderer {
                 self.mention(scope_title(name), Mention::RequestType(name.clone()));
             }
             Piece::Metric { id, name, unit } => {
-                let (article, noun) = noun_phrase(name, *unit);
+                let (article, noun) = noun_phrase(id, name, *unit);
                 self.words(article);
                 self.mention(self.cased(&noun), Mention::Metric(id.clone()));
             }
@@ -154,28 +154,25 @@ impl Renderer {
 }
 
 /// The article and the noun for the name of a metric, or of a check if it has no unit.
-fn noun_phrase(name: &str, unit: Option<Unit>) -> (&'static str, String) {
+fn noun_phrase(id: &str, name: &str, unit: Option<Unit>) -> (&'static str, String) {
+    let declaration = Declaration::of(id);
     let is_acronym = name.chars().nth(1).is_some_and(char::is_uppercase);
     let mut noun = name.to_owned();
     if !is_acronym
-        && !name.starts_with("Paxos")
-        && !name.starts_with("Little")
+        && !declaration.is_some_and(|result| result.is_proper_noun)
         && let Some(initial) = noun.get_mut(..1)
     {
         initial.make_ascii_lowercase();
     }
-    // The head of the noun comes before any preposition.
-    let mut head = noun.split(' ').take_while(|word| !["of", "per", "to", "("].contains(word));
-    let is_plural = head.any(|word| word.ends_with('s') && !word.ends_with("ss") && word.len() > 2);
-    let article = match unit {
-        None => return check_phrase(&noun),
-        Some(Unit::Count) if noun.starts_with("peak") && !is_plural => "the",
-        Some(Unit::Count) if noun.starts_with("smallest") => "the",
-        Some(Unit::Count) => "the number of",
-        Some(Unit::Share) if is_plural => "the share of",
-        Some(Unit::Times | Unit::PerSecond) if is_plural => "the number of",
-        _ if ["availability", "goodput", "throughput"].contains(&&*noun) => "",
-        _ => "the",
+    let Some(unit) = unit else {
+        return check_phrase(&noun);
+    };
+    let usual = if unit == Unit::Count { Article::Number } else { Article::The };
+    let article = match declaration.and_then(|result| result.article).unwrap_or(usual) {
+        Article::None => "",
+        Article::The => "the",
+        Article::Number => "the number of",
+        Article::Share => "the share of",
     };
     (article, noun)
 }

@@ -222,7 +222,7 @@ pub(super) fn draw_labels(
             let (style, phrases) = match side {
                 Side::Policies if wire.design.is_changed => (Style::Active, wire.design.label()),
                 Side::Policies => (Style::Plain, wire.design.label()),
-                Side::Conditions => (Style::Waiting, Phrase::list(&wire.design.condition)),
+                Side::Conditions => (Style::Waiting, Phrase::each(&wire.design.conditions)),
             };
             let label =
                 CallLabel { wire, slots: call.slots, track: &tracks[0], side, style, phrases };
@@ -264,9 +264,9 @@ pub(super) fn draw_states(
             continue;
         }
         let mut slots = call.slots;
-        if let Some(slots) = slots.as_mut().filter(|_| !wire.design.condition.is_empty()) {
+        if let Some(slots) = slots.as_mut().filter(|_| !wire.design.conditions.is_empty()) {
             let (dx, dy) = if slots.is_upright {
-                (-bold(font).width(&wire.design.condition) - font.size, 0.0)
+                (-bold(font).width(&wire.design.conditions.join(", ")) - font.size, 0.0)
             } else {
                 (0.0, font.line_height() + 3.0)
             };

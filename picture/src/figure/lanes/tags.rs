@@ -28,7 +28,7 @@ pub(super) fn draw(
                 let clearance =
                     |spot: &Point| plot.lanes.iter().map(|(.., y)| (spot.y - y).abs() as u32).min();
                 let spots = [0.25, 0.75, 0.35, 0.65, 0.5].map(|share| from.towards(*to, share));
-                draw_pill(canvas, &tag.text, spots.into_iter().max_by_key(clearance).as_slice());
+                draw_pill(canvas, &tag.text(), spots.into_iter().max_by_key(clearance).as_slice());
             }
             None => tag_lane(canvas, plot, tag),
         }
@@ -43,5 +43,5 @@ fn tag_lane(canvas: &mut Canvas, plot: &Plot<'_>, tag: &Tag) {
     let is_whole = tag.covers(&[&lane.id]) && lanes.next().is_none();
     let edge = y - plot.bar_height / 2.0 - canvas.em * 0.3;
     let spots = [0.85, 0.65, 0.45, 0.25, 0.9].map(|position| Point::new(plot.x(position), edge));
-    draw_pill(canvas, &if is_whole { tag.text.clone() } else { tag.full_text() }, &spots);
+    draw_pill(canvas, &if is_whole { tag.text() } else { tag.full_text() }, &spots);
 }

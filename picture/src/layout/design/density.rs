@@ -169,7 +169,7 @@ impl Density {
         }
         let label = if self.is_note(call) { Point::new(marker, line) } else { block.size };
         let condition = if self == Self::Noted { marker } else { font.width("+000 ms") };
-        if call.is_compact && call.condition.is_empty() {
+        if call.is_compact && call.conditions.is_empty() {
             return self.thin_room(label, is_upright);
         }
         if is_upright {

@@ -75,8 +75,11 @@ impl Annotator<'_> {
             for wire in &mut drawing.wires {
                 let ids = wire.ends.map(|card| drawing.cards[card as usize].id.as_str());
                 if tag.touches(&ids) {
-                    let text = if tag.covers(&ids) { tag.text.clone() } else { tag.full_text() };
-                    append(&mut wire.design.condition, &text);
+                    let mut values = tag.values.clone();
+                    if let Some(first) = values.first_mut().filter(|_| !tag.covers(&ids)) {
+                        *first = format!("{}: {first}", tag.part);
+                    }
+                    wire.design.conditions.extend(values);
                     is_on_wire = true;
                 }
             }
@@ -91,12 +94,12 @@ impl Annotator<'_> {
 fn add_to_card(card: &mut Card, tag: &Tag) {
     let NodeDesign { replicas, links, conditions, is_crowded, .. } = &mut card.design;
     if tag.covers(&[&card.id]) || replicas.is_empty() && tag.touches(&[&card.id]) {
-        return conditions.push(Style::Waiting.label(&tag.text));
+        return conditions.push(Style::Waiting.label(tag.text()));
     }
     if let Some(replica) = replicas.iter_mut().find(|replica| tag.covers(&[&replica.id])) {
         replica.state.style = replica.state.style.or(Style::Waiting);
         if !*is_crowded {
-            return append(&mut replica.state.text, &tag.text);
+            return append(&mut replica.state.text, &tag.text());
         }
     }
     // A link stands for all replicas of its two regions.
@@ -108,7 +111,7 @@ fn add_to_card(card: &mut Card, tag: &Tag) {
             && tag.covers(&link.ends.map(|end| replicas[end as usize].id.as_str()))
     });
     match (covered.next(), covered.next()) {
-        (Some(link), None) => append(&mut link.condition, &tag.text),
+        (Some(link), None) => append(&mut link.condition, &tag.text()),
         _ => conditions.push(Style::Waiting.label(tag.full_text())),
     }
 }
